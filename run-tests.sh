@@ -13,7 +13,7 @@ Usage: ./run-tests.sh [WHAT] [OPTION...] [-Dkey=value...]
 WHAT
   all          everything except e2e, compose, vm and regression (default)
   fast         unit tests and style checks; takes up to a few minutes
-  simulate     random runs of the protocol simulator
+  simulate     random runs of the simulator of the protocol and of transactions
   cluster      tests with three real nodes
   random-sql   random SQL and faults on three real nodes; results and databases must be equal to those of a plain PostgreSQL
   tour         the commands in README.md and docs/operations.md
@@ -54,7 +54,7 @@ case "${1:-}" in
     ;;
 esac
 
-simulation=SimulationTest
+simulation=SimulationTest,TransactionSimulationTest
 if { [ "$what" = simulate ] || [ "$what" = random-sql ]; } && [ "${1:-}" = --hours ]; then
   [[ "${2:-}" =~ ^[0-9]+(\.[0-9]+)?$ ]] || { usage >&2 && exit 2; }
   simulation=CampaignTest
@@ -97,7 +97,7 @@ case "$what" in
   all) "${maven[@]}" verify "$@" && scripts/check-terraform.sh && scripts/check-helm.sh && scripts/tour.sh &&
     scripts/check-applications.sh ;;
   fast) "${maven[@]}" verify -DskipITs "$@" ;;
-  simulate) "${maven[@]}" -pl omnipaxos test -Dtest="$simulation" -Dsurefire.failIfNoSpecifiedTests=false "$@" ;;
+  simulate) "${maven[@]}" -pl node -am test -Dtest="$simulation" -Dsurefire.failIfNoSpecifiedTests=false "$@" ;;
   cluster) "${maven[@]}" -pl node -am verify -DskipUnitTests=true "$@" ;;
   random-sql) "${maven[@]}" -pl node -am verify -DskipUnitTests=true -Dit.test=RandomSqlIT "$@" ;;
   e2e)

@@ -341,7 +341,7 @@ final class ApplyRun implements AutoCloseable {
             position.report(first.requestId(), new AppliedResult(slot, position.index(), List.of(Refusal.epochOver())));
             return;
         }
-        List<TransactionSteps.Step> group = transactions.judge(
+        List<TransactionSteps.Step> group = transactions.plan(
                 transactionGrouper.group(first, entries, slot, transactions), slot, position.progress());
         boolean defines = !transactions.isVoid(group.getFirst().outcome()) && TransactionSteps.defines(first);
         boolean _ = context.barrier.pass(slot, slot + group.size());
@@ -364,7 +364,7 @@ final class ApplyRun implements AutoCloseable {
      */
     private void passOverCommitted(TransactionEntry entry) throws IOException, LocalFailureException {
         long slot = position.index();
-        var step = transactions.judge(List.of(entry), slot, position.progress()).getFirst();
+        var step = transactions.plan(List.of(entry), slot, position.progress()).getFirst();
         ledger.recordInEpoch(
                 ledger.record(slot, slot + 1, step.after(), List.of()).withoutRequests(), null);
         position.advance(List.of(step.outcome()), step.after());

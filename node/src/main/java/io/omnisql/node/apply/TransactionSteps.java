@@ -111,11 +111,11 @@ final class TransactionSteps {
     }
 
     /** The entries from a slot on, with their outcomes and the ledger's state after each of them. */
-    List<Step> judge(List<TransactionEntry> entries, long slot, Progress progress) {
+    List<Step> plan(List<TransactionEntry> entries, long slot, Progress progress) {
         List<Step> steps = new ArrayList<>();
         Progress before = progress;
         for (TransactionEntry entry : entries) {
-            CommandOutcome outcome = judge(entry, slot + steps.size());
+            CommandOutcome outcome = outcomeOf(entry, slot + steps.size());
             long time = entry instanceof Transaction transaction ? transaction.timeMicros() : 0;
             before = new Progress(
                     Math.max(time, before.timeMicros() + 1),
@@ -127,26 +127,16 @@ final class TransactionSteps {
     }
 
     /** The entry's outcome. It depends on the log alone, so all nodes decide alike. */
-    private CommandOutcome judge(TransactionEntry entry, long slot) {
-        boolean counts = switch (entry) {
-            case Transaction transaction -> isInForce(transaction.epoch());
-            case Part part -> isInForce(part.epoch());
-            case PartsAbandoned abandoned -> isInForce(abandoned.epoch());
-            case EpochChange change -> change.number() == epoch.number() + 1;
-        };
+    private CommandOutcome outcomeOf(TransactionEntry entry, long slot) {
         List<StatementResult> results = entry instanceof Transaction transaction
                         && !transaction.results().isEmpty()
                 ? transaction.results()
                 : List.of(DONE);
         boolean isKeyed = entry instanceof Transaction transaction && transaction.isKeyed();
-        return counts
+        return epoch.accepts(entry)
                 ? new CommandOutcome(entry.requestId(), slot, results, slot, isKeyed)
                 : new CommandOutcome(
                         entry.requestId(), slot, List.of(Refusal.epochOver()), ResultDigest.FAILED, isKeyed);
-    }
-
-    private boolean isInForce(long number) {
-        return epoch.isTransactional() && number == epoch.number();
     }
 
     /** Whether the entry had no effect. */
@@ -157,7 +147,7 @@ final class TransactionSteps {
     /** Whether the entry can be applied together with others. */
     boolean isGroupable(TransactionEntry entry) {
         return entry instanceof Transaction transaction
-                && isInForce(transaction.epoch())
+                && epoch.accepts(transaction)
                 && transaction.parts().count() == 0
                 && !defines(transaction);
     }
@@ -204,8 +194,7 @@ final class TransactionSteps {
             return;
         }
         switch (entry) {
-            case EpochChange(var requestId, long number, var executor) ->
-                change(new TransactionEpoch(number, executor), outcome, after);
+            case EpochChange change -> change(change, outcome, after);
             case Part part -> ledger.recordPart(ledger.record(slot, slot + 1, after, List.of(outcome)), part);
             case PartsAbandoned abandoned -> {
                 ledger.recordInEpoch(ledger.record(slot, slot + 1, after, List.of(outcome)), null);
@@ -226,14 +215,14 @@ final class TransactionSteps {
         }
     }
 
-    private void change(TransactionEpoch next, CommandOutcome outcome, Progress after)
+    private void change(EpochChange change, CommandOutcome outcome, Progress after)
             throws IOException, LocalFailureException {
         endAll(coordinator, ledger);
         long slot = outcome.slot();
-        ledger.recordInEpoch(ledger.record(slot, slot + 1, after, List.of(outcome)), next);
+        ledger.recordInEpoch(ledger.record(slot, slot + 1, after, List.of(outcome)), change.next());
         ledger.restoreSequences(); // The executor's may be ahead of its committed transactions.
-        epoch = next;
-        coordinator.changed(next);
+        epoch = change.next();
+        coordinator.changed(change);
     }
 
     private static List<SequencePosition> sequences(Transaction transaction) {

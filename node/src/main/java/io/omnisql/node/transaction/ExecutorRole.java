@@ -20,8 +20,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether this node runs transactions. Only the process that proposed an epoch uses it. After a restart, entries of the earlier
- * process may still be on their way to the log, although their transactions' locks are gone. Thread-safe.
+ * Decides whether this node runs transactions. Only the process that proposed an epoch uses it, and only when it applies the epoch's first
+ * entry for the first time. After a restart of the node or its PostgreSQL, the log may contain further transactions of that epoch, whose
+ * locks are gone. Thread-safe.
  */
 final class ExecutorRole {
     /** Maximum time to propose an entry that changes the epoch. */
@@ -61,10 +62,16 @@ final class ExecutorRole {
     private final Function<EpochChange, CompletionStage<WriteOutcome>> proposer;
     private final LongSupplier clock;
     private final SecureRandom random = new SecureRandom();
+    /** Part of the request id of each entry that this process proposes. */
+    private final long processId = random.nextLong();
+
     private final Deque<Waiter> waiting = new ArrayDeque<>();
     private TransactionEpoch epoch = TransactionEpoch.FIRST;
     /** The epoch that this process began, and may use; -1 for none. */
     private long own = -1;
+
+    /** The highest epoch that this process has been in. A crash of PostgreSQL can move the applier back to an earlier one. */
+    private long highestNumber;
 
     private long proposedNumber = -1;
     private boolean isApplying;
@@ -147,7 +154,7 @@ final class ExecutorRole {
     private EpochChange change(@Nullable NodeId executor) {
         proposedNumber = epoch.number() + 1;
         return new EpochChange(
-                new RequestId(random.nextLong(), random.nextLong(), proposedNumber), proposedNumber, executor);
+                new RequestId(processId, random.nextLong(), proposedNumber), proposedNumber, executor);
     }
 
     private void propose(@Nullable EpochChange change) {
@@ -176,6 +183,7 @@ final class ExecutorRole {
             own = -1;
         }
         epoch = known;
+        highestNumber = Math.max(highestNumber, known.number());
         isApplying = true;
         open.accept(own == known.number());
     }
@@ -203,12 +211,14 @@ final class ExecutorRole {
         propose(change);
     }
 
-    void changed(TransactionEpoch next) {
+    void changed(EpochChange applied) {
+        TransactionEpoch next = applied.next();
         List<Runnable> answers = List.of();
         EpochChange change;
         synchronized (this) {
-            boolean isOurs = self.equals(next.executor()) && proposedNumber == next.number();
+            boolean isOurs = self.equals(next.executor()) && applied.requestId().sessionHigh() == processId && proposedNumber == next.number() && next.number() > highestNumber;
             epoch = next;
+            highestNumber = Math.max(highestNumber, next.number());
             changedNanos = clock.getAsLong();
             own = isOurs ? next.number() : -1;
             open.accept(isOurs);

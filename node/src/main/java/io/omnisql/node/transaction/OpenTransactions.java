@@ -5,6 +5,7 @@ import io.omnisql.node.sql.RequestId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The transactions that may write on this node, and which of them wait for the log. Thread-safe. */
 final class OpenTransactions {
-    private final Map<OpenTransaction, Proposed> all = new HashMap<>();
+    private final Map<OpenTransaction, Proposed> all = new LinkedHashMap<>();
     private final Map<RequestId, OpenTransaction> byRequest = new HashMap<>();
     private boolean isAccepting;
 

@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -81,23 +82,38 @@ public final class TransactionCoordinator implements AutoCloseable {
             PreparedTransactions preparedTransactions,
             EntryEncoder encoder,
             UnaryOperator<String> passwordVerifier) {
+        this(self, capture, preparedTransactions, encoder, passwordVerifier, System::nanoTime);
+    }
+
+    TransactionCoordinator(
+            NodeId self,
+            ChangeCapture capture,
+            PreparedTransactions preparedTransactions,
+            EntryEncoder encoder,
+            UnaryOperator<String> passwordVerifier,
+            LongSupplier roleClock) {
         this.self = self;
         this.preparedTransactions = preparedTransactions;
         this.passwordVerifier = passwordVerifier;
         this.capture = capture;
         this.encoder = encoder;
-        this.role = new ExecutorRole(self, open, change -> propose(change), System::nanoTime);
+        this.role = new ExecutorRole(self, open, change -> propose(change), roleClock);
         this.parts =
                 new PartProposer(encoder, (requestId, entry, deadline) -> proposer.propose(requestId, entry, deadline));
     }
 
     /** From now on transactions may begin. Once only. */
     public void start(EntryProposer toLog) {
-        proposer = toLog;
+        connect(toLog);
         var _ = timer.scheduleWithFixedDelay(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void sweep() {
+    /** Like {@link #start}, but without a thread: the caller must call {@link #sweep} regularly. */
+    void connect(EntryProposer toLog) {
+        proposer = toLog;
+    }
+
+    void sweep() {
         try {
             role.sweep();
         } catch (RuntimeException | Error e) {
@@ -363,11 +379,11 @@ public final class TransactionCoordinator implements AutoCloseable {
     }
 
     /** Another epoch is in force. */
-    public void changed(TransactionEpoch epoch) {
-        if (epoch.isTransactional() && !self.equals(epoch.executor())) {
+    public void changed(TransactionEntry.EpochChange change) {
+        if (change.executor() != null && !self.equals(change.executor())) {
             othersEpochs.incrementAndGet();
         }
-        role.changed(epoch);
+        role.changed(change);
     }
 
     /**

@@ -71,5 +71,10 @@ public sealed interface TransactionEntry {
      * @param executor the node that runs transactions from here on; null when statement entries are executed again
      */
     record EpochChange(
-            RequestId requestId, long number, @Nullable NodeId executor) implements TransactionEntry {}
+            RequestId requestId, long number, @Nullable NodeId executor) implements TransactionEntry {
+        /** The epoch that this entry begins. */
+        public TransactionEpoch next() {
+            return new TransactionEpoch(number, executor);
+        }
+    }
 }

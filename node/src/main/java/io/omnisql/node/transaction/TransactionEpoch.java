@@ -18,4 +18,14 @@ public record TransactionEpoch(long number, @Nullable NodeId executor) {
     public boolean isTransactional() {
         return executor != null;
     }
+
+    /** Whether an entry that is decided in this epoch has an effect. Otherwise it is void on all nodes (rule R13). */
+    public boolean accepts(TransactionEntry entry) {
+        return switch (entry) {
+            case TransactionEntry.Transaction transaction -> isTransactional() && transaction.epoch() == number;
+            case TransactionEntry.Part part -> isTransactional() && part.epoch() == number;
+            case TransactionEntry.PartsAbandoned abandoned -> isTransactional() && abandoned.epoch() == number;
+            case TransactionEntry.EpochChange change -> change.number() == number + 1;
+        };
+    }
 }

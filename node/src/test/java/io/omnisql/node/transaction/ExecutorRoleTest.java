@@ -1,5 +1,6 @@
 package io.omnisql.node.transaction;
 
+import io.omnisql.node.sql.RequestId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.gateway.AppliedResult;
@@ -39,7 +40,7 @@ class ExecutorRoleTest {
     private void decide() {
         assertThat(proposals).hasSize(1);
         Proposal proposal = proposals.remove();
-        role.changed(new TransactionEpoch(proposal.change.number(), proposal.change.executor()));
+        role.changed(proposal.change);
         proposal.outcome.complete(new WriteOutcome.Applied(new AppliedResult(1, 2, List.of())));
     }
 
@@ -140,6 +141,35 @@ class ExecutorRoleTest {
         decide();
 
         assertThat(next).isCompleted();
+    }
+
+    @Test
+    void epochThatTheNodeBeganBeforeItsRestartIsNotUsed() {
+        CompletableFuture<OpenTransaction> transaction = admit(true);
+        proposals.remove();
+
+        role.changed(new EpochChange(new RequestId(1, 2, 1), 1, SELF));
+
+        assertThat(transaction).isNotDone();
+        decide();
+        assertThat(transaction.join().epoch()).isEqualTo(2);
+    }
+
+    @Test
+    void epochThatIsAppliedAgainAfterACrashOfPostgresIsNotUsed() {
+        CompletableFuture<OpenTransaction> before = admit(true);
+        EpochChange first = proposals.element().change;
+        decide();
+        end(before.join());
+        role.stop();
+        role.begin(TransactionEpoch.FIRST);
+        CompletableFuture<OpenTransaction> after = admit(true);
+
+        role.changed(first);
+
+        assertThat(after).isNotDone();
+        decide();
+        assertThat(after.join().epoch()).isEqualTo(2);
     }
 
     private static final class Session implements TransactionSession {

@@ -145,7 +145,12 @@ final class SimulatedClients {
     /** Proposes one write without a waiting client. */
     void proposeAt(SimulatedReplica replica) {
         lastId++;
-        propose(replica, entry("r" + lastId, "burst", "b" + lastId), new Attempt(null, 0, replica));
+        proposeAt(replica, entry("r" + lastId, "burst", "b" + lastId));
+    }
+
+    /** Proposes an entry without a waiting client. Returns whether the node has accepted the proposal. */
+    boolean proposeAt(SimulatedReplica replica, Entry.Command entry) {
+        return propose(replica, entry, new Attempt(null, 0, replica));
     }
 
     private boolean propose(SimulatedReplica replica, Entry.Command entry, Attempt attempt) {
