@@ -142,7 +142,7 @@ load() { # LEVEL SECONDS FOLDER
 [ "$(id -u)" = 0 ] || fail "root is needed for network namespaces"
 find_jdk25
 for jar in node/target/quarkus-app/quarkus-run.jar client/target/omnisql-client.jar; do
-  [ -f "$root/$jar" ] || (cd "$root" && mvn -q -B -pl node,client -am package -DskipTests)
+  [ -f "$root/$jar" ] || (cd "$root" && mvn -q -B -pl node,client -am package -Dquick)
 done
 rm -rf "$output"
 mkdir -p "$output"

@@ -57,7 +57,7 @@ runtime() { # FOLDER
 application() { # MODULE FOLDER
   find_jdk25
   echo "Building the $1 ..."
-  (cd "$root" && mvn -q -B -pl "$1" -am package -DskipTests -Dspotless.check.skip=true -Dcheckstyle.skip=true)
+  (cd "$root" && mvn -q -B -pl "$1" -am package -Dquick)
   cp -r "$root/$1/target/quarkus-app" "$2/app"
 }
 

@@ -68,7 +68,7 @@ url() { echo "postgresql://app@127.0.0.1:$((15450 + $1))/omnisql"; }
 
 echo "== the bank workload, while a container is killed"
 find_jdk25
-[ -f client/target/omnisql-client.jar ] || mvn -q -B -pl client -am package -DskipTests -Dspotless.check.skip=true -Dcheckstyle.skip=true
+[ -f client/target/omnisql-client.jar ] || mvn -q -B -pl client -am package -Dquick
 "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx256m -jar client/target/omnisql-client.jar check bank --url "$(url 1)" --url "$(url 2)" --url "$(url 3)" \
   --seconds 30 --output "$work/bank" >"$work/bank.log" 2>&1 &
 workload=$!

@@ -188,7 +188,7 @@ ended() { ! kill -0 "$1" 2>/dev/null; }
 
 build_client() {
   [ -f "$client" ] && return
-  (cd "$root" && mvn -q -B -pl client -am package -DskipTests -Dspotless.check.skip=true -Dcheckstyle.skip=true)
+  (cd "$root" && mvn -q -B -pl client -am package -Dquick)
 }
 
 main_pid() { on "$1" systemctl show -p MainPID --value omnisql-node; }

@@ -21,7 +21,7 @@ find_jdk25
 jar=$root/node/target/quarkus-app/quarkus-run.jar
 if [ ! -f "$jar" ] || [ -n "$(find "$root/pom.xml" "$root/omnipaxos/pom.xml" "$root/node/pom.xml" \
   "$root/omnipaxos/src/main" "$root/node/src/main" -newer "$jar" -print -quit)" ]; then
-  (cd "$root" && mvn -q -B -pl node -am package -DskipTests -Dspotless.check.skip=true -Dcheckstyle.skip=true)
+  (cd "$root" && mvn -q -B -pl node -am package -Dquick)
   touch "$jar"
 fi
 cp -r "$root/node/target/quarkus-app" "$package/app"

@@ -153,7 +153,8 @@ final class TestNode {
                     "-Xmx224m",
                     "-XX:+ExitOnOutOfMemoryError",
                     "-Djava.io.tmpdir=" + temporary,
-                    "-XX:TieredStopAtLevel=" + System.getProperty("omnisql.test.tier", "4"),
+                    "-XX:MetaspaceSize=128m", // Avoids full collections during the start.
+"-XX:TieredStopAtLevel=1", // Most nodes end before the optimising compiler pays off.
                     "-jar",
                     JAR.toString());
             builder.environment().putAll(settings);
