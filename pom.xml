@@ -240,7 +240,7 @@
             <skipTests>${skipUnitTests}</skipTests>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
-            <argLine>@{argLine} -Xmx1g ${test.jvmArguments}</argLine>
+            <argLine>@{argLine} -Xmx1g -Dtest.fork=${surefire.forkNumber} ${test.jvmArguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
@@ -260,7 +260,7 @@
             </execution>
           </executions>
           <configuration>
-            <argLine>-Xmx1g ${test.jvmArguments}</argLine>
+            <argLine>-Xmx1g -Dtest.fork=${surefire.forkNumber} ${test.jvmArguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

@@ -1,5 +1,15 @@
 package io.omnisql.node;
 
+import io.omnisql.node.recovery.QuorumLossRecovery;
+import io.omnisql.node.runtime.EventLoops;
+import io.omnisql.node.runtime.NodeLifecycle;
+import io.omnisql.node.runtime.NodeParts;
+import io.omnisql.node.runtime.PrivateFiles;
+import io.omnisql.node.settings.ClusterSettings;
+import io.omnisql.node.settings.EffectiveConfig;
+import io.omnisql.node.settings.Exposure;
+import io.omnisql.node.settings.NodeConfig;
+import io.omnisql.node.tls.Certificates;
 import io.quarkus.runtime.ApplicationLifecycleManager;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
@@ -24,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 @QuarkusMain
 public final class NodeMain implements QuarkusApplication {
     private static final Logger LOG = Logger.getLogger(NodeMain.class);
-    static final int REFUSED = 78; // EX_CONFIG of sysexits.h.
+
     private static final int FAILED = 1;
     private static final String EVENT_LOOPS = "quarkus.vertx.event-loops-pool-size";
     private static final String EVENT_LOOPS_VARIABLE = "QUARKUS_VERTX_EVENT_LOOPS_POOL_SIZE";
@@ -60,13 +70,13 @@ public final class NodeMain implements QuarkusApplication {
     }
 
     /**
-     * Quarkus checks the settings before it calls {@link #run} and prints the error. This makes the process exit with {@link #REFUSED}
+     * Quarkus checks the settings before it calls {@link #run} and prints the error. This makes the process exit with {@link NodeLifecycle#REFUSED}
      * in that case.
      */
     private static void refuseWrongSettings() {
         BiConsumer<Integer, Throwable> usual = ApplicationLifecycleManager.getDefaultExitCodeHandler();
         ApplicationLifecycleManager.setDefaultExitCodeHandler(
-                (code, cause) -> usual.accept(isWrongSetting(cause) ? REFUSED : code, cause));
+                (code, cause) -> usual.accept(isWrongSetting(cause) ? NodeLifecycle.REFUSED : code, cause));
     }
 
     private static boolean isWrongSetting(@Nullable Throwable cause) {
@@ -92,7 +102,7 @@ public final class NodeMain implements QuarkusApplication {
             Quarkus.waitForExit();
         } catch (IllegalArgumentException refused) {
             LOG.fatalf("Wrong settings: %s", refused.getMessage());
-            return REFUSED;
+            return NodeLifecycle.REFUSED;
         }
         return 0;
     }

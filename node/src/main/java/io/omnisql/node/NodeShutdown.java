@@ -1,5 +1,6 @@
 package io.omnisql.node;
 
+import io.omnisql.node.runtime.NodeLifecycle;
 import io.quarkus.runtime.ShutdownEvent;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;

@@ -1,3 +1,3 @@
-/** Starts and stops the components of an OmniSQL node, and holds its settings and limits. */
+/** Starts and stops the process of an OmniSQL node. */
 @org.jspecify.annotations.NullMarked
 package io.omnisql.node;

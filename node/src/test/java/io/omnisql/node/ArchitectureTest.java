@@ -93,7 +93,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule APPLY_POINTS_INWARD = dependencies(
             "apply",
-            "io.omnisql.node", // Limits
+            ROOT + "settings..",
             "io.omnisql.omnipaxos..",
             ROOT + "replica..",
             ROOT + "gateway..",
@@ -183,6 +183,65 @@ class ArchitectureTest {
             "io.smallrye.common..");
 
     @ArchTest
+    static final ArchRule SETTINGS_KNOW_WHAT_THEY_CONFIGURE = dependencies(
+            "settings",
+            ROOT + "gateway..",
+            ROOT + "membership..",
+            ROOT + "transport..",
+            "io.omnisql.omnipaxos..",
+            "io.smallrye.config..",
+            "io.vertx..",
+            "org.eclipse.microprofile..");
+
+    @ArchTest
+    static final ArchRule TLS_KNOWS_SETTINGS_AND_THE_SQL_PORT =
+            dependencies("tls", ROOT + "settings..", ROOT + "pgwire..", "io.quarkus.tls..", "io.vertx..", "jakarta..");
+
+    @ArchTest
+    static final ArchRule RECOVERY_KNOWS_THE_DATA_FOLDER = dependencies(
+            "recovery",
+            ROOT + "membership..",
+            ROOT + "replica..",
+            ROOT + "settings..",
+            ROOT + "wal..",
+            "io.omnisql.omnipaxos..");
+
+    @ArchTest
+    static final ArchRule PLANNING_POINTS_INWARD = dependencies(
+            "planning", ROOT + "apply..", ROOT + "gateway..", ROOT + "pgclient..", ROOT + "postgres..", ROOT + "sql..");
+
+    @ArchTest
+    static final ArchRule READ_POINTS_INWARD = dependencies(
+            "read",
+            ROOT + "apply..",
+            ROOT + "gateway..",
+            ROOT + "pgclient..",
+            ROOT + "postgres..",
+            ROOT + "replica..",
+            ROOT + "settings..",
+            ROOT + "sql..");
+
+    @ArchTest
+    static final ArchRule WRITE_POINTS_INWARD = dependencies(
+            "write",
+            ROOT + "apply..",
+            ROOT + "changes..",
+            ROOT + "gateway..",
+            ROOT + "pgclient..",
+            ROOT + "postgres..",
+            ROOT + "settings..",
+            ROOT + "sql..",
+            ROOT + "transaction..");
+
+    @ArchTest
+    static final ArchRule NO_PACKAGE_USES_THE_ROOT = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.omnisql.node")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.omnisql.node");
+
+    @ArchTest
     static final ArchRule NO_CYCLES = slices().matching(ROOT + "(*)..").should().beFreeOfCycles();
 
     @ArchTest
@@ -194,13 +253,16 @@ class ArchitectureTest {
                     ROOT + "http..",
                     ROOT + "transport..",
                     ROOT + "admin..",
+                    ROOT + "settings..",
+                    ROOT + "tls..",
+                    ROOT + "runtime..",
                     "io.omnisql.node")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.vertx..");
 
     @ArchTest
-    static final ArchRule NO_DRAWER_NAMES = noClasses()
+    static final ArchRule NO_VAGUE_NAMES = noClasses()
             .should()
             .haveNameMatching(".*(Util|Utils|Helper|Manager|Impl)$")
             .because("such a name does not describe the class");

@@ -9,11 +9,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Ports for servers that a test starts, some of them more than once.
  *
  * <p>The ports are below the kernel's range for outgoing connections, because such a connection could take a free port
- * before the server opens it. A JVM returns each port once, and parallel JVMs start at different ports.
+ * before the server opens it. A JVM returns each port once. The parallel JVMs of one build have separate ranges, because a test
+ * may stop a server and start it again on the same port.
  */
 public final class FreePorts {
-    private static final int FIRST = 20_000;
-    private static final int COUNT = 10_000;
+    private static final int RANGES = 4;
+    private static final int COUNT = 2_500;
+    private static final int FIRST = 20_000 + COUNT * (Integer.getInteger("test.fork", 0) % RANGES);
     private static final int STRIDE = 977;
 
     private static final AtomicInteger GIVEN =

@@ -18,7 +18,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up in the ledger whether a write was applied before. Thread-safe. */
-final class AppliedRequests implements AutoCloseable {
+public final class AppliedRequests implements AutoCloseable {
     private static final Duration SESSION_MAX = Duration.ofSeconds(10);
     private static final String BY_KEY =
             "SELECT k.slot, k.sqlstate, r.slot_from, pg_catalog.encode(r.packed, 'hex') FROM omnisql.keys k"
@@ -36,12 +36,13 @@ final class AppliedRequests implements AutoCloseable {
     private final PostgresInstance postgres;
     private @Nullable PostgresSession session;
 
-    AppliedRequests(PostgresInstance postgres) {
+    /** Creates a lookup in the ledger of this instance. */
+    public AppliedRequests(PostgresInstance postgres) {
         this.postgres = postgres;
     }
 
     /** The id under which the log knows the command. */
-    static RequestId id(WriteCommand command) {
+    public static RequestId id(WriteCommand command) {
         String key = command.idempotencyKey();
         return key == null
                 ? command.requestId()
@@ -54,10 +55,10 @@ final class AppliedRequests implements AutoCloseable {
      * @param command to be executed if there is no outcome. It has another id than before if the log refused an attempt under that one
      * @param outcome of an attempt that was applied, or null
      */
-    record Earlier(WriteCommand command, @Nullable WriteOutcome outcome) {}
+    public record Earlier(WriteCommand command, @Nullable WriteOutcome outcome) {}
 
     /** Looks for earlier attempts. For a command without a key, only if it may have run. */
-    synchronized Earlier earlier(Attempt attempt) throws IOException {
+    public synchronized Earlier earlier(Attempt attempt) throws IOException {
         WriteCommand command = attempt.command();
         if (!attempt.mayHaveRun() && command.idempotencyKey() == null) {
             return new Earlier(command, null);

@@ -1,8 +1,8 @@
 package io.omnisql.node.apply;
 
-import io.omnisql.node.Limits;
 import io.omnisql.node.apply.LedgerRecord.Progress;
 import io.omnisql.node.gateway.AppliedResult;
+import io.omnisql.node.settings.Limits;
 import io.omnisql.node.sql.RequestId;
 import java.io.IOException;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.omnisql.node.apply;
 
-import io.omnisql.node.Limits;
 import io.omnisql.node.apply.ApplierSessions.ApplierSession;
 import io.omnisql.node.apply.LedgerRecord.Progress;
 import io.omnisql.node.gateway.AppliedResult;
 import io.omnisql.node.gateway.AppliedResults;
 import io.omnisql.node.gateway.StatementResult;
+import io.omnisql.node.settings.Limits;
 import io.omnisql.node.transaction.TransactionCoordinator;
 import io.omnisql.node.transaction.TransactionEntry;
 import io.omnisql.omnipaxos.Entry;

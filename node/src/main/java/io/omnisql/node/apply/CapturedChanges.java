@@ -1,12 +1,12 @@
 package io.omnisql.node.apply;
 
-import io.omnisql.node.Limits;
 import io.omnisql.node.capture.CaptureException;
 import io.omnisql.node.capture.ChangeStream;
 import io.omnisql.node.capture.SpillFolder;
 import io.omnisql.node.capture.TransactionListener;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.postgres.PostgresInstance;
+import io.omnisql.node.settings.Limits;
 import io.omnisql.node.sql.StatementSplitter;
 import io.omnisql.node.sql.TableAsQuery;
 import io.omnisql.node.transaction.ChangeCapture;

@@ -23,7 +23,7 @@ public final class DatabaseBootstrap {
      * Settings of superusers' sessions. Clients can create objects in the schema public: PostgreSQL would prefer an operator there that
      * matches the operands' types exactly to its own, and call it with a superuser's rights.
      */
-    static final Map<String, String> SUPERUSER_OPTIONS = Map.of("search_path", "pg_catalog");
+    public static final Map<String, String> SUPERUSER_OPTIONS = Map.of("search_path", "pg_catalog");
 
     private static final String SCHEMA = "/io/omnisql/node/sql/omnisql-schema.sql";
     private static final String LEDGER = "/io/omnisql/node/apply/ledger.sql";
@@ -63,7 +63,7 @@ public final class DatabaseBootstrap {
     }
 
     /** Opens a session of the superuser for the node's own queries. It must never evaluate a client's text or a client's object. */
-    static PostgresSession session(PostgresInstance postgres, String database) throws IOException {
+    public static PostgresSession session(PostgresInstance postgres, String database) throws IOException {
         PostgresSession session = PostgresSession.open(
                 postgres.socketAddress(), postgres.superuser(), database, SUPERUSER_OPTIONS, SESSION_MAX);
         session.deadline(STEP_MAX);

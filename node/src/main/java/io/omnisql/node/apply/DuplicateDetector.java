@@ -1,7 +1,7 @@
 package io.omnisql.node.apply;
 
-import io.omnisql.node.Limits;
 import io.omnisql.node.gateway.StatementResult;
+import io.omnisql.node.settings.Limits;
 import io.omnisql.node.sql.RequestId;
 import java.io.IOException;
 import java.util.List;

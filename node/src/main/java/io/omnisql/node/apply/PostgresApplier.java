@@ -1,12 +1,12 @@
 package io.omnisql.node.apply;
 
-import io.omnisql.node.Limits;
 import io.omnisql.node.gateway.AppliedResults;
 import io.omnisql.node.gateway.ResultDigests;
 import io.omnisql.node.postgres.PostgresInstance;
 import io.omnisql.node.replica.AppliedIndex;
 import io.omnisql.node.replica.Applier;
 import io.omnisql.node.replica.DurableLog;
+import io.omnisql.node.settings.Limits;
 import io.omnisql.node.transaction.TransactionCoordinator;
 import io.omnisql.omnipaxos.Entry;
 import java.io.IOException;

@@ -103,7 +103,7 @@ public final class PostgresPreparedTransactions implements PreparedTransactions,
             known = DatabaseBootstrap.session(postgres, DatabaseBootstrap.DATABASE);
             session = known;
         }
-        known.deadline(TransactionSteps.COMMIT_MAX);
+        known.deadline(TransactionSession.COMMIT_MAX);
         return known;
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Errors that the applier itself returns as a command's result. */
-final class Refusal {
+public final class Refusal {
     /** SQLSTATE of a cancelled command. */
     static final String CANCELLED = "57014";
 
@@ -79,7 +79,8 @@ final class Refusal {
                 .getFirst();
     }
 
-    static List<StatementResult> error(String sqlState, String message) {
+    /** The result of a command that failed with this error, in PostgreSQL's wire format. */
+    public static List<StatementResult> error(String sqlState, String message) {
         byte[] wire = BackendEncoder.encode(new BackendMessage.ErrorResponse(ErrorFields.error(sqlState, message)));
         return List.of(new StatementResult(wire, sqlState));
     }

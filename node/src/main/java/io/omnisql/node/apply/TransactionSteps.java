@@ -14,6 +14,7 @@ import io.omnisql.node.transaction.TransactionEntry.PartsAbandoned;
 import io.omnisql.node.transaction.TransactionEntry.Transaction;
 import io.omnisql.node.transaction.TransactionEntryCodec;
 import io.omnisql.node.transaction.TransactionEpoch;
+import io.omnisql.node.transaction.TransactionSession;
 import io.omnisql.omnipaxos.Entry;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * the changes are applied. Used by the applier's thread only.
  */
 final class TransactionSteps {
-    /** The limit for a client's PostgreSQL session to commit a decided transaction. After it, the applier starts again. */
-    static final Duration COMMIT_MAX = Duration.ofSeconds(30);
 
     /** How long transactions may take to end with their epoch, before their sessions are terminated. */
     private static final Duration END_MAX = Duration.ofSeconds(2);
@@ -244,7 +243,7 @@ final class TransactionSteps {
         }
         try {
             CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new))
-                    .get(COMMIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(TransactionSession.COMMIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new LocalFailureException("The session of a transaction was lost while it committed: " + e);
         }

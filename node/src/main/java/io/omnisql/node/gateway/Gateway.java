@@ -60,7 +60,7 @@ public final class Gateway implements ReplicaListener, PeerCalls.Handler, AutoCl
             DivergenceMonitor divergence,
             @Nullable Supplier<List<NodeId>> askedMembers) {}
 
-    /** Bounds: see {@link io.omnisql.node.Limits}. */
+    /** Bounds: see {@link io.omnisql.node.settings.Limits}. */
     public record Bounds(int entryBytesMax, int writesInFlightMax, int readsWaitingMax) {}
 
     /** Accepts requests at once. Retries begin with {@link #start}. */

@@ -153,8 +153,7 @@ final class ExecutorRole {
 
     private EpochChange change(@Nullable NodeId executor) {
         proposedNumber = epoch.number() + 1;
-        return new EpochChange(
-                new RequestId(processId, random.nextLong(), proposedNumber), proposedNumber, executor);
+        return new EpochChange(new RequestId(processId, random.nextLong(), proposedNumber), proposedNumber, executor);
     }
 
     private void propose(@Nullable EpochChange change) {
@@ -216,7 +215,10 @@ final class ExecutorRole {
         List<Runnable> answers = List.of();
         EpochChange change;
         synchronized (this) {
-            boolean isOurs = self.equals(next.executor()) && applied.requestId().sessionHigh() == processId && proposedNumber == next.number() && next.number() > highestNumber;
+            boolean isOurs = self.equals(next.executor())
+                    && applied.requestId().sessionHigh() == processId
+                    && proposedNumber == next.number()
+                    && next.number() > highestNumber;
             epoch = next;
             highestNumber = Math.max(highestNumber, next.number());
             changedNanos = clock.getAsLong();

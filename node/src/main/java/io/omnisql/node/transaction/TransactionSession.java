@@ -2,6 +2,7 @@ package io.omnisql.node.transaction;
 
 import io.omnisql.node.changes.Change.SequencePosition;
 import io.omnisql.node.gateway.SqlError;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 public interface TransactionSession {
     /** The names of all prepared transactions of the node begin with this. */
     String PREPARED_PREFIX = "omnisql_";
+
+    /** The limit for a session to commit a decided transaction. After it, the applier starts again. */
+    Duration COMMIT_MAX = Duration.ofSeconds(30);
 
     /**
      * Completes the client's part of the transaction: checks deferred constraints, so that nothing can fail later, and writes the fence

@@ -1,11 +1,11 @@
 package io.omnisql.node.apply;
 
-import io.omnisql.node.Limits;
 import io.omnisql.node.gateway.AppliedResult;
 import io.omnisql.node.gateway.PeerCalls;
 import io.omnisql.node.pgclient.PostgresSession;
 import io.omnisql.node.postgres.TestPostgres;
 import io.omnisql.node.replica.AppliedIndex;
+import io.omnisql.node.settings.Limits;
 import io.omnisql.node.transaction.ChangeCapture;
 import io.omnisql.node.transaction.CollectedChanges;
 import io.omnisql.node.transaction.TransactionCoordinator;
@@ -24,10 +24,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * An applier with a real PostgreSQL and an in-memory log. The database has a table {@code t} and a role {@code app}.
  */
-final class AppliedNode implements AutoCloseable {
-    final TestPostgres postgres;
+public final class AppliedNode implements AutoCloseable {
+    public final TestPostgres postgres;
     final ListedLog log;
-    final AppliedIndex appliedIndex = new AppliedIndex(1_000);
+    public final AppliedIndex appliedIndex = new AppliedIndex(1_000);
     final CollectedResults results = new CollectedResults();
     /** The other members. The test defines their answers. */
     volatile List<NodeId> others = List.of();
@@ -44,16 +44,16 @@ final class AppliedNode implements AutoCloseable {
         this.applier = newApplier();
     }
 
-    static AppliedNode start() throws IOException {
+    public static AppliedNode start() throws IOException {
         return start(Limits.defaults());
     }
 
-    static AppliedNode start(Limits limits) throws IOException {
+    public static AppliedNode start(Limits limits) throws IOException {
         return start(limits, Map.of());
     }
 
     /** Starts a node with additional PostgreSQL settings. */
-    static AppliedNode start(Limits limits, Map<String, String> extra) throws IOException {
+    public static AppliedNode start(Limits limits, Map<String, String> extra) throws IOException {
         TestPostgres postgres = TestPostgres.start(extra);
         DatabaseBootstrap.prepare(postgres.instance());
         try (PostgresSession session = postgres.session(DatabaseBootstrap.DATABASE)) {
@@ -88,7 +88,7 @@ final class AppliedNode implements AutoCloseable {
                 keyWindow);
     }
 
-    PostgresApplier applier() {
+    public PostgresApplier applier() {
         return applier;
     }
 
@@ -113,7 +113,7 @@ final class AppliedNode implements AutoCloseable {
     }
 
     /** Decides commands without waiting. */
-    synchronized void decide(Commands... commands) {
+    public synchronized void decide(Commands... commands) {
         Entry[] entries = Arrays.stream(commands).map(Commands::entry).toArray(Entry[]::new);
         long from = log.size();
         for (Entry entry : entries) {
@@ -123,7 +123,7 @@ final class AppliedNode implements AutoCloseable {
     }
 
     /** Decides commands and returns the result of the last one. */
-    AppliedResult apply(Commands... commands) throws IOException {
+    public AppliedResult apply(Commands... commands) throws IOException {
         CompletableFuture<AppliedResult> last = results.expect(commands[commands.length - 1].requestId());
         decide(commands);
         try {
@@ -133,12 +133,12 @@ final class AppliedNode implements AutoCloseable {
         }
     }
 
-    void awaitAll() throws Exception {
+    public void awaitAll() throws Exception {
         var _ = appliedIndex.await(log.size()).get(60, TimeUnit.SECONDS);
     }
 
     /** Returns one value, read as superuser. */
-    String value(String sql) throws IOException {
+    public String value(String sql) throws IOException {
         try (PostgresSession session = postgres.session("omnisql")) {
             return session.single(sql);
         }
@@ -148,7 +148,7 @@ final class AppliedNode implements AutoCloseable {
         return Long.parseLong(value("SELECT rolling_digest FROM omnisql.applied"));
     }
 
-    static String text(AppliedResult result) {
+    public static String text(AppliedResult result) {
         return new String(result.results().getLast().wire(), java.nio.charset.StandardCharsets.UTF_8);
     }
 
@@ -156,7 +156,7 @@ final class AppliedNode implements AutoCloseable {
         return String.valueOf(result.results().getLast().sqlState());
     }
 
-    PostgresSession session(String user, Map<String, String> options) throws IOException {
+    public PostgresSession session(String user, Map<String, String> options) throws IOException {
         return PostgresSession.open(
                 postgres.instance().socketAddress(), user, "omnisql", options, Duration.ofSeconds(10));
     }

@@ -2,8 +2,8 @@ package io.omnisql.node.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.Limits;
 import io.omnisql.node.pgclient.PostgresSession;
+import io.omnisql.node.settings.Limits;
 import io.omnisql.node.sql.SessionSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** A builder for commands. */
-final class Commands {
+public final class Commands {
     private final List<ReplicatedStatement> statements = new ArrayList<>();
     private final SortedMap<String, String> settings = new TreeMap<>();
     private RequestId id = new RequestId(1, 1, 0);
@@ -24,7 +24,7 @@ final class Commands {
     private String user = "app";
     private String role = "app";
 
-    static Commands id(long sequence) {
+    public static Commands id(long sequence) {
         var commands = new Commands();
         commands.id = new RequestId(7, 7, sequence);
         return commands;
@@ -60,15 +60,15 @@ final class Commands {
         return this;
     }
 
-    Commands sql(String sql, String... values) {
+    public Commands sql(String sql, String... values) {
         return statement(Grouping.SHARED, sql, values);
     }
 
-    Commands ddl(String sql) {
+    public Commands ddl(String sql) {
         return statement(Grouping.ALONE, sql);
     }
 
-    Commands statement(ReplicatedStatement statement) {
+    public Commands statement(ReplicatedStatement statement) {
         statements.add(statement);
         return this;
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.gateway.WritePlanner.Planned;
 import io.omnisql.node.pgclient.PostgresSession;
+import io.omnisql.node.planning.SimpleWritePlanner;
+import io.omnisql.node.planning.SimpleWritePlannerTest;
 import io.omnisql.node.postgres.TestPostgres;
 import io.omnisql.node.sql.ReplicatedStatement;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.omnisql.node.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.Limits;
 import io.omnisql.node.gateway.AppliedResult;
 import io.omnisql.node.pgclient.PostgresSession;
+import io.omnisql.node.settings.Limits;
 import io.omnisql.node.sql.ReplicatedCommand;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.Entry;

@@ -154,7 +154,7 @@ final class TestNode {
                     "-XX:+ExitOnOutOfMemoryError",
                     "-Djava.io.tmpdir=" + temporary,
                     "-XX:MetaspaceSize=128m", // Avoids full collections during the start.
-"-XX:TieredStopAtLevel=1", // Most nodes end before the optimising compiler pays off.
+                    "-XX:TieredStopAtLevel=1", // Most nodes end before the optimising compiler pays off.
                     "-jar",
                     JAR.toString());
             builder.environment().putAll(settings);

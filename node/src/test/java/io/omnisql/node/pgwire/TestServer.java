@@ -1,11 +1,11 @@
 package io.omnisql.node.pgwire;
 
-import io.omnisql.node.EventLoops;
 import io.omnisql.node.gateway.ReadLevel;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.pgclient.PostgresSession;
 import io.omnisql.node.postgres.LoginVerifiers;
 import io.omnisql.node.postgres.TestPostgres;
+import io.omnisql.node.runtime.EventLoops;
 import io.omnisql.testing.FreePorts;
 import io.vertx.core.Vertx;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.omnisql.node.transaction;
 
-import io.omnisql.node.sql.RequestId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.gateway.AppliedResult;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.gateway.WriteOutcome;
 import io.omnisql.node.sql.ReplicatedCommand;
+import io.omnisql.node.sql.RequestId;
 import io.omnisql.node.transaction.TransactionEntry.EpochChange;
 import io.omnisql.omnipaxos.NodeId;
 import java.time.Duration;

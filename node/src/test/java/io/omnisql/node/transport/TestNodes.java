@@ -1,7 +1,7 @@
 package io.omnisql.node.transport;
 
-import io.omnisql.node.EventLoops;
 import io.omnisql.node.gateway.PeerCalls;
+import io.omnisql.node.runtime.EventLoops;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.testing.FreePorts;
 import io.vertx.core.Vertx;

@@ -1,0 +1,3 @@
+/** Executes reads for clients that have no PostgreSQL session on this node. */
+@org.jspecify.annotations.NullMarked
+package io.omnisql.node.read;

@@ -1,0 +1,95 @@
+package io.omnisql.node.runtime;
+
+import io.omnisql.node.apply.CancellationVote;
+import io.omnisql.node.postgres.PostgresParameters;
+import io.omnisql.node.replica.TrimPolicy;
+import io.omnisql.node.settings.Limits;
+import io.omnisql.node.settings.NodeConfig;
+import io.omnisql.node.snapshot.Snapshots;
+import io.omnisql.omnipaxos.Settings;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * The validated settings of the node's components. They are checked before the node writes to disk, because a formatted folder or a new
+ * cluster would keep wrong settings.
+ *
+ * @param firstRole of a new cluster
+ * @param postgresParameters PostgreSQL's own settings
+ * @param trimPolicy which entries the log keeps
+ * @param snapshotRateKib maximum rate at which a snapshot is taken and sent, in KiB/s
+ * @param protocol settings of the protocol core, with the default priority
+ * @param tick interval between two ticks of the protocol
+ * @param executionMax maximum time PostgreSQL may execute a write before all members cancel it
+ */
+record ComponentSettings(
+        FirstRole firstRole,
+        Map<String, String> postgresParameters,
+        TrimPolicy trimPolicy,
+        int snapshotRateKib,
+        Settings protocol,
+        Duration tick,
+        Duration executionMax) {
+    private static final long LOG_RETAINED_BYTES_MIN = 1 << 20;
+    private static final long LOG_SLACK_ENTRIES = 10_000;
+
+    /** Throws {@link IllegalArgumentException} with the key's name if a setting is invalid. */
+    static ComponentSettings of(NodeConfig config) {
+        NodePostgres.check(config.postgres());
+        return new ComponentSettings(
+                FirstRole.of(config),
+                PostgresParameters.checked(config.postgres().parameters()),
+                trimPolicy(config.log()),
+                Snapshots.Parts.checkedRate(config.snapshot().rateKib()),
+                protocol(config.timing()),
+                tick(config.timing()),
+                CancellationVote.checkedExecutionMax(config.sql().executionMax()));
+    }
+
+    private static TrimPolicy trimPolicy(NodeConfig.Log log) {
+        long bytes = log.retainedBytes();
+        if (bytes < LOG_RETAINED_BYTES_MIN) {
+            throw new IllegalArgumentException(
+                    "omnisql.log.retained-bytes: " + bytes + " is less than " + LOG_RETAINED_BYTES_MIN);
+        }
+        return new TrimPolicy(bytes, LOG_SLACK_ENTRIES);
+    }
+
+    private static Settings protocol(NodeConfig.Timing timing) {
+        Settings defaults = Settings.defaults();
+        return new Settings(
+                defaults.priority(),
+                positive("election-timeout-ticks", timing.electionTimeoutTicks()),
+                positive("resend-ticks", timing.resendTicks()),
+                defaults.retainedBytes(),
+                defaults.catchUpEntriesMax(),
+                defaults.proposalsInFlightMax(),
+                Limits.shareOfHeap(defaults.undecidedBytesMax()));
+    }
+
+    private static int positive(String key, int ticks) {
+        if (ticks <= 0) {
+            throw new IllegalArgumentException("omnisql.timing." + key + ": " + ticks + " is not positive");
+        }
+        return ticks;
+    }
+
+    private static Duration tick(NodeConfig.Timing timing) {
+        if (!timing.tick().isPositive()) {
+            throw new IllegalArgumentException("omnisql.timing.tick: " + timing.tick() + " is not positive");
+        }
+        return timing.tick();
+    }
+
+    /** The settings of the protocol core for a member with this priority. */
+    Settings protocol(int priority) {
+        return new Settings(
+                priority,
+                protocol.electionTimeoutTicks(),
+                protocol.resendTicks(),
+                protocol.retainedBytes(),
+                protocol.catchUpEntriesMax(),
+                protocol.proposalsInFlightMax(),
+                protocol.undecidedBytesMax());
+    }
+}

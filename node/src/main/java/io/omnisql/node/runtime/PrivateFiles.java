@@ -1,0 +1,83 @@
+package io.omnisql.node.runtime;
+
+import java.io.IOException;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * Denies other users of the machine access to the node's files: the log contains clients' data and the verifiers of their passwords.
+ */
+public final class PrivateFiles {
+    private static final int OTHERS_RIGHTS = 0077;
+    private static final Set<PosixFilePermission> OWNERS = EnumSet.of(
+            PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
+
+    private PrivateFiles() {}
+
+    /**
+     * Sets the umask: from now on new files and folders of this process are accessible only to its user, unless their permissions are
+     * set explicitly.
+     */
+    @SuppressWarnings("restricted") // Java has no API for the umask.
+    public static void byDefault() {
+        Linker linker = Linker.nativeLinker();
+        var umask = linker.downcallHandle(
+                linker.defaultLookup().findOrThrow("umask"),
+                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+        try {
+            int _ = (int) umask.invokeExact(OTHERS_RIGHTS);
+        } catch (Throwable e) { // umask cannot fail.
+            throw new IllegalStateException("The permissions of new files cannot be chosen", e);
+        }
+    }
+
+    /**
+     * Creates the data folder, or removes the permissions of other users from an existing one and its files; earlier versions did not
+     * restrict them. Skips files of other owners: PostgreSQL's files, if the node runs as root.
+     */
+    static void close(Path dataFolder) throws IOException {
+        Files.createDirectories(dataFolder);
+        int self = owner(dataFolder);
+        Files.walkFileTree(dataFolder, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes ignored) throws IOException {
+                if (owner(folder) != self) {
+                    return FileVisitResult.SKIP_SUBTREE;
+                }
+                restrict(folder);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                if (attributes.isRegularFile() && owner(file) == self) {
+                    restrict(file);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+
+    private static int owner(Path path) throws IOException {
+        return (int) Files.getAttribute(path, "unix:uid");
+    }
+
+    private static void restrict(Path path) throws IOException {
+        Set<PosixFilePermission> permissions =
+                Files.readAttributes(path, PosixFileAttributes.class).permissions();
+        if (!OWNERS.containsAll(permissions)) {
+            permissions.retainAll(OWNERS);
+            Files.setPosixFilePermissions(path, permissions);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.omnisql.node.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.omnisql.node.settings.TestConfig;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ComponentSettingsTest {
+    @ParameterizedTest
+    @CsvSource({
+        "omnisql.bootstrap.role, omnisql",
+        "omnisql.postgres.parameters.fsync, off",
+        "omnisql.log.retained-bytes, 1",
+        "omnisql.snapshot.rate-kib, 1",
+        "omnisql.timing.election-timeout-ticks, 0",
+        "omnisql.timing.resend-ticks, -1",
+        "omnisql.timing.tick, 0ms",
+        "omnisql.sql.execution-max, 1s"
+    })
+    void refusesInvalidValuesWithTheirKey(String key, String value) {
+        assertThatThrownBy(() -> ComponentSettings.of(TestConfig.of(Map.of(key, value))))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith(key + ": ");
+    }
+
+    @Test
+    void externalPostgresNeedsItsFolders() {
+        assertThatThrownBy(() -> ComponentSettings.of(TestConfig.of(Map.of("omnisql.postgres.mode", "external"))))
+                .hasMessageStartingWith("omnisql.postgres.control-folder: ");
+        assertThatThrownBy(() -> ComponentSettings.of(TestConfig.of(
+                        Map.of("omnisql.postgres.mode", "external", "omnisql.postgres.control-folder", "/control"))))
+                .hasMessageStartingWith("omnisql.postgres.socket-folder: ");
+    }
+
+    @Test
+    void missingSettingsHaveDefaults() {
+        ComponentSettings settings =
+                ComponentSettings.of(TestConfig.of(Map.of("omnisql.postgres.parameters.work_mem", "8MB")));
+
+        assertThat(settings.postgresParameters()).isEqualTo(Map.of("work_mem", "8MB"));
+        assertThat(settings.tick()).isEqualTo(Duration.ofMillis(50));
+        assertThat(settings.protocol().priority()).isZero();
+        assertThat(settings.protocol(7).priority()).isEqualTo(7);
+    }
+}
