@@ -65,6 +65,8 @@
     <test.excludedGroups>benchmark</test.excludedGroups>
     <!-- Most tests end before the optimising compiler pays off. -->
     <test.jvmArguments>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvmArguments>
+    <!-- Tests wait for timeouts and for other processes much of the time, so two classes run at once. At most 4: see FreePorts. -->
+    <forkCount>2</forkCount>
     <argLine/>
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>

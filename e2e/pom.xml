@@ -12,6 +12,8 @@
   <description>Promises on a real Kubernetes cluster, kept or broken as seen by psql, JDBC and the Kubernetes API.</description>
 
   <properties>
+    <!-- The tests share one Kubernetes cluster. -->
+    <forkCount>1</forkCount>
     <!-- They need a cluster and images: ./run-tests.sh e2e. -->
     <e2e.skip>true</e2e.skip>
     <!-- Tests with this tag are left out; none leaves nothing out. -->

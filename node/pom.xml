@@ -11,11 +11,6 @@
   <name>OmniSQL :: Node</name>
   <description>One node: PostgreSQL's wire protocol in front, the replica in the middle, a PostgreSQL of its own behind.</description>
 
-  <properties>
-    <!-- Tests wait for timeouts and for other processes much of the time, so two classes run at once. At most 4: see FreePorts. -->
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.omnisql</groupId>

@@ -11,6 +11,11 @@
   <name>OmniSQL :: OmniPaxos</name>
   <description>The protocol, pure and deterministic: no clock, no thread, no chance, no file.</description>
 
+  <properties>
+    <!-- The simulator runs long enough for the optimising compiler. -->
+    <test.jvmArguments>-XX:+UseSerialGC</test.jvmArguments>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
