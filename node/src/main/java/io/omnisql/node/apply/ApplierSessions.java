@@ -20,6 +20,10 @@ final class ApplierSessions implements AutoCloseable {
     private static final Duration OPEN_MAX = Duration.ofSeconds(10);
     private static final Map<String, String> OPTIONS = Map.ofEntries(
             Map.entry("synchronous_commit", "off"),
+            Map.entry("role", "none"),
+            Map.entry("local_preload_libraries", ""),
+            Map.entry("debug_print_plan", "off"),
+            Map.entry("log_parameter_max_length_on_error", "0"),
             Map.entry("jit", "off"),
             Map.entry("synchronize_seqscans", "off"),
             Map.entry("max_parallel_workers_per_gather", "0"),

@@ -12,6 +12,7 @@ import io.omnisql.node.pgprotocol.FrontendMessage.Parse;
 import io.omnisql.node.pgprotocol.FrontendMessage.Sync;
 import io.omnisql.node.pgprotocol.FrontendMessage.Target;
 import io.omnisql.node.pgprotocol.Piece;
+import io.omnisql.node.transaction.TransactionSession;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
@@ -28,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class HiddenCall {
     /** The name of the statement and the portal. No client uses it, so the client's unnamed statement and portal stay unchanged. */
     private static final String NAME = "omnisql.call";
-
-    /** Otherwise PostgreSQL's errors could show the parameters, which include secrets of the node, to the client. */
-    private static final String HIDE_PARAMETERS = "SET LOCAL log_parameter_max_length_on_error = 0";
 
     private final BackendLink backend;
     private final boolean endsUnit;
@@ -121,7 +119,7 @@ final class HiddenCall {
 
     private void execute(String sql, List<Integer> types, List<@Nullable String> values) {
         if (!values.isEmpty()) {
-            executeOnce(HIDE_PARAMETERS, List.of(), new ArrayList<>());
+            TransactionSession.HIDE_PARAMETERS.forEach(setting -> executeOnce(setting, List.of(), new ArrayList<>()));
         }
         executeOnce(sql, types, texts(values));
     }

@@ -26,12 +26,15 @@ final class ReplayCalls {
      */
     private static final String HIDE_PARAMETERS = "SET LOCAL log_parameter_max_length_on_error = 0";
 
+    /** Follows a client's code at once. That code may have changed settings, such as the encoding in which PostgreSQL reads the next call. */
+    private static final String RESET_SETTINGS = "RESET ALL";
+
     private final PostgresSession session;
     private final byte[] token;
     private static final Statements NOTHING = new Statements();
 
     private final List<Statements> sent = new ArrayList<>();
-    private boolean hasCalledClients;
+
     private boolean hasDeferred;
 
     ReplayCalls(PostgresSession session, byte[] token) {
@@ -50,7 +53,9 @@ final class ReplayCalls {
         hasDeferred = true;
         String function = protection == Protection.AS_OWNER ? "replay_as_owner" : "replay_unchecked";
         call("SELECT omnisql." + function + "($1, $2, $3, $4, $5)", statements, table.knownUntil(), table.id());
-        hasCalledClients |= protection == Protection.AS_OWNER;
+        if (protection == Protection.AS_OWNER) {
+            control(RESET_SETTINGS);
+        }
     }
 
     /**
@@ -61,6 +66,7 @@ final class ReplayCalls {
         if (hasDeferred) {
             hasDeferred = false;
             control("SET CONSTRAINTS ALL IMMEDIATE");
+            control(RESET_SETTINGS);
             execute(slots);
         }
     }
@@ -70,10 +76,7 @@ final class ReplayCalls {
         if (sent.isEmpty()) {
             return;
         }
-        if (hasCalledClients) {
-            control("RESET ALL"); // Their functions may have changed settings of the session.
-        }
-        hasCalledClients = false;
+
         session.out().sync();
         int completed = 0;
         PostgresError error = null;

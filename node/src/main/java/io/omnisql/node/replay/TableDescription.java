@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,10 +53,21 @@ record TableDescription(
      *
      * @param type the type's name in SQL; for a domain, its base type
      * @param isAlwaysIdentity GENERATED ALWAYS AS IDENTITY
-     * @param equality the operator by which an index finds equal values; null if no index has the column
+     * @param equality the operator by which an index finds equal values, or its function; null if no index has the column
      */
     record ColumnDescription(
-            String type, boolean isAlwaysIdentity, @Nullable String equality) {}
+            String type, boolean isAlwaysIdentity, @Nullable String equality) {
+        /**
+         * Compares the column with a value of its base type. A domain is cast to that type: PostgreSQL might otherwise find no operator, or
+         * one of a client.
+         */
+        String isEqual(String column, String value) {
+            String left = column + "::" + type;
+            return Objects.requireNonNull(equality).startsWith("OPERATOR(")
+                    ? left + " " + equality + " " + value
+                    : equality + "(" + left + ", " + value + ")";
+        }
+    }
 
     /** Reads the description; null if there is no such table. */
     static @Nullable TableDescription read(PostgresSession session, String schema, String table) throws IOException {

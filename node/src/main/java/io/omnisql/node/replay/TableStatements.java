@@ -267,10 +267,9 @@ final class TableStatements {
             return column + " IS NOT DISTINCT FROM NULL"; // IS NULL is also true for a row of nothing but NULLs.
         }
         String literal = literal(text);
-        String equality = column(i).equality();
-        String byIndex = equality == null
+        String byIndex = column(i).equality() == null
                 ? ""
-                : column + " " + equality + " " + literal + "::" + column(i).type() + " AND ";
+                : column(i).isEqual(column, literal + "::" + column(i).type()) + " AND ";
         String notNull = text.text().isEmpty() ? column + " IS DISTINCT FROM NULL AND " : "";
         return byIndex + notNull + "pg_catalog.format('%s', " + column
                 + ") COLLATE pg_catalog.\"C\" OPERATOR(pg_catalog.=) " + literal;
@@ -284,8 +283,10 @@ final class TableStatements {
         return SqlText.list(
                 key,
                 " AND ",
-                i -> identifier(i) + " " + column(i).equality() + " " + literal(row.get(i)) + "::"
-                        + column(i).type());
+                i -> column(i)
+                        .isEqual(
+                                identifier(i),
+                                literal(row.get(i)) + "::" + column(i).type()));
     }
 
     private String assignments(List<Integer> set) {
@@ -303,8 +304,7 @@ final class TableStatements {
         for (int i = 0; i < columns.size(); i++) {
             names.add("c" + i);
             if (i < key.size()) {
-                conditions.add(
-                        "t." + identifier(key.get(i)) + " " + column(key.get(i)).equality() + " v.c" + i);
+                conditions.add(column(key.get(i)).isEqual("t." + identifier(key.get(i)), "v.c" + i));
             }
         }
         return ") AS v (" + String.join(", ", names) + ") WHERE " + String.join(" AND ", conditions);

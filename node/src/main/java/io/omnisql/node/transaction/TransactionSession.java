@@ -15,6 +15,10 @@ public interface TransactionSession {
     /** The names of all prepared transactions of the node begin with this. */
     String PREPARED_PREFIX = "omnisql_";
 
+    /** Statements that keep parameters out of PostgreSQL's errors and its log, whatever the client has set. Some are secrets of the node. */
+    List<String> HIDE_PARAMETERS =
+            List.of("SET LOCAL log_parameter_max_length_on_error = 0", "SET LOCAL debug_print_plan = off");
+
     /** The limit for a session to commit a decided transaction. After it, the applier starts again. */
     Duration COMMIT_MAX = Duration.ofSeconds(30);
 

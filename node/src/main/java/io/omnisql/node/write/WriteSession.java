@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * log, the applier's thread uses it.
  */
 final class WriteSession implements TransactionSession {
-    /** Keeps parameters out of PostgreSQL's errors, which the client gets: some parameters are secrets of the node. */
-    private static final String HIDE_PARAMETERS = "SET LOCAL log_parameter_max_length_on_error = 0";
 
     private static final SqlError CANCELLED = SqlError.of("57014", "canceling statement due to user request");
 
@@ -164,7 +162,7 @@ final class WriteSession implements TransactionSession {
         String sql = effect.sql();
         if (effect.kind() == StatementEffect.Kind.DEFINES) {
             sql = loggable.apply(effect.sql());
-            session.execute(HIDE_PARAMETERS);
+            session.execute(String.join(";", HIDE_PARAMETERS));
             session.rows(DdlAnnouncement.SQL, bytea(token), sql);
         }
         return statements.execute(sql, statement.parameters(), statement.resultFormats(), bytesMax);
@@ -238,7 +236,7 @@ final class WriteSession implements TransactionSession {
                 return CompletableFuture.completedFuture(new Prepared.Failed(ended));
             }
             session.execute("SET CONSTRAINTS ALL IMMEDIATE");
-            session.execute(HIDE_PARAMETERS);
+            session.execute(String.join(";", HIDE_PARAMETERS));
             List<@Nullable String[]> rows =
                     session.rows("SELECT * FROM omnisql.prepare_commit($1, $2)", bytea(token), Long.toString(fence));
             String name = null;

@@ -44,13 +44,13 @@ $$;
 -- is missing may also have been dropped by another node shortly before, so it counts only if this session has deleted something.
 CREATE OR REPLACE FUNCTION omnisql.role_definitions(client name) RETURNS TABLE (place int, sql text, names text[])
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
-    SELECT 1, format('DO $omnisql$ BEGIN IF pg_catalog.to_regrole(%L) IS NOT NULL AND pg_catalog.to_regrole(%L) IS NULL THEN'
-               ' ALTER ROLE %I RENAME TO %I; END IF; END $omnisql$', quote_ident(k.name), quote_ident(a.rolname), k.name, a.rolname),
+    SELECT 1, 'DO ' || quote_literal(format('BEGIN IF pg_catalog.to_regrole(%L) IS NOT NULL AND pg_catalog.to_regrole(%L) IS NULL THEN'
+               ' ALTER ROLE %I RENAME TO %I; END IF; END', quote_ident(k.name), quote_ident(a.rolname), k.name, a.rolname)),
            ARRAY[k.name, a.rolname]::text[]
     FROM omnisql.known_roles k JOIN pg_authid a ON a.oid = k.id WHERE k.name <> a.rolname AND omnisql.is_own(a.xmin)
     UNION ALL
-    SELECT 2, format('DO $omnisql$ BEGIN IF pg_catalog.to_regrole(%L) IS NULL THEN CREATE ROLE %I; END IF; ALTER ROLE %2$I WITH %s; END $omnisql$',
-               quote_ident(a.rolname), a.rolname, omnisql.role_options(a, client)), ARRAY[a.rolname]::text[]
+    SELECT 2, 'DO ' || quote_literal(format('BEGIN IF pg_catalog.to_regrole(%L) IS NULL THEN CREATE ROLE %I; END IF; ALTER ROLE %2$I WITH %s; END',
+               quote_ident(a.rolname), a.rolname, omnisql.role_options(a, client))), ARRAY[a.rolname]::text[]
     FROM pg_authid a WHERE omnisql.is_own(a.xmin)
     UNION ALL
     SELECT 3, format('GRANT %I TO %I WITH ADMIN %s, INHERIT %s, SET %s', r.rolname, g.rolname,

@@ -46,45 +46,48 @@ $$;
 CREATE OR REPLACE FUNCTION omnisql.node_tree(tree text, nothing text) RETURNS pg_node_tree LANGUAGE internal IMMUTABLE STRICT AS 'textcat';
 REVOKE ALL ON FUNCTION omnisql.node_tree(text, text) FROM PUBLIC;
 
--- Whether a stored expression gives the same on every node and calls no client's code: PostgreSQL's own immutable functions only. The
--- text of a node tree names functions by their ids; constants in it are numbers, so no client can write what looks like a function.
+-- Whether evaluating or simplifying a stored expression may call a client's code. The text of a node tree names objects by their ids; constants
+-- in it are numbers, so no client can write what looks like an object. The expression is safe only if it has none of these:
+--   * a function that a client could have written;
+--   * a client's operator, which the planner may replace by its negator or commutator;
+--   * a new value of a client's type other than an enum: domains have constraints, ranges have functions, and other types may contain both.
+CREATE OR REPLACE FUNCTION omnisql.calls_clients_code(expression text) RETURNS boolean
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT EXISTS (
+        SELECT FROM regexp_matches(expression, ' :(funcid|opfuncid|opno|(?!vartype)\w*type(?:id)?) (\d+)', 'g') AS used (field)
+        WHERE field[2]::oid >= 16384 AND NOT CASE
+            WHEN field[1] LIKE '%funcid' THEN EXISTS (SELECT FROM pg_proc p WHERE p.oid = field[2]::oid AND p.prolang IN (12, 13))
+            WHEN field[1] = 'opno' THEN EXISTS (
+                SELECT FROM pg_operator o JOIN pg_roles r ON r.oid = o.oprowner WHERE o.oid = field[2]::oid AND r.rolsuper)
+            ELSE EXISTS (
+                SELECT FROM pg_type t LEFT JOIN pg_type element ON element.oid = t.typelem
+                WHERE t.oid = field[2]::oid AND coalesce(element.typtype, t.typtype) IN ('b', 'e')) END)
+$$;
+
+-- Whether a stored expression has the same value on every node and calls no client's code.
 CREATE OR REPLACE FUNCTION omnisql.is_repeatable(expression text) RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT expression !~ '\{(SQLVALUEFUNCTION|COERCEVIAIO|COERCETODOMAIN|ROWCOMPARE|NEXTVALUEEXPR) ' AND NOT EXISTS (
+    SELECT expression !~ '\{(SQLVALUEFUNCTION|COERCEVIAIO|COERCETODOMAIN|ROWCOMPAREEXPR|NEXTVALUEEXPR) ' AND NOT EXISTS (
         SELECT FROM regexp_matches(expression, ' :(?:funcid|opfuncid) (\d+)', 'g') AS called (ids)
         LEFT JOIN pg_proc p ON p.oid = called.ids[1]::oid AND p.provolatile = 'i' AND p.prolang IN (12, 13)
-        WHERE p.oid IS NULL)
+        WHERE p.oid IS NULL) AND NOT omnisql.calls_clients_code(expression)
 $$;
 
--- Whether a function or operator is written in a language in which clients can write.
-CREATE OR REPLACE FUNCTION omnisql.is_clients_code(class oid, object oid) RETURNS boolean
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT CASE class
-        WHEN 'pg_proc'::regclass THEN (SELECT prolang NOT IN (12, 13) FROM pg_proc WHERE oid = object)
-        WHEN 'pg_operator'::regclass THEN
-            (SELECT prolang NOT IN (12, 13) FROM pg_operator o JOIN pg_proc p ON p.oid = o.oprcode WHERE o.oid = object)
-        WHEN 'pg_type'::regclass THEN (SELECT typtype = 'd' FROM pg_type WHERE oid = object)
-        ELSE false END
-$$;
-
--- Whether changing a row evaluates clients' functions in indexes, generated columns, partition keys or range types.
+-- Whether changing a row may call a client's code in indexes, statistics, generated columns, partition keys or range types.
 CREATE OR REPLACE FUNCTION omnisql.runs_clients_code(target oid) RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT EXISTS (
-        SELECT FROM pg_depend d JOIN pg_index i ON d.classid = 'pg_class'::regclass AND d.objid = i.indexrelid
-        WHERE i.indrelid = target AND omnisql.is_clients_code(d.refclassid, d.refobjid)
-    ) OR EXISTS (
-        SELECT FROM pg_depend d JOIN pg_attrdef e ON d.classid = 'pg_attrdef'::regclass AND d.objid = e.oid
-        JOIN pg_attribute a ON a.attrelid = e.adrelid AND a.attnum = e.adnum
-        WHERE e.adrelid = target AND a.attgenerated <> '' AND omnisql.is_clients_code(d.refclassid, d.refobjid)
-    ) OR EXISTS (
-        SELECT FROM pg_partition_ancestors(target) AS ancestor (id)
-        JOIN pg_depend d ON d.classid = 'pg_class'::regclass AND d.objid = ancestor.id
-        WHERE d.refclassid <> 'pg_type'::regclass AND omnisql.is_clients_code(d.refclassid, d.refobjid)
+        SELECT FROM (
+            SELECT concat(indexprs, indpred) FROM pg_index WHERE indrelid = target
+            UNION ALL SELECT stxexprs::text FROM pg_statistic_ext WHERE stxrelid = target
+            UNION ALL SELECT partexprs::text FROM pg_partitioned_table WHERE partrelid IN (SELECT pg_partition_ancestors(target))
+            UNION ALL SELECT adbin::text FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
+                      WHERE adrelid = target AND attgenerated <> ''
+            OFFSET 0) AS stored (expression) -- OFFSET: so that the expressions of other tables are not examined.
+        WHERE omnisql.calls_clients_code(expression)
     ) OR EXISTS (
         SELECT FROM omnisql.types_within(target) AS type (id) JOIN pg_range r ON type.id IN (r.rngtypid, r.rngmultitypid)
-        WHERE omnisql.is_clients_code('pg_proc'::regclass, r.rngsubdiff)
-           OR omnisql.is_clients_code('pg_proc'::regclass, r.rngcanonical))
+        JOIN pg_proc p ON p.oid IN (r.rngsubdiff, r.rngcanonical) WHERE p.prolang NOT IN (12, 13))
 $$;
 
 -- What the node must know to write statements for a table: one row for each column, or a single one without a column.
@@ -108,7 +111,11 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
             SELECT a.atttypid UNION SELECT typbasetype FROM bases JOIN pg_type t ON t.oid = bases.id WHERE typbasetype <> 0)
         SELECT bases.id FROM bases JOIN pg_type t ON t.oid = bases.id WHERE t.typtype <> 'd') base ON true
     LEFT JOIN LATERAL (
-        SELECT format('OPERATOR(%I.%s)', n.nspname, o.oprname) AS operator
+        -- With an implicit cast of a client, the name of an operator for all enums, arrays or ranges is ambiguous. Its function is not.
+        SELECT CASE WHEN p.opcintype <> base.id AND EXISTS (
+                        SELECT FROM pg_cast k WHERE k.castsource >= 16384 AND k.castsource = base.id AND k.castcontext = 'i')
+                    AND n.nspname = 'pg_catalog' THEN 'pg_catalog.' || o.oprcode
+                    ELSE format('OPERATOR(%I.%s)', n.nspname, o.oprname) END AS operator
         FROM pg_index i CROSS JOIN LATERAL unnest(i.indkey, i.indclass) AS key (attnum, opclass)
         JOIN pg_opclass p ON p.oid = key.opclass
         JOIN pg_am m ON m.oid = p.opcmethod AND m.amname = 'btree'
@@ -126,7 +133,7 @@ $$;
 CREATE OR REPLACE FUNCTION omnisql.execute_each(statements text[], counts int[]) RETURNS void
 LANGUAGE plpgsql AS $$
 DECLARE
-    statement text;
+    statement pg_catalog.text;
     affected bigint;
     place int := 0;
 BEGIN
@@ -208,11 +215,12 @@ DECLARE
 BEGIN
     PERFORM omnisql.require_token(token, known_until);
     SELECT c.relowner::regrole AS owner, c.relacl AS privileges, c.relforcerowsecurity AS forces_security, n.nspname AS schema,
-        NOT has_schema_privilege(c.relowner, n.oid, 'USAGE') AS needs_usage
+        CASE WHEN NOT has_schema_privilege(c.relowner, n.oid, 'USAGE')
+             THEN format('REVOKE USAGE ON SCHEMA %I FROM %s', n.nspname, c.relowner::regrole) END AS revocation
     INTO STRICT before FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = target;
     PERFORM omnisql.suspend_checks(target);
     UPDATE pg_class SET relacl = NULL, relforcerowsecurity = false WHERE oid = target;
-    IF before.needs_usage THEN
+    IF before.revocation IS NOT NULL THEN
         EXECUTE format('GRANT USAGE ON SCHEMA %I TO %s', before.schema, before.owner);
     END IF;
     -- Clients' functions may count on the search path of ordinary sessions.
@@ -221,8 +229,8 @@ BEGIN
     EXECUTE format('ALTER FUNCTION omnisql.replay_by_owner OWNER TO %s', before.owner);
     REVOKE ALL ON FUNCTION omnisql.replay_by_owner FROM PUBLIC;
     PERFORM omnisql.replay_by_owner(statements, counts);
-    PERFORM omnisql.end_replay_as_owner(target, before.privileges, before.forces_security,
-        CASE WHEN before.needs_usage THEN format('REVOKE USAGE ON SCHEMA %I FROM %s', before.schema, before.owner) END);
+    -- The client's code may have changed the search path: from here on every name needs its schema.
+    PERFORM omnisql.end_replay_as_owner(target, before.privileges, before.forces_security, before.revocation);
 END $$;
 
 -- Has settings of its own, because a client's function may have changed those of its caller (RESET ALL).

@@ -15,6 +15,15 @@ DELETE FROM pg_init_privs i USING members m WHERE (i.classoid, i.objoid) = (m.cl
 CREATE SCHEMA IF NOT EXISTS omnisql;
 GRANT USAGE ON SCHEMA omnisql TO PUBLIC;
 
+-- The validator compiles a function with the caller's search path and keeps the result for the session. Variables in the node's functions could
+-- then have a client's domains, whose constraints would run as superuser. CREATE FUNCTION does not need the right. The row in pg_init_privs keeps
+-- the change out of dumps.
+REVOKE ALL ON FUNCTION pg_catalog.plpgsql_validator(oid) FROM PUBLIC;
+INSERT INTO pg_init_privs (objoid, classoid, objsubid, privtype, initprivs)
+SELECT p.oid, p.tableoid, 0, 'e', p.proacl FROM pg_proc p
+WHERE p.oid = 'pg_catalog.plpgsql_validator(oid)'::regprocedure
+  AND NOT EXISTS (SELECT FROM pg_init_privs i WHERE (i.objoid, i.classoid) = (p.oid, p.tableoid));
+
 -- Moves one of PostgreSQL's own functions to the schema omnisql, so that a new function can take its place. It cannot be replaced where it is:
 -- PostgreSQL calls its own functions by their object ids.
 CREATE OR REPLACE FUNCTION omnisql.move_function(signature text) RETURNS void

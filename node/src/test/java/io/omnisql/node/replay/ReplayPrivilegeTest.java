@@ -2,12 +2,16 @@ package io.omnisql.node.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.changes.Table;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rule R11: no client code runs with superuser rights while changes are applied. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -45,7 +49,11 @@ class ReplayPrivilegeTest {
                 "CREATE TABLE log (what text)",
                 "CREATE FUNCTION attempts(int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN"
                         + " INSERT INTO log VALUES (current_user);\n" + attempts + " RETURN $1; END $$",
-                immutable("escape", "attempts"));
+                immutable("escape", "attempts"),
+                "CREATE EXTENSION hstore",
+                "CREATE FUNCTION guard(int, int) RETURNS boolean IMMUTABLE LANGUAGE plpgsql AS"
+                        + " $$ BEGIN ASSERT current_user <> 'omnisql_system', 'client code runs as superuser'; RETURN true; END $$",
+                "CREATE DOMAIN guarded AS int CHECK (guard(VALUE, 0))");
     }
 
     @AfterAll
@@ -74,6 +82,82 @@ class ReplayPrivilegeTest {
                 "CREATE TABLE p (a int) PARTITION BY LIST (escape(a)); CREATE TABLE t PARTITION OF p FOR VALUES IN (1,"
                         + " 2)",
                 "t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE TABLE t (a int); CREATE STATISTICS ON (a + guard(1, 1)::int) FROM t",
+                "CREATE TABLE p (a int) PARTITION BY RANGE ((a::guarded)); CREATE TABLE t PARTITION OF p FOR VALUES FROM (0) TO (999)",
+                "CREATE FUNCTION distance(int, int) RETURNS float8 IMMUTABLE RETURN guard($1, $2)::int;"
+                        + " CREATE TYPE span AS RANGE (subtype = int, subtype_diff = distance);"
+                        + " CREATE TABLE t (a int); CREATE INDEX ON t USING gist (span(a, a + 1))",
+                "CREATE TYPE holder AS (x guarded); CREATE TABLE t (a int CHECK (populate_record(NULL::holder, 'x=>1') IS NOT NULL))",
+                "CREATE OPERATOR !== (LEFTARG = int, RIGHTARG = int, FUNCTION = guard);"
+                        + " CREATE OPERATOR === (LEFTARG = int, RIGHTARG = int, FUNCTION = int4eq, NEGATOR = !==);"
+                        + " CREATE TABLE t (a int CHECK (NOT a === 0))"
+            })
+    void codeThatIsCalledIndirectlyDoesNotRunAsSuperuser(String definition) throws Exception {
+        node.owned("DROP TABLE IF EXISTS t, p", definition);
+        ChangesBuilder changes = new ChangesBuilder().full("t", "a");
+        IntStream.rangeClosed(1, 500).forEach(row -> changes.insert(Integer.toString(row)));
+
+        node.apply(changes.delete("1"));
+
+        assertThat(node.owner.single("SELECT count(*) FROM t")).isEqualTo("499");
+    }
+
+    @Test
+    void commonIndexesNeedNoChangeOfTheRole() throws Exception {
+        node.owned(
+                "DROP TABLE IF EXISTS t, p",
+                "CREATE TYPE state AS ENUM ('new', 'old')",
+                "CREATE TABLE t (a guarded, j jsonb, s state, h hstore)",
+                "CREATE INDEX ON t (abs(a), ((j ->> 'n')::int), (h -> 'n')) WHERE s IN ('new', 'old')");
+
+        assertThat(node.value("SELECT omnisql.runs_clients_code('t'::regclass)"))
+                .isEqualTo("f");
+    }
+
+    @Test
+    void keysAreComparedWithoutCastsOfAClient() throws Exception {
+        node.owned(
+                "DROP TABLE IF EXISTS t, p",
+                "CREATE TYPE letter AS ENUM ('a', 'b', 'c'); CREATE DOMAIN initial AS letter",
+                "CREATE TABLE t (a initial PRIMARY KEY)");
+        node.apply(new ChangesBuilder()
+                .keyed("t", "a")
+                .insert("a")
+                .insert("b")
+                .insert("c")
+                .delete("a"));
+        node.owned(
+                "CREATE FUNCTION spelled(letter) RETURNS text RETURN guard(1, 1)::text",
+                "CREATE CAST (letter AS text) WITH FUNCTION spelled AS IMPLICIT");
+
+        node.apply(new ChangesBuilder().keyed("t", "a").delete("b").delete("c"));
+
+        assertThat(node.rows("t")).isEmpty();
+    }
+
+    @Test
+    void settingsOfAClientsFunctionEndWithItsTable() throws Exception {
+        node.owned(
+                "CREATE FUNCTION change_settings(int) RETURNS text IMMUTABLE"
+                        + " RETURN set_config('search_path', 'public', false) || set_config('client_encoding', 'LATIN1', false)",
+                "CREATE FUNCTION format(text, name, regrole) RETURNS text RETURN 'SELECT ' || guard(1, 1)",
+                "CREATE SCHEMA unusable; CREATE TABLE unusable.t (a int); CREATE INDEX ON unusable.t (change_settings(a))",
+                "REVOKE USAGE ON SCHEMA unusable FROM owner",
+                "CREATE TABLE following (a text CHECK (now() IS NOT NULL))");
+        var first = new Table("unusable", "t", Table.Identity.FULL, List.of(new Table.Column("a", true)));
+
+        node.apply(new ChangesBuilder()
+                .of(first)
+                .insert("1")
+                .full("following", "a")
+                .insert("é"));
+
+        assertThat(node.rows("following")).containsExactly("(é)");
     }
 
     @Test
@@ -158,11 +242,7 @@ class ReplayPrivilegeTest {
         String catalog = "SELECT concat(relacl, relforcerowsecurity, relchecks, has_schema_privilege('owner', 'closed',"
                 + " 'USAGE')) FROM pg_class WHERE oid = 'closed.t'::regclass";
         String before = node.value(catalog);
-        var table = new io.omnisql.node.changes.Table(
-                "closed",
-                "t",
-                io.omnisql.node.changes.Table.Identity.KEY,
-                List.of(new io.omnisql.node.changes.Table.Column("a", true)));
+        var table = new Table("closed", "t", Table.Identity.KEY, List.of(new Table.Column("a", true)));
 
         node.apply(new ChangesBuilder().of(table).insert("1").update(ChangesBuilder.row("1"), ChangesBuilder.row("2")));
 
