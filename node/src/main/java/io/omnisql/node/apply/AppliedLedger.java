@@ -236,9 +236,7 @@ final class AppliedLedger implements AutoCloseable {
 
     /** Whether the catalog allows a session of this role. */
     boolean admits(String role) throws IOException {
-        return "t".equals(session.single("""
-                SELECT EXISTS (SELECT FROM pg_roles r WHERE rolname = $1 AND rolcanlogin AND (rolsuper OR rolconnlimit <> 0
-                  AND has_database_privilege(r.oid, current_database(), 'CONNECT')))""", role));
+        return "t".equals(session.single("SELECT omnisql.may_log_in($1)", role));
     }
 
     /** Terminates the sessions of this role, so that the applier can open one. */

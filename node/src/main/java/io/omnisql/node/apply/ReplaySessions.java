@@ -20,7 +20,8 @@ final class ReplaySessions {
     /** Created by ledger.sql. It has no password, so no client can log in as it. */
     static final String ROLE = "omnisql_replay";
 
-    private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE";
+    /** A client's code may have changed the encoding during the previous COMMIT. */
+    private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE; RESET client_encoding";
 
     private final ApplierSessions sessions;
     private final AppliedLedger ledger;
@@ -40,7 +41,15 @@ final class ReplaySessions {
      */
     void apply(List<Transaction> transactions, LedgerRecord record) throws IOException, LocalFailureException {
         boolean defines = TransactionSteps.defines(transactions.getFirst());
-        ApplierSession session = sessions.of(defines ? transactions.getFirst().sessionUser() : ROLE, ledger);
+        String role = defines ? transactions.getFirst().sessionUser() : ROLE;
+        if (defines && !sessions.has(role) && !ledger.admits(role)) {
+            // The client's session is older than the change of its role. Only a snapshot gets this node past the entry.
+            throw new LocalFailureException(
+                    "The DDL statements at slot " + record.from() + " cannot be applied: role " + role
+                            + " may not log in",
+                    true);
+        }
+        ApplierSession session = sessions.of(role, ledger);
         activity.started(session.session());
         try {
             apply(transactions, record, session);

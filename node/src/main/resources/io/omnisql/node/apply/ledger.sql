@@ -96,6 +96,13 @@ END $$;
 
 REVOKE ALL ON omnisql.applied, omnisql.epoch, omnisql.committing, omnisql.progress, omnisql.transaction_parts, omnisql.requests, omnisql.keys, omnisql.sequences, omnisql.ledger_token FROM PUBLIC;
 
+-- Whether the catalog allows a new session of this role.
+CREATE OR REPLACE FUNCTION omnisql.may_log_in(role name) RETURNS boolean
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT EXISTS (SELECT FROM pg_roles r WHERE rolname = role AND rolcanlogin
+                   AND (rolsuper OR rolconnlimit <> 0 AND has_database_privilege(r.oid, current_database(), 'CONNECT')))
+$$;
+
 -- Gives a session of the applier a replication origin, so that its changes, which come from the log, are not captured again. Only one session
 -- at a time can use an origin.
 CREATE OR REPLACE FUNCTION omnisql.hide_from_capture(token bytea) RETURNS void

@@ -100,6 +100,24 @@ BEGIN
     END LOOP;
 END $$;
 
+-- Reads the sequences that the open transactions of these sessions have used, or all sequences for NULL. The commit of this transaction then
+-- contains their positions. A sequence that a DDL statement has locked is left out: that statement may belong to the session that waits.
+CREATE OR REPLACE FUNCTION omnisql.read_sequences(pids int[]) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET lock_timeout = 1 AS $$
+DECLARE
+    used oid;
+BEGIN
+    FOR used IN SELECT c.oid FROM pg_sequence p JOIN pg_class c ON c.oid = p.seqrelid
+                WHERE c.relpersistence = 'p' AND (pids IS NULL OR p.seqrelid IN (SELECT l.relation FROM pg_locks l WHERE l.pid = ANY (pids))) LOOP
+        BEGIN
+            PERFORM pg_sequence_last_value(used);
+        EXCEPTION WHEN lock_not_available OR internal_error THEN -- The second error means that it was dropped.
+            CONTINUE;
+        END;
+    END LOOP;
+END $$;
+REVOKE ALL ON FUNCTION omnisql.read_sequences(int[]) FROM PUBLIC;
+
 -- Whether the transaction of a visible row is still running: then it is the present one. Its identifier may have wrapped around.
 CREATE OR REPLACE FUNCTION omnisql.is_own(xmin xid) RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -244,6 +262,10 @@ BEGIN
     ELSE
         LOCK TABLE omnisql.definition_lock IN SHARE ROW EXCLUSIVE MODE;
     END IF;
+    IF NOT omnisql.may_log_in(session_user) THEN
+        RAISE EXCEPTION 'role "%" cannot execute DDL statements, because it may not log in any more', session_user
+            USING ERRCODE = '42501', DETAIL = 'The other nodes execute them in a new session of this role.';
+    END IF;
 END $$;
 
 -- Before a DDL statement. The counter of another node may be ahead, and no node can set its counter back: after a crash PostgreSQL skips
@@ -289,11 +311,11 @@ $$;
 CREATE OR REPLACE FUNCTION omnisql.before_definition() RETURNS event_trigger
 LANGUAGE plpgsql SECURITY DEFINER AS $$
 DECLARE
-    context text;
-    path text;
-    sql text;
-    names text[];
-    settings text[];
+    context pg_catalog.text;
+    path pg_catalog.text;
+    sql pg_catalog.text;
+    names pg_catalog.text[];
+    settings pg_catalog.text[];
 BEGIN
     GET DIAGNOSTICS context = PG_CONTEXT;
     sql := omnisql.nested_definition(context);
@@ -341,15 +363,17 @@ BEGIN
     END IF;
 END $$;
 
--- After ALTER TYPE … RENAME VALUE, for which PostgreSQL locks no table. An open transaction may have written the value, and its changes contain the
--- old text. Waits until such transactions are over, so that they come before this statement in the log.
-CREATE OR REPLACE FUNCTION omnisql.lock_tables_with_type(type oid) RETURNS void
+-- After a schema or the value of an enum type was renamed, for which PostgreSQL locks no table. The changes of open transactions may contain the
+-- old name. Waits until such transactions are over, so that they come before this statement in the log.
+CREATE OR REPLACE FUNCTION omnisql.lock_tables_that_use(catalog regclass, renamed oid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     relation regclass;
 BEGIN
     FOR relation IN
-        SELECT c.oid FROM pg_class c WHERE c.relkind = 'r' AND c.relpersistence = 'p' AND type IN (SELECT omnisql.types_within(c.oid)) ORDER BY c.oid
+        SELECT c.oid FROM pg_class c WHERE c.relkind = 'r' AND c.relpersistence = 'p'
+          AND CASE catalog WHEN 'pg_namespace'::regclass THEN c.relnamespace = renamed ELSE renamed IN (SELECT omnisql.types_within(c.oid)) END
+        ORDER BY c.oid
     LOOP
         EXECUTE format('LOCK TABLE ONLY %s IN SHARE MODE', relation);
     END LOOP;
@@ -381,8 +405,9 @@ BEGIN
         PERFORM omnisql.check_references(tg_tag, coalesce(omnisql.nested_definition(context), rtrim(current_query(), ';')), c.classid, c.objid)
         FROM pg_event_trigger_ddl_commands() c WHERE NOT c.in_extension;
     END IF;
-    IF tg_tag = 'ALTER TYPE' AND coalesce(omnisql.nested_definition(context), current_query()) ~* '\mrename\s+value\M' THEN
-        PERFORM omnisql.lock_tables_with_type(c.objid) FROM pg_event_trigger_ddl_commands() c;
+    IF coalesce(omnisql.nested_definition(context), current_query())
+       ~* (CASE tg_tag WHEN 'ALTER TYPE' THEN '\mrename\s+value\M' WHEN 'ALTER SCHEMA' THEN '\mrename\M' END) THEN
+        PERFORM omnisql.lock_tables_that_use(c.classid, c.objid) FROM pg_event_trigger_ddl_commands() c;
     END IF;
 END $$;
 
@@ -656,7 +681,7 @@ SELECT omnisql.correct_replica_identity(NULL);
 
 REVOKE ALL ON FUNCTION omnisql.lock_definitions(text, text), omnisql.draw_object_ids(bigint), omnisql.record_object_id(), omnisql.follow_object_id(bigint) FROM PUBLIC;
 REVOKE ALL ON FUNCTION omnisql.with_stored_bounds(text, oid), omnisql.has_own_values(oid) FROM PUBLIC;
-REVOKE ALL ON FUNCTION omnisql.lock_tables_with_type(oid), omnisql.is_own(xid), omnisql.check_catalog_changes(), omnisql.settle_definition(text, boolean),
+REVOKE ALL ON FUNCTION omnisql.lock_tables_that_use(regclass, oid), omnisql.is_own(xid), omnisql.check_catalog_changes(), omnisql.settle_definition(text, boolean),
     omnisql.check_references(text, text, oid, oid) FROM PUBLIC;
 REVOKE ALL ON FUNCTION omnisql.moved_sequences(), omnisql.record_missing_values(oid[]), omnisql.correct_replica_identity(oid[]) FROM PUBLIC;
 GRANT EXECUTE ON FUNCTION omnisql.prepare_commit(bytea, bigint) TO PUBLIC;

@@ -1,6 +1,7 @@
 package io.omnisql.node.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.omnisql.node.pgclient.PostgresSession;
 import io.omnisql.node.settings.Limits;
@@ -29,6 +30,21 @@ class ClientCodeTest {
                     .extracting(row -> row[0])
                     .contains("search_path", "role")
                     .doesNotContain("statement_timeout");
+        }
+    }
+
+    /** A variable of an event trigger would get the client's domain, whose CHECK would run with the rights of the trigger. */
+    @Test
+    void eventTriggersUseNoTypeOfAClient() throws Exception {
+        try (var node = AppliedNode.start();
+                PostgresSession first = node.session("app", Map.of());
+                PostgresSession second = node.session("app", Map.of("search_path", "trap, pg_catalog"))) {
+            first.execute("CREATE SCHEMA trap; CREATE DOMAIN trap.text AS text CHECK (current_user = 'app')");
+
+            assertThatCode(() -> second.execute("DO $$ BEGIN CREATE TABLE item (id int); END $$"))
+                    .doesNotThrowAnyException();
+            assertThatCode(() -> second.execute("SELECT plpgsql_validator('omnisql.settle_drop'::regproc)"))
+                    .hasMessageStartingWith("42501");
         }
     }
 

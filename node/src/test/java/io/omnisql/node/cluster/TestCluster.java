@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -35,7 +35,7 @@ final class TestCluster implements AutoCloseable {
     static final Map<String, String> PRODUCT_TIMING = Map.of("OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS", "10");
 
     private final Path folder;
-    private final Map<Integer, TestNode> nodes = new TreeMap<>();
+    private final Map<Integer, TestNode> nodes = new ConcurrentSkipListMap<>();
     private final List<Wire> wires = new ArrayList<>();
 
     private TestCluster(Path folder) {
@@ -244,6 +244,15 @@ final class TestCluster implements AutoCloseable {
             }
         }
         return 0;
+    }
+
+    /** Executes the statements one after the other. */
+    static void execute(Connection connection, String... statements) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
     }
 
     /** Returns the rows as text, with columns separated by '|'. */
