@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.omnisql.node.capture.CaptureException.Reason;
 import io.omnisql.node.pgclient.PostgresSession;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -177,6 +179,28 @@ class ChangeStreamFailureTest {
                 }
             });
         }
+    }
+
+    /** Rule R7: an open transaction keeps the slot from advancing, until PostgreSQL invalidates the slot. */
+    @Test
+    void lossOfTheReplicationSlotIsReported() throws Exception {
+        Files.writeString(
+                database.postgres.folder().resolve("cluster/pgdata/postgresql.conf"),
+                "max_slot_wal_keep_size = 0\n",
+                StandardOpenOption.APPEND);
+        try (PostgresSession open = database.client();
+                PostgresSession system = database.postgres.session("omnisql")) {
+            open.execute("BEGIN; INSERT INTO t VALUES (1, 'a')");
+
+            CapturedDatabase.await(() -> {
+                system.execute("SELECT pg_reload_conf(), pg_switch_wal(); CHECKPOINT");
+                return database.losses.get() > 0;
+            });
+
+            assertFails(Reason.STREAM_LOST, () -> get(database.capture(open)));
+        }
+        database.awaitReady();
+        assertThat(database.changesOf("INSERT INTO t VALUES (2, 'b')")).containsExactly("+t(2,b)");
     }
 
     @Test

@@ -182,7 +182,7 @@ final class BankLoad implements AutoCloseable {
 
     /** Stops the load and compares the data of every node with the results of the clients. */
     void stopAndCheck() throws SQLException {
-        close();
+        stop();
         new DatabaseComparison(cluster).assertEqual();
         System.out.printf(
                 "BANK %d transfers, %d with unknown outcome, errors %s%n",
@@ -214,6 +214,11 @@ final class BankLoad implements AutoCloseable {
 
     @Override
     public void close() {
+        stop();
+    }
+
+    /** Stops the clients and waits for their end. */
+    void stop() {
         end.countDown();
         CheckedLoad.awaitEnd(clients);
     }

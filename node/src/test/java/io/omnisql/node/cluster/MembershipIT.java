@@ -196,7 +196,7 @@ class MembershipIT {
                 assertThat(cluster.node(node).logFile())
                         .content()
                         .as("node " + node + " applied everything without a failure")
-                        .doesNotContain("Nothing is applied");
+                        .doesNotContain("Apply stopped");
             }
         }
     }

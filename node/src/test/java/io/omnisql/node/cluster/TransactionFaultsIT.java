@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster;
 
+import static io.omnisql.node.cluster.TestCluster.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -104,6 +105,39 @@ class TransactionFaultsIT {
                 new Fault("the leader's PostgreSQL is killed", () -> leader().killPostgres(), () -> {}));
     }
 
+    @Test
+    void survivesAHangOfTheLeadersPostgres() throws SQLException {
+        TestNode hanging = leader();
+        try {
+            survives(new Fault("the leader's PostgreSQL hangs", hanging::pausePostgres, hanging::resumePostgres));
+        } finally {
+            hanging.resumePostgres();
+        }
+    }
+
+    @Test
+    void survivesChangesOfMembers(@TempDir Path otherFolder) throws IOException, SQLException {
+        try (var changing = TestCluster.start(otherFolder, 3);
+                var bank = new BankLoad(changing, CLIENTS, SEED)) {
+            var administration = new Administration(changing);
+            changing.addNode(4);
+            administration.join(4);
+            administration.reconfigure(2, changing.ids());
+            bank.awaitProgress("with a new member", SOME, RECOVERED);
+
+            int leader = changing.awaitLeader();
+            List<Integer> others =
+                    changing.ids().stream().filter(id -> id != leader).toList();
+            administration.reconfigure(others.getFirst(), others);
+            administration.awaitState(leader, "Retired");
+            bank.awaitProgress("without the former leader", SOME, RECOVERED);
+
+            bank.stop();
+            changing.removeNode(leader);
+            bank.stopAndCheck();
+        }
+    }
+
     /** Rules R14 and R15. */
     @Test
     void survivesLeaderChanges() throws SQLException {
@@ -164,12 +198,6 @@ class TransactionFaultsIT {
             }
 
             assertThat(TestCluster.query(simple, "SELECT * FROM lost")).containsExactly("2", "2");
-        }
-    }
-
-    private static void execute(Connection client, String sql) throws SQLException {
-        try (Statement statement = client.createStatement()) {
-            statement.execute(sql);
         }
     }
 
