@@ -2,7 +2,7 @@ package io.omnisql.node.apply;
 
 import io.omnisql.node.gateway.StatementResult;
 import io.omnisql.node.sql.RequestId;
-import io.omnisql.node.transaction.TransactionCoordinator.Request;
+import io.omnisql.node.transaction.CommitRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -39,6 +39,7 @@ record CommandOutcome(RequestId requestId, long slot, List<StatementResult> resu
         for (StatementResult result : results) {
             bytes += result.wire().length;
         }
-        return !results.isEmpty() && bytes <= (isKeyed ? Request.KEYED_RESULT_BYTES_MAX : Request.RESULT_BYTES_MAX);
+        return !results.isEmpty()
+                && bytes <= (isKeyed ? CommitRequest.KEYED_RESULT_BYTES_MAX : CommitRequest.RESULT_BYTES_MAX);
     }
 }

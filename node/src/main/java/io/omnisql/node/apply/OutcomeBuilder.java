@@ -3,7 +3,7 @@ package io.omnisql.node.apply;
 import io.omnisql.node.gateway.AppliedResults;
 import io.omnisql.node.gateway.StatementResult;
 import io.omnisql.node.pgclient.BackendBuffer;
-import io.omnisql.node.transaction.TransactionCoordinator.Request;
+import io.omnisql.node.transaction.CommitRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +20,7 @@ final class OutcomeBuilder {
     private final int resultBytesMax;
     private final List<CommandOutcome> outcomes = new ArrayList<>();
     private final List<StatementResult> results = new ArrayList<>();
-    private byte[] wire = new byte[Request.RESULT_BYTES_MAX];
+    private byte[] wire = new byte[CommitRequest.RESULT_BYTES_MAX];
     private int wireSize;
     private int keptBytes;
     private int keptBytesMax;
@@ -69,8 +69,9 @@ final class OutcomeBuilder {
         if (awaited.isAwaited(command.requestId())) {
             keptBytesMax = Integer.MAX_VALUE;
         } else {
-            keptBytesMax =
-                    command.envelope().hasIdempotencyKey() ? Request.KEYED_RESULT_BYTES_MAX : Request.RESULT_BYTES_MAX;
+            keptBytesMax = command.envelope().hasIdempotencyKey()
+                    ? CommitRequest.KEYED_RESULT_BYTES_MAX
+                    : CommitRequest.RESULT_BYTES_MAX;
         }
     }
 

@@ -200,8 +200,11 @@ final class TransactionSteps {
                 ledger.parts().delete(abandoned.transaction());
             }
             case Transaction transaction -> {
-                if (own == null) {
+                if (own == null || defines(transaction)) {
+                    // The progress refers to sequences by their names, which a DDL statement may change.
                     ledger.gatherProgress();
+                }
+                if (own == null) {
                     replay.apply(List.of(transaction), ledger.record(slot, slot + 1, after, List.of(outcome)));
                 } else {
                     commit(List.of(new Step(entry, own, outcome, after)));

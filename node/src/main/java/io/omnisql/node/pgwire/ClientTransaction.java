@@ -6,10 +6,10 @@ import io.omnisql.node.gateway.StatementResult;
 import io.omnisql.node.pgprotocol.BackendMessage.TransactionStatus;
 import io.omnisql.node.pgprotocol.SqlState;
 import io.omnisql.node.sql.RequestId;
+import io.omnisql.node.transaction.CommitRequest;
 import io.omnisql.node.transaction.LedgerStatement;
 import io.omnisql.node.transaction.OpenTransaction;
 import io.omnisql.node.transaction.TransactionCoordinator;
-import io.omnisql.node.transaction.TransactionCoordinator.Request;
 import io.omnisql.node.transaction.TransactionOutcome;
 import io.omnisql.node.transaction.TransactionSession;
 import io.vertx.core.Context;
@@ -74,8 +74,10 @@ final class ClientTransaction implements TransactionSession {
         isImplicit = false;
     }
 
-    boolean isAdmitted() {
-        return admitted != null;
+    /** The transaction as the coordinator knows it; null unless it may write. */
+    @Nullable
+    OpenTransaction admitted() {
+        return admitted;
     }
 
     /** Whether a commit is in progress. From then on the log decides the outcome; the client cannot change it. */
@@ -205,7 +207,7 @@ final class ClientTransaction implements TransactionSession {
 
     private Future<Answer> commitEverywhere(OpenTransaction open, RequestId id, List<StatementResult> results) {
         SessionState state = session.state();
-        var request = new Request(
+        var request = new CommitRequest(
                 id, false, state.sessionUser(), results, state.settings().timeout());
         return onLoop(coordinator.commit(open, request)).compose(outcome -> switch (outcome) {
             case TransactionOutcome.Committed(long appliedIndex) -> {

@@ -207,7 +207,7 @@ final class LeaderQueries {
             unit.commit(open, effect.sql());
         } else if (effect.kind() == StatementEffect.Kind.BEGINS || effect.kind() == StatementEffect.Kind.ROLLS_BACK) {
             control(effect, bytes);
-        } else if (open != null && !open.isAdmitted() && effect.writesInBlock()) {
+        } else if (open != null && open.admitted() == null && effect.writesInBlock()) {
             admit(open, portal, bytes);
         } else {
             run(portal, bytes);

@@ -10,12 +10,15 @@ import io.omnisql.node.sql.Classification.OmnisqlSetting;
 import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.StatementEffect;
 import io.omnisql.node.sql.StatementEffect.Kind;
+import io.omnisql.node.sql.Tokens;
 import io.omnisql.node.transaction.DdlAnnouncement;
+import io.omnisql.node.transaction.OpenTransaction;
 import io.omnisql.node.transaction.TransactionCoordinator;
 import io.omnisql.node.transaction.TransactionRefused;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +28,18 @@ import org.jspecify.annotations.Nullable;
  * the log. Event loop only.
  */
 final class LeaderSession {
+    private static final SqlError SEQUENCE_NOT_RECORDED = SqlError.withHint(
+            SqlState.SERIALIZATION_FAILURE,
+            "the transaction was rolled back: no quorum confirmed the value of nextval",
+            "Try the transaction again.");
+
     private final PgSession session;
     private final TransactionCoordinator coordinator;
     private final LeaderUnit unit;
     private final LeaderQueries queries;
     private @Nullable ClientTransaction transaction;
     private boolean isCopying;
+    private boolean hasReturnedNextval;
 
     LeaderSession(PgSession session, TransactionCoordinator coordinator, PreparedStatements names) {
         this.session = session;
@@ -207,7 +216,7 @@ final class LeaderSession {
     /** Waits until this node satisfies the read level. Returns an error if that takes too long. */
     Future<@Nullable SqlError> awaitRead(Classified statement, StatementEffect effect) {
         ClientTransaction open = transaction;
-        boolean isCurrent = open != null && open.isAdmitted(); // All writes run here.
+        boolean isCurrent = open != null && open.admitted() != null; // All writes run here.
         if (isCurrent || effect.kind() != Kind.READS || session.status() == TransactionStatus.FAILED) {
             return Future.succeededFuture();
         }
@@ -233,6 +242,7 @@ final class LeaderSession {
             session.state().boundToLeader(coordinator.othersEpochs());
         }
         session.router().ran(statement);
+        noteNextval(statement);
         if (effect.kind() == Kind.SESSION) {
             session.state().touched();
         }
@@ -247,6 +257,48 @@ final class LeaderSession {
         } catch (InvalidSetting invalid) {
             return invalid.error();
         }
+    }
+
+    /** Remembers for {@link #ready} whether the statement is a query that calls nextval. */
+    void noteNextval(Classified statement) {
+        Tokens tokens = statement.statement().tokens();
+        if (tokens.isAny(0, "select", "values", "with")) {
+            for (int i = 1; i < tokens.size() && !hasReturnedNextval; i++) {
+                hasReturnedNextval = tokens.is(i, "nextval");
+            }
+        }
+    }
+
+    /**
+     * Sends ReadyForQuery and releases the session. If the client has got values of nextval in a transaction block, this waits until the
+     * log contains them (rule R19): clients use such values also after the transaction was lost with the leader.
+     */
+    void ready() {
+        ClientTransaction open = transaction;
+        OpenTransaction admitted = open == null ? null : open.admitted();
+        boolean mustRecord = hasReturnedNextval && session.status() == TransactionStatus.IN_TRANSACTION;
+        hasReturnedNextval = false;
+        if (open == null || admitted == null || !mustRecord) {
+            session.reply(Answers.ready(session.status()));
+            session.unitEnded();
+            return;
+        }
+        Future.fromCompletionStage(
+                        coordinator.recordSequences(
+                                admitted, session.state().settings().timeout()),
+                        session.context())
+                .compose(isRecorded -> isRecorded ? Future.succeededFuture() : abort(open, admitted))
+                .onSuccess(ignored -> ready())
+                .onFailure(session::broken);
+    }
+
+    private Future<Void> abort(ClientTransaction open, OpenTransaction admitted) {
+        return Future.fromCompletionStage(open.abort(SEQUENCE_NOT_RECORDED), session.context())
+                .andThen(ignored -> {
+                    coordinator.ended(admitted);
+                    session.reply(
+                            Answers.error(Objects.requireNonNullElse(open.takeAbortReason(), SEQUENCE_NOT_RECORDED)));
+                });
     }
 
     /** The text for PostgreSQL. Passwords are hashed here, so that all nodes store the same hash. */

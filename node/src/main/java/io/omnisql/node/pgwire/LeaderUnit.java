@@ -161,8 +161,7 @@ final class LeaderUnit {
     private void ended() {
         isSkipping = false;
         hasError = false;
-        session.reply(Answers.ready(session.status()));
-        session.unitEnded();
+        leader.ready();
     }
 
     /** Refuses a message with an error. The rest of the unit is skipped, and an open transaction block fails. */

@@ -138,6 +138,7 @@ final class ScriptRun {
         next++;
         var sql = new StringBuilder(text);
         while (next < steps.size() && isPlain(step) && isPlain(steps.get(next))) {
+            leader.noteNextval(steps.get(next).statement);
             sql.append(';').append(steps.get(next).effect.sql());
             next++;
         }
@@ -207,8 +208,7 @@ final class ScriptRun {
             return;
         }
         releaseCompletion();
-        session.reply(Answers.ready(session.status()));
-        session.unitEnded();
+        leader.ready();
     }
 
     private void rollBack() {

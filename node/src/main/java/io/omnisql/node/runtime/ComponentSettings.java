@@ -5,7 +5,10 @@ import io.omnisql.node.postgres.PostgresParameters;
 import io.omnisql.node.replica.TrimPolicy;
 import io.omnisql.node.settings.Limits;
 import io.omnisql.node.settings.NodeConfig;
+import io.omnisql.node.settings.PeerSecretFile;
 import io.omnisql.node.snapshot.Snapshots;
+import io.omnisql.node.tls.Certificates;
+import io.omnisql.node.transport.TransportSettings;
 import io.omnisql.omnipaxos.Settings;
 import java.time.Duration;
 import java.util.Map;
@@ -91,5 +94,22 @@ record ComponentSettings(
                 protocol.catchUpEntriesMax(),
                 protocol.proposalsInFlightMax(),
                 protocol.undecidedBytesMax());
+    }
+
+    /**
+     * The settings of the peer port. Throws {@link IllegalArgumentException} if they contradict each other or would let any machine
+     * pose as a peer.
+     */
+    static TransportSettings transport(NodeConfig config, Certificates certificates) {
+        Limits limits = Limits.defaults();
+        var plain = TransportSettings.of(
+                config.peer().host(), config.peer().port(), limits.frameBytesMax(), limits.peerQueueBytesMax());
+        TransportSettings encrypted =
+                certificates.ofPeerPort().map(plain::encrypted).orElse(plain);
+        return config.peer()
+                .secretFile()
+                .map(file -> encrypted.withSecret(PeerSecretFile.read(file)))
+                .orElse(encrypted)
+                .checked();
     }
 }

@@ -19,7 +19,7 @@ import java.util.Objects;
  */
 record Members(ReplicaLoop loop, NodeId self) {
     /** Creates the vote by which this node's applier and the other members agree to cancel a slow command. */
-    CancellationVote consent(Path dataFolder, Duration executionMax, WriteAheadLog log, PeerCalls peers) {
+    CancellationVote cancellationVote(Path dataFolder, Duration executionMax, WriteAheadLog log, PeerCalls peers) {
         DurableState recovered = log.recovered();
         var ids = new SecureRandom();
         return new CancellationVote(

@@ -49,7 +49,7 @@ public final class NodeLifecycle implements AutoCloseable {
     private @Nullable ReaderWatch readerWatch;
     private volatile @Nullable NodeRuntime runtime;
 
-    /** Checks the settings, and throws {@link IllegalArgumentException} if they are wrong. Starts nothing. */
+    /** Creates the lifecycle of a node that does not run before {@link #start}. */
     public NodeLifecycle(NodeConfig config, Vertx vertx, NodeParts parts, Certificates certificates) {
         this.config = config;
         this.vertx = vertx;
@@ -62,7 +62,7 @@ public final class NodeLifecycle implements AutoCloseable {
         ClusterSettings settings = ClusterSettings.of(config);
         ComponentSettings _ = ComponentSettings.of(config);
         certificates.check();
-        TransportSettings _ = NodeRuntime.transportSettings(config, certificates);
+        TransportSettings _ = ComponentSettings.transport(config, certificates);
         PrivateFiles.close(folder(config));
         IdentityFile file =
                 IdentityFile.open(folder(config), settings.bootstrap().orElse(null));
@@ -173,7 +173,7 @@ public final class NodeLifecycle implements AutoCloseable {
     }
 
     private byte[] ask(String address, byte[] request) throws IOException {
-        try (var discovery = new DiscoveryService(vertx, NodeRuntime.transportSettings(config, certificates))) {
+        try (var discovery = new DiscoveryService(vertx, ComponentSettings.transport(config, certificates))) {
             return discovery.ask(address, request, ASK_MAX);
         }
     }
@@ -211,7 +211,7 @@ public final class NodeLifecycle implements AutoCloseable {
                     + " administrator's request to join one");
             return;
         }
-        var transport = NodeRuntime.transportSettings(config, certificates);
+        var transport = ComponentSettings.transport(config, certificates);
         try (var discovery = new DiscoveryService(vertx, transport)) {
             var bootstrap = new ClusterBootstrap(
                     plan.get(), file, (address, request) -> discovery.ask(address, request, ASK_MAX));

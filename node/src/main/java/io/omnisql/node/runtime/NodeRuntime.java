@@ -30,16 +30,15 @@ import io.omnisql.node.scram.ScramVerifier;
 import io.omnisql.node.settings.ClusterSettings;
 import io.omnisql.node.settings.Limits;
 import io.omnisql.node.settings.NodeConfig;
-import io.omnisql.node.settings.PeerSecretFile;
 import io.omnisql.node.tls.Certificates;
 import io.omnisql.node.transaction.TransactionCoordinator;
 import io.omnisql.node.transaction.TransactionEntryCodec;
 import io.omnisql.node.transport.Identity;
 import io.omnisql.node.transport.PeerTransport;
-import io.omnisql.node.transport.TransportSettings;
 import io.omnisql.node.wal.WalSettings;
 import io.omnisql.node.wal.WriteAheadLog;
 import io.omnisql.node.write.PostgresWriter;
+import io.omnisql.node.write.SequenceRecorder;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.ConfigurationState;
 import io.omnisql.omnipaxos.DurableState;
@@ -214,12 +213,12 @@ final class NodeRuntime implements AutoCloseable {
         started.push(deliveries::shutdown);
         var pendingWrites = new PendingWrites(deliveries);
         Path folder = config.node().dataFolder().toAbsolutePath();
-        CancellationVote consent = new Members(base.loop, cluster.identity().self())
-                .consent(folder, settings.executionMax(), base.log, transport);
+        CancellationVote vote = new Members(base.loop, cluster.identity().self())
+                .cancellationVote(folder, settings.executionMax(), base.log, transport);
         CapturedChanges captures = closing(CapturedChanges.start(postgres, folder));
         TransactionCoordinator transactions = transactions(postgres, captures);
         var applier = closing(new PostgresApplier(
-                new PostgresApplier.Parts(postgres, base.log, base.applied, pendingWrites, consent, transactions),
+                new PostgresApplier.Parts(postgres, base.log, base.applied, pendingWrites, vote, transactions),
                 limits));
         var reader = closing(new PostgresReader(
                 postgres,
@@ -235,7 +234,7 @@ final class NodeRuntime implements AutoCloseable {
                 new Gateway.Parts(
                         replica, planner, writer, pendingWrites, reader.forClients(), transport, divergence, asked),
                 new Gateway.Bounds(limits.entryBytesMax(), limits.writesInFlightMax(), limits.appliedWaitersMax())));
-        transactions.start(gateway::propose);
+        transactions.start(gateway::propose, closing(SequenceRecorder.start(postgres, transactions)));
         var statements = ClusterStatements.of(
                 gateway, cluster.settings.isReader() ? null : transactions, new LeaderSessions(base.loop, transport));
         PgServer server = sqlServer.build(vertx, postgres, closing(new LoginVerifiers(postgres)), gateway, statements);
@@ -337,24 +336,7 @@ final class NodeRuntime implements AutoCloseable {
                 new PeerTransport.Loops(loops.messages(), loops.heartbeats()),
                 new Identity(
                         identity.clusterUid(), identity.self(), identity.incarnation(), cluster.settings.address()),
-                transportSettings(config, certificates));
-    }
-
-    /**
-     * The settings of the peer port. Throws {@link IllegalArgumentException} if they contradict each other or would let any machine
-     * pose as a peer.
-     */
-    static TransportSettings transportSettings(NodeConfig config, Certificates certificates) {
-        Limits limits = Limits.defaults();
-        var plain = TransportSettings.of(
-                config.peer().host(), config.peer().port(), limits.frameBytesMax(), limits.peerQueueBytesMax());
-        TransportSettings encrypted =
-                certificates.ofPeerPort().map(plain::encrypted).orElse(plain);
-        return config.peer()
-                .secretFile()
-                .map(file -> encrypted.withSecret(PeerSecretFile.read(file)))
-                .orElse(encrypted)
-                .checked();
+                ComponentSettings.transport(config, certificates));
     }
 
     /** Whether this node claims the first leadership. The setting applies only to a new cluster. */

@@ -60,6 +60,7 @@ final class ExecutorRole {
     private final NodeId self;
     private final OpenTransactions open;
     private final Function<EpochChange, CompletionStage<WriteOutcome>> proposer;
+    private final SequenceLog sequences;
     private final LongSupplier clock;
     private final SecureRandom random = new SecureRandom();
     /** Part of the request id of each entry that this process proposes. */
@@ -81,6 +82,10 @@ final class ExecutorRole {
     private boolean isDraining;
     private long drainingNanos;
     private long changedNanos;
+    /** The log contains the positions of all sequences after this many {@linkplain OpenTransactions#rollbacks rollbacks}. */
+    private long recordedRollbacks;
+
+    private boolean isRecording;
 
     private record Waiter(
             TransactionSession session,
@@ -93,10 +98,12 @@ final class ExecutorRole {
             NodeId self,
             OpenTransactions open,
             Function<EpochChange, CompletionStage<WriteOutcome>> proposer,
+            SequenceLog sequences,
             LongSupplier clock) {
         this.self = self;
         this.open = open;
         this.proposer = proposer;
+        this.sequences = sequences;
         this.clock = clock;
         this.usedNanos = clock.getAsLong();
         this.changedNanos = usedNanos;
@@ -129,6 +136,11 @@ final class ExecutorRole {
         }
         propose(change);
         return waiter.admitted;
+    }
+
+    synchronized @Nullable OpenTransaction admitIfExecutor(TransactionSession session) {
+        var transaction = new OpenTransaction(session, epoch.number(), false, clock.getAsLong());
+        return isReady() && open.add(transaction) ? transaction : null;
     }
 
     private OpenTransaction transaction(Waiter waiter) {
@@ -273,7 +285,7 @@ final class ExecutorRole {
             change = nextIfNeeded();
             if (isReady()) {
                 drainIfIdle(nowNanos);
-                if (isDraining && open.isEmpty()) {
+                if (isDraining && open.isEmpty() && recordSequences()) {
                     open.accept(false);
                     change = change(null);
                 } else if (!isDraining) {
@@ -283,6 +295,27 @@ final class ExecutorRole {
         }
         propose(change);
         answers.forEach(Runnable::run);
+    }
+
+    /** Returns whether the log contains the values that rolled-back transactions took from sequences. If not, starts to record them. */
+    private boolean recordSequences() {
+        long rollbacks = open.rollbacks();
+        if (recordedRollbacks < rollbacks && !isRecording) {
+            isRecording = true;
+            var _ = sequences
+                    .record(SequenceLog.ALL_SESSIONS)
+                    .thenAccept(isRecorded -> recorded(isRecorded, rollbacks));
+        }
+        return recordedRollbacks == rollbacks;
+    }
+
+    private synchronized void recorded(boolean isRecorded, long rollbacks) {
+        isRecording = false;
+        if (isRecorded) {
+            recordedRollbacks = rollbacks;
+        } else {
+            usedNanos = clock.getAsLong(); // The next attempt follows after IDLE_MAX.
+        }
     }
 
     /** Admits no more unneeded transactions if there was no other one for some time. Gives this up if open ones last too long. */

@@ -19,6 +19,7 @@ final class OpenTransactions {
     private final Map<OpenTransaction, Proposed> all = new LinkedHashMap<>();
     private final Map<RequestId, OpenTransaction> byRequest = new HashMap<>();
     private boolean isAccepting;
+    private long rollbacks;
 
     /**
      * A transaction's progress. {@code requestId} is null until it is proposed. {@code xid} is PostgreSQL's transaction id, or -1 until it
@@ -78,8 +79,14 @@ final class OpenTransactions {
         Proposed proposed = all.remove(transaction);
         if (proposed != null && proposed.requestId != null) {
             byRequest.remove(proposed.requestId);
+        } else if (proposed != null && transaction.isNeeded()) {
+            rollbacks++;
         }
-        notifyAll();
+    }
+
+    /** Counts transactions that ended without a log entry, although their clients may have seen values of sequences. */
+    synchronized long rollbacks() {
+        return rollbacks;
     }
 
     /** Removes a transaction whose session is lost. Returns whether it had been proposed. */
@@ -92,8 +99,8 @@ final class OpenTransactions {
     /** PostgreSQL has rolled a transaction back and released its locks. Returns whether it had been proposed; if not, it never will be. */
     synchronized boolean rolledBack(long xid) {
         boolean wasProposed = isProposed(xid);
-        if (!wasProposed) {
-            all.values().removeIf(each -> each.xid == xid);
+        if (!wasProposed && all.values().removeIf(each -> each.xid == xid)) {
+            rollbacks++;
         }
         return wasProposed;
     }

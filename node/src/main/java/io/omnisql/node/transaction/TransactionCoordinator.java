@@ -61,6 +61,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     private final OpenTransactions open = new OpenTransactions();
     private volatile EntryProposer proposer = (requestId, entry, deadline) -> CompletableFuture.completedFuture(
             new WriteOutcome.NotDone(SqlError.of("57P03", "the node is starting up")));
+    private volatile SequenceLog sequences = backendPid -> CompletableFuture.completedFuture(false);
     private final NodeId self;
     private final AtomicLong othersEpochs = new AtomicLong();
     private final AtomicLong fences = new AtomicLong(new SecureRandom().nextLong() >>> 1);
@@ -97,20 +98,21 @@ public final class TransactionCoordinator implements AutoCloseable {
         this.passwordVerifier = passwordVerifier;
         this.capture = capture;
         this.encoder = encoder;
-        this.role = new ExecutorRole(self, open, change -> propose(change), roleClock);
+        this.role = new ExecutorRole(self, open, change -> propose(change), pid -> sequences.record(pid), roleClock);
         this.parts =
                 new PartProposer(encoder, (requestId, entry, deadline) -> proposer.propose(requestId, entry, deadline));
     }
 
     /** From now on transactions may begin. Once only. */
-    public void start(EntryProposer toLog) {
-        connect(toLog);
+    public void start(EntryProposer toLog, SequenceLog sequenceLog) {
+        connect(toLog, sequenceLog);
         var _ = timer.scheduleWithFixedDelay(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Like {@link #start}, but without a thread: the caller must call {@link #sweep} regularly. */
-    void connect(EntryProposer toLog) {
+    void connect(EntryProposer toLog, SequenceLog sequenceLog) {
         proposer = toLog;
+        sequences = sequenceLog;
     }
 
     void sweep() {
@@ -161,32 +163,22 @@ public final class TransactionCoordinator implements AutoCloseable {
         role.ended(transaction);
     }
 
-    /**
-     * A client's request to commit.
-     *
-     * @param isKeyed whether the client supplied an idempotency key
-     * @param results the results of a statement outside a transaction block, for repetitions of the request. Large ones are not kept
-     */
-    public record Request(
-            RequestId requestId, boolean isKeyed, String sessionUser, List<StatementResult> results, Duration timeout) {
-        /** Results up to this size are recorded for every request. */
-        public static final int RESULT_BYTES_MAX = 1 << 10;
-        /** Results up to this size are recorded for requests with an idempotency key. */
-        public static final int KEYED_RESULT_BYTES_MAX = 1 << 20;
+    /** Admits a transaction of the node itself without a change of the epoch. Returns null if this node does not run transactions now. */
+    public @Nullable OpenTransaction admitIfExecutor(TransactionSession session) {
+        return role.admitIfExecutor(session);
+    }
 
-        public Request {
-            results = bytes(results) <= (isKeyed ? KEYED_RESULT_BYTES_MAX : RESULT_BYTES_MAX)
-                    ? List.copyOf(results)
-                    : List.of();
-        }
-
-        private static long bytes(List<StatementResult> results) {
-            return results.stream().mapToLong(result -> result.wire().length).sum();
-        }
+    /** Writes the sequences that an open transaction has used to the log. False if that fails or takes longer than the timeout. */
+    public CompletionStage<Boolean> recordSequences(OpenTransaction transaction, Duration timeout) {
+        return sequences
+                .record(transaction.session().backendPid())
+                .thenApply(isRecorded -> isRecorded && open.contains(transaction))
+                .toCompletableFuture()
+                .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Commits the transaction on all nodes, or on none. May block while {@link TransactionSession#prepare} does. */
-    public CompletionStage<TransactionOutcome> commit(OpenTransaction transaction, Request request) {
+    public CompletionStage<TransactionOutcome> commit(OpenTransaction transaction, CommitRequest request) {
         long deadline = System.nanoTime() + request.timeout().toNanos();
         long fence = fences.incrementAndGet();
         return transaction
@@ -207,7 +199,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     }
 
     private CompletionStage<TransactionOutcome> written(
-            OpenTransaction begun, Request request, long fence, Prepared.Written written, long deadline) {
+            OpenTransaction begun, CommitRequest request, long fence, Prepared.Written written, long deadline) {
         OpenTransaction transaction = begun;
         if (written.name() != null) {
             transaction = begun.in(preparedTransactions.get(written.name()));
@@ -219,7 +211,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     }
 
     private CompletionStage<TransactionOutcome> captured(
-            OpenTransaction transaction, Request request, long fence, Prepared.Written written, long deadline) {
+            OpenTransaction transaction, CommitRequest request, long fence, Prepared.Written written, long deadline) {
         open.prepared(transaction, written.xid());
         return capture.await(fence)
                 .thenCompose(captured -> {
@@ -234,7 +226,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     /** Each part, and then the transaction's own entry, may take as long as the whole commit of a small transaction. */
     private CompletionStage<TransactionOutcome> proposeInParts(
-            OpenTransaction transaction, Request request, StoredChanges stored, TransactionChanges inMemory) {
+            OpenTransaction transaction, CommitRequest request, StoredChanges stored, TransactionChanges inMemory) {
         var owner = new PartProposer.Owner(
                 request.requestId(), transaction.epoch(), () -> open.contains(transaction), request.timeout());
         return parts.propose(stored, owner)
@@ -271,7 +263,11 @@ public final class TransactionCoordinator implements AutoCloseable {
     }
 
     private CompletionStage<TransactionOutcome> propose(
-            OpenTransaction transaction, Request request, Parts earlier, TransactionChanges changes, long deadline) {
+            OpenTransaction transaction,
+            CommitRequest request,
+            Parts earlier,
+            TransactionChanges changes,
+            long deadline) {
         byte[] entry;
         try {
             entry = encoder.encode(new TransactionEntry.Transaction(

@@ -14,9 +14,9 @@ import io.omnisql.node.pgclient.PostgresSession;
 import io.omnisql.node.postgres.PostgresInstance;
 import io.omnisql.node.settings.Limits;
 import io.omnisql.node.sql.RequestId;
+import io.omnisql.node.transaction.CommitRequest;
 import io.omnisql.node.transaction.OpenTransaction;
 import io.omnisql.node.transaction.TransactionCoordinator;
-import io.omnisql.node.transaction.TransactionCoordinator.Request;
 import io.omnisql.node.transaction.TransactionOutcome;
 import io.omnisql.node.transaction.TransactionRefused;
 import java.io.IOException;
@@ -289,7 +289,7 @@ public final class PostgresWriter implements TransactionalWriter, AutoCloseable 
     private WriteOutcome committed(
             WriteSession session, OpenTransaction open, WriteCommand command, List<StatementResult> results)
             throws IOException, InterruptedException {
-        var request = new Request(
+        var request = new CommitRequest(
                 AppliedRequests.id(command),
                 command.idempotencyKey() != null,
                 command.client().sessionUser(),

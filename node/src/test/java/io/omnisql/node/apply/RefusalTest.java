@@ -2,7 +2,7 @@ package io.omnisql.node.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.transaction.TransactionCoordinator.Request;
+import io.omnisql.node.transaction.CommitRequest;
 import org.junit.jupiter.api.Test;
 
 class RefusalTest {
@@ -10,7 +10,7 @@ class RefusalTest {
     void errorOfACancelledCommandFitsIntoTheLedger() {
         var met = new Failure(0, "XX000", null, "x".repeat(5_000), Refusal.noCopy());
 
-        assertThat(Refusal.cancelled(met).wire()).hasSizeLessThan(Request.RESULT_BYTES_MAX);
+        assertThat(Refusal.cancelled(met).wire()).hasSizeLessThan(CommitRequest.RESULT_BYTES_MAX);
         assertThat(Refusal.cancelled(met).sqlState()).isEqualTo("57014");
     }
 }

@@ -36,6 +36,7 @@ import io.omnisql.node.transaction.TransactionEntryCodec;
 import io.omnisql.node.wal.WalSettings;
 import io.omnisql.node.wal.WriteAheadLog;
 import io.omnisql.node.write.PostgresWriter;
+import io.omnisql.node.write.SequenceRecorder;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.ConfigurationState;
 import io.omnisql.omnipaxos.NodeId;
@@ -87,6 +88,7 @@ final class OneNode implements AutoCloseable {
     private final PostgresPreparedTransactions prepared;
     private final TransactionCoordinator transactions;
     private final PostgresWriter writer;
+    private final SequenceRecorder sequences;
     private final PostgresApplier applier;
     private final PostgresReader reader;
     private final SimpleWritePlanner planner;
@@ -121,6 +123,7 @@ final class OneNode implements AutoCloseable {
                 new TransactionEntryCodec(limits.entryBytesMax())::encode,
                 ScramVerifier::textOf);
         captures.serve(transactions);
+        sequences = SequenceRecorder.start(postgres.instance(), transactions);
         applier = new PostgresApplier(
                 new PostgresApplier.Parts(postgres.instance(), log, applied, pending, vote, transactions), limits);
         writer = new PostgresWriter(postgres.instance(), transactions, applier::catalogVersion, limits);
@@ -178,7 +181,7 @@ final class OneNode implements AutoCloseable {
         var node = new OneNode();
         node.applier.start();
         node.gateway.start();
-        node.transactions.start(node.gateway::propose);
+        node.transactions.start(node.gateway::propose, node.sequences);
         var core = new OmniPaxos(
                 SELF,
                 ConfigurationState.initial(Configuration.ofMajorities(1, List.of(SELF))),
@@ -322,6 +325,7 @@ final class OneNode implements AutoCloseable {
         loop.close();
         transactions.close();
         writer.close();
+        sequences.close();
         captures.close();
         prepared.close();
         applier.close();

@@ -26,7 +26,8 @@ class ExecutorRoleTest {
     private long now;
     private final Deque<Proposal> proposals = new ArrayDeque<>();
     private final OpenTransactions open = new OpenTransactions();
-    private final ExecutorRole role = new ExecutorRole(SELF, open, this::propose, () -> now);
+    private CompletableFuture<Boolean> recording = CompletableFuture.completedFuture(true);
+    private final ExecutorRole role = new ExecutorRole(SELF, open, this::propose, pid -> recording, () -> now);
 
     private record Proposal(EpochChange change, CompletableFuture<WriteOutcome> outcome) {}
 
@@ -101,6 +102,22 @@ class ExecutorRoleTest {
 
         assertNotRunning(next);
         assertThat(proposals).isEmpty();
+    }
+
+    @Test
+    void roleEndsAfterARollbackOnlyWhenTheSequencesAreInTheLog() {
+        lead();
+        recording = CompletableFuture.completedFuture(false);
+        sweepAfter(IDLE);
+        recording = new CompletableFuture<>();
+        sweepAfter(IDLE);
+        sweepAfter(IDLE);
+        assertThat(proposals).isEmpty();
+
+        recording.complete(true);
+        role.sweep();
+
+        assertThat(proposals.element().change.executor()).isNull();
     }
 
     @Test

@@ -67,7 +67,8 @@ final class SimulatedNode implements ChangeCapture {
         coordinator = new TransactionCoordinator(
                 process.id(), this, none, this::encode, UnaryOperator.identity(), log::nanoTime);
         coordinator.connect(
-                (id, bytes, _) -> propose(new Transactional(id, Objects.requireNonNull(encoded.remove(bytes)))));
+                (id, bytes, _) -> propose(new Transactional(id, Objects.requireNonNull(encoded.remove(bytes)))),
+                _ -> CompletableFuture.completedFuture(true)); // The model has no sequences.
         appliedIndex = (int) process.decidedIndex();
         crashPostgres();
         work();
@@ -271,7 +272,7 @@ final class SimulatedNode implements ChangeCapture {
         }
 
         private void sendCommit() {
-            var request = new TransactionCoordinator.Request(id, false, "app", List.of(), TIMEOUT);
+            var request = new CommitRequest(id, false, "app", List.of(), TIMEOUT);
             var _ = coordinator.commit(transaction(), request).thenAccept(outcome -> history.answered(id, outcome));
         }
 

@@ -1,0 +1,30 @@
+package io.omnisql.node.transaction;
+
+import io.omnisql.node.gateway.StatementResult;
+import io.omnisql.node.sql.RequestId;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A client's request to commit.
+ *
+ * @param isKeyed whether the client supplied an idempotency key
+ * @param results the results of a statement outside a transaction block, for repetitions of the request. Large ones are not kept
+ */
+public record CommitRequest(
+        RequestId requestId, boolean isKeyed, String sessionUser, List<StatementResult> results, Duration timeout) {
+    /** Results up to this size are recorded for every request. */
+    public static final int RESULT_BYTES_MAX = 1 << 10;
+    /** Results up to this size are recorded for requests with an idempotency key. */
+    public static final int KEYED_RESULT_BYTES_MAX = 1 << 20;
+
+    public CommitRequest {
+        results = bytes(results) <= (isKeyed ? KEYED_RESULT_BYTES_MAX : RESULT_BYTES_MAX)
+                ? List.copyOf(results)
+                : List.of();
+    }
+
+    private static long bytes(List<StatementResult> results) {
+        return results.stream().mapToLong(result -> result.wire().length).sum();
+    }
+}
