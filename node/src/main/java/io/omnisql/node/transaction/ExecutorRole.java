@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -43,6 +45,9 @@ final class ExecutorRole {
      */
     private static final Duration ROLE_DURATION_MIN = Duration.ofMillis(400);
 
+    /** How long a transaction may keep its locks after its proposal has ended with an unknown outcome. */
+    private static final Duration IN_DOUBT_MAX = Duration.ofSeconds(5);
+
     private static final int WAITING_MAX = 10_000;
     private static final SqlError NOT_RUNNING =
             SqlError.of(ReplicatedCommand.NO_TRANSACTIONS_RUN, "no node runs transactions now");
@@ -52,7 +57,7 @@ final class ExecutorRole {
             "Check that a majority of nodes is up.");
     private static final SqlError COMMIT_INTERRUPTED = SqlError.withHint(
             TransactionCoordinator.SERIALIZATION_FAILURE,
-            "the transaction was rolled back: another session was lost while it committed",
+            "the transaction was rolled back: the commit of another session was interrupted",
             "Try the transaction again.");
     private static final SqlError TOO_MANY =
             SqlError.of("53400", "more than " + WAITING_MAX + " transactions of this node wait to begin");
@@ -67,6 +72,7 @@ final class ExecutorRole {
     private final long processId = random.nextLong();
 
     private final Deque<Waiter> waiting = new ArrayDeque<>();
+    private final Map<OpenTransaction, Long> inDoubtSinceNanos = new HashMap<>();
     private TransactionEpoch epoch = TransactionEpoch.FIRST;
     /** The epoch that this process began, and may use; -1 for none. */
     private long own = -1;
@@ -206,8 +212,8 @@ final class ExecutorRole {
     }
 
     /**
-     * Proposes a new epoch, because a transaction that may still be committed has lost its locks. Aborts the transactions that are not
-     * proposed: the changes of the lost one may need their locks.
+     * Proposes a new epoch, because a transaction that may still be committed has lost its locks or its entry. Aborts the transactions that
+     * are not proposed: the changes of the lost one may need their locks.
      */
     void mustRenew() {
         EpochChange change;
@@ -276,8 +282,21 @@ final class ExecutorRole {
         }
     }
 
+    /** The entry of a transaction is not proposed any more. If it was lost, only the end of the epoch can release the locks (rule R14). */
+    synchronized void inDoubt(OpenTransaction transaction) {
+        inDoubtSinceNanos.put(transaction, clock.getAsLong());
+    }
+
+    private synchronized boolean isInDoubtTooLong(long nowNanos) {
+        inDoubtSinceNanos.keySet().removeIf(transaction -> !open.contains(transaction));
+        return inDoubtSinceNanos.values().stream().anyMatch(since -> nowNanos - since > IN_DOUBT_MAX.toNanos());
+    }
+
     void sweep() {
         long nowNanos = clock.getAsLong();
+        if (isInDoubtTooLong(nowNanos)) {
+            mustRenew();
+        }
         List<Runnable> answers;
         EpochChange change;
         synchronized (this) {

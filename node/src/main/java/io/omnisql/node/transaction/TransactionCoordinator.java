@@ -303,7 +303,10 @@ public final class TransactionCoordinator implements AutoCloseable {
             }
             case WriteOutcome.Applied ignored -> refused(transaction, EXECUTOR_CHANGED);
             case WriteOutcome.NotDone(SqlError error) -> refused(transaction, error);
-            case WriteOutcome.Unknown(SqlError error) -> done(new TransactionOutcome.Unknown(error));
+            case WriteOutcome.Unknown(SqlError error) -> {
+                role.inDoubt(transaction);
+                yield done(new TransactionOutcome.Unknown(error));
+            }
         };
     }
 

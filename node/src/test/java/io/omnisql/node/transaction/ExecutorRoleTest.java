@@ -121,6 +121,22 @@ class ExecutorRoleTest {
     }
 
     @Test
+    void transactionWhoseEntryMayBeLostEndsWithANewEpoch() {
+        lead();
+        OpenTransaction transaction = admit(true).join();
+        open.propose(transaction, new RequestId(1, 1, 1));
+
+        role.inDoubt(transaction);
+
+        sweepAfter(IDLE);
+        assertThat(proposals).isEmpty();
+        sweepAfter(IDLE);
+        assertThat(proposals)
+                .extracting(proposal -> proposal.change.next())
+                .containsExactly(new TransactionEpoch(2, SELF));
+    }
+
+    @Test
     void neededTransactionKeepsTheRole() {
         lead();
         OpenTransaction needed = admit(true).join();

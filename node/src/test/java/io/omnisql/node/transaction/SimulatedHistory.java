@@ -115,10 +115,6 @@ final class SimulatedHistory {
         }
     }
 
-    int commits() {
-        return committed.size();
-    }
-
     /** Compares all answers with the decided log. */
     void checkAnswers() {
         at(log.decidedIndex());

@@ -9,10 +9,12 @@ import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.simulation.SimulatedLog;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,18 +82,23 @@ class TransactionSimulationTest {
             step();
             log.runWithFaults();
             isHealed = true;
-            // Each row can have one transaction that was proposed before.
-            int commits = history.commits() + SimulatedHistory.ROWS;
-            for (int second = 0; second < RECOVERY_SECONDS_MAX && history.commits() <= commits; second++) {
+            List<Integer> before = history.at(log.decidedIndex()).rows();
+            for (int second = 0; second < RECOVERY_SECONDS_MAX && !isEveryRowWrittenSince(before); second++) {
                 nodes.values().stream()
                         .filter(node -> node.process().isLeading())
                         .forEach(node -> node.beginTransaction(true));
                 log.run(Duration.ofSeconds(1));
             }
             history.checkAnswers();
-            assertThat(history.commits())
-                    .as("T6 transactions do not commit after the faults")
-                    .isGreaterThan(commits);
+            assertThat(isEveryRowWrittenSince(before))
+                    .as("T6 a row cannot be written after the faults")
+                    .isTrue();
+        }
+
+        /** One write of each row may have been proposed before. */
+        private boolean isEveryRowWrittenSince(List<Integer> before) {
+            List<Integer> now = history.at(log.decidedIndex()).rows();
+            return IntStream.range(0, now.size()).allMatch(row -> now.get(row) > before.get(row) + 1);
         }
 
         private void step() {
