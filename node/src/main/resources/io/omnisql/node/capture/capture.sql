@@ -366,9 +366,10 @@ END $$;
 -- After a schema or the value of an enum type was renamed, for which PostgreSQL locks no table. The changes of open transactions may contain the
 -- old name. Waits until such transactions are over, so that they come before this statement in the log.
 CREATE OR REPLACE FUNCTION omnisql.lock_tables_that_use(catalog regclass, renamed oid) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET event_triggers = off AS $$
 DECLARE
     relation regclass;
+    owner regrole;
 BEGIN
     FOR relation IN
         SELECT c.oid FROM pg_class c WHERE c.relkind = 'r' AND c.relpersistence = 'p'
@@ -376,6 +377,11 @@ BEGIN
         ORDER BY c.oid
     LOOP
         EXECUTE format('LOCK TABLE ONLY %s IN SHARE MODE', relation);
+    END LOOP;
+    FOR relation, owner IN
+        SELECT c.oid, c.relowner FROM pg_class c WHERE c.relkind = 'S' AND catalog = 'pg_namespace'::regclass AND c.relnamespace = renamed
+    LOOP
+        EXECUTE format('ALTER SEQUENCE %s OWNER TO %s', relation, owner); -- Only takes the lock: LOCK TABLE refuses sequences.
     END LOOP;
 END $$;
 

@@ -50,10 +50,11 @@ REVOKE ALL ON FUNCTION omnisql.node_tree(text, text) FROM PUBLIC;
 -- in it are numbers, so no client can write what looks like an object. The expression is safe only if it has none of these:
 --   * a function that a client could have written;
 --   * a client's operator, which the planner may replace by its negator or commutator;
+--   * an SQL/JSON expression, which looks up casts and domains when it runs;
 --   * a new value of a client's type other than an enum: domains have constraints, ranges have functions, and other types may contain both.
 CREATE OR REPLACE FUNCTION omnisql.calls_clients_code(expression text) RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT EXISTS (
+    SELECT expression ~ '\{JSON' OR EXISTS (
         SELECT FROM regexp_matches(expression, ' :(funcid|opfuncid|opno|(?!vartype)\w*type(?:id)?) (\d+)', 'g') AS used (field)
         WHERE field[2]::oid >= 16384 AND NOT CASE
             WHEN field[1] LIKE '%funcid' THEN EXISTS (SELECT FROM pg_proc p WHERE p.oid = field[2]::oid AND p.prolang IN (12, 13))
@@ -112,9 +113,9 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
         SELECT bases.id FROM bases JOIN pg_type t ON t.oid = bases.id WHERE t.typtype <> 'd') base ON true
     LEFT JOIN LATERAL (
         -- With an implicit cast of a client, the name of an operator for all enums, arrays or ranges is ambiguous. Its function is not.
-        SELECT CASE WHEN p.opcintype <> base.id AND EXISTS (
+        SELECT CASE WHEN (SELECT typtype FROM pg_type WHERE oid = p.opcintype) = 'p' AND EXISTS (
                         SELECT FROM pg_cast k WHERE k.castsource >= 16384 AND k.castsource = base.id AND k.castcontext = 'i')
-                    AND n.nspname = 'pg_catalog' THEN 'pg_catalog.' || o.oprcode
+                    THEN 'pg_catalog.' || o.oprcode
                     ELSE format('OPERATOR(%I.%s)', n.nspname, o.oprname) END AS operator
         FROM pg_index i CROSS JOIN LATERAL unnest(i.indkey, i.indclass) AS key (attnum, opclass)
         JOIN pg_opclass p ON p.oid = key.opclass

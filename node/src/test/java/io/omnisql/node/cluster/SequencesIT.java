@@ -65,6 +65,26 @@ class SequencesIT {
         }
     }
 
+    /** The log refers to a sequence by its schema and name. */
+    @Test
+    void renamingASchemaWaitsForTransactionsThatUseItsSequences() throws SQLException {
+        try (Connection user = cluster.connect(1, "leader");
+                Connection migration = cluster.connect(2, "leader")) {
+            TestCluster.execute(
+                    user,
+                    "CREATE SCHEMA shop CREATE TABLE item (id serial)",
+                    "BEGIN",
+                    "SELECT nextval('shop.item_id_seq')");
+
+            assertThatThrownBy(() -> TestCluster.execute(
+                            migration, "BEGIN", "SET LOCAL lock_timeout = 100", "ALTER SCHEMA shop RENAME TO store"))
+                    .hasFieldOrPropertyWithValue("SQLState", "55P03");
+
+            TestCluster.execute(user, "COMMIT");
+            TestCluster.execute(migration, "ROLLBACK", "ALTER SCHEMA shop RENAME TO store");
+        }
+    }
+
     @Test
     void nextLeaderContinuesAfterTheValuesOfOpenTransactions() throws SQLException {
         TestNode leader = cluster.node(cluster.awaitLeader());

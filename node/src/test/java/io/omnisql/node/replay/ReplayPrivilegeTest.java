@@ -92,6 +92,7 @@ class ReplayPrivilegeTest {
                 "CREATE FUNCTION distance(int, int) RETURNS float8 IMMUTABLE RETURN guard($1, $2)::int;"
                         + " CREATE TYPE span AS RANGE (subtype = int, subtype_diff = distance);"
                         + " CREATE TABLE t (a int); CREATE INDEX ON t USING gist (span(a, a + 1))",
+                "CREATE TABLE t (a int CHECK (JSON_VALUE(jsonb '1', '$' RETURNING guarded ERROR ON ERROR) = a / a))",
                 "CREATE TYPE holder AS (x guarded); CREATE TABLE t (a int CHECK (populate_record(NULL::holder, 'x=>1') IS NOT NULL))",
                 "CREATE OPERATOR !== (LEFTARG = int, RIGHTARG = int, FUNCTION = guard);"
                         + " CREATE OPERATOR === (LEFTARG = int, RIGHTARG = int, FUNCTION = int4eq, NEGATOR = !==);"
