@@ -9,7 +9,7 @@
   </parent>
   <artifactId>omnisql-omnipaxos</artifactId>
   <name>OmniSQL :: OmniPaxos</name>
-  <description>The protocol, pure and deterministic: no clock, no thread, no chance, no file.</description>
+  <description>The protocol, pure and deterministic: no clock, no thread, no randomness, no file.</description>
 
   <properties>
     <!-- The simulator runs long enough for the optimising compiler. -->

@@ -104,7 +104,7 @@ mount_data_disk() {
   local device=/dev/disk/by-id/google-omnisql-data
   [ "$(attribute omnisql-data-disk)" != none ] || return 0
   mountpoint -q /var/lib/omnisql && return 0
-  [ -e "$device" ] || fail "the data disk $device is not there; without it the node would begin anew"
+  [ -e "$device" ] || fail "the data disk $device is not there; without it the node would start without data"
   if ! blkid "$device" >/dev/null; then
     say "the data disk is empty and gets a file system"
     mkfs.ext4 -q -m 0 "$device"

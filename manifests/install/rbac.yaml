@@ -1,5 +1,5 @@
-# What the operator may do, and nothing else. It never creates OmniSqlClusters, reads Secrets only where clusters may be, and touches no
-# machine, no volume and no right.
+# The operator's permissions in all namespaces, including all Secrets. It cannot create OmniSqlClusters, and has no access to Nodes,
+# PersistentVolumes or RBAC objects.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

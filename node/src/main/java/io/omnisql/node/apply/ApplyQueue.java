@@ -49,9 +49,9 @@ final class ApplyQueue {
     }
 
     /** Creates a queue with another time that entries wait for others. */
-    ApplyQueue(DurableLog log, long bytesMax, long readBytesMax, BooleanSupplier isUrgent, Duration coalescer) {
+    ApplyQueue(DurableLog log, long bytesMax, long readBytesMax, BooleanSupplier isUrgent, Duration groupingWait) {
         this.isUrgent = isUrgent;
-        this.groupingNanos = coalescer.toNanos();
+        this.groupingNanos = groupingWait.toNanos();
         this.log = log;
         this.bytesMax = bytesMax;
         this.readBytesMax = readBytesMax;
@@ -116,7 +116,7 @@ final class ApplyQueue {
                 if (isClosed || !isWanted.getAsBoolean()) {
                     return List.of();
                 }
-                awaitCompany(position, isWanted);
+                awaitMoreEntries(position, isWanted);
                 List<Entry> waiting = takeFromMemory(position, countMax);
                 if (!waiting.isEmpty()) {
                     return waiting;
@@ -135,7 +135,7 @@ final class ApplyQueue {
      * Waits for more entries: a transaction for each entry would cost PostgreSQL and this process more than the entries do. The caller
      * holds the monitor.
      */
-    private void awaitCompany(long position, BooleanSupplier isWanted) throws InterruptedException {
+    private void awaitMoreEntries(long position, BooleanSupplier isWanted) throws InterruptedException {
         dropBelow(position);
         enough = position + GROUPING_ENTRIES;
         try {

@@ -139,7 +139,7 @@ final class ApplyRun implements AutoCloseable {
         List<DecidedCommand> group = grouper.group(
                 batch,
                 next(),
-                new Grouper.Circumstances(traits, position.progress().definitionIndex()));
+                new Grouper.CatalogState(traits, position.progress().definitionIndex()));
         // The barrier checks the first command again, because its resolution may arrive just now.
         long until = context.barrier.firstCancelled(from + 1, from + group.size());
         return group.subList(0, Math.toIntExact(until - from));

@@ -34,10 +34,10 @@ final class Grouper {
     }
 
     /** The catalog's properties, and the index after the last DDL statement. */
-    record Circumstances(CatalogTraits traits, long definitionIndex) {}
+    record CatalogState(CatalogTraits traits, long definitionIndex) {}
 
     /** Returns the command at {@code next} and the following ones that can share its transaction. */
-    List<DecidedCommand> group(List<DecidedCommand> batch, int next, Circumstances now) {
+    List<DecidedCommand> group(List<DecidedCommand> batch, int next, CatalogState now) {
         DecidedCommand first = batch.get(next);
         var group = new ArrayList<DecidedCommand>();
         group.add(first);
@@ -79,7 +79,7 @@ final class Grouper {
         aloneUntil = group.getLast().slot() + 1;
     }
 
-    private boolean canJoin(DecidedCommand command, DecidedCommand first, Circumstances now) {
+    private boolean canJoin(DecidedCommand command, DecidedCommand first, CatalogState now) {
         return command.envelope().sessionUser().equals(first.envelope().sessionUser())
                 && !mustBeAlone(command, now.traits)
                 && !command.isPlannedBefore(now.definitionIndex)

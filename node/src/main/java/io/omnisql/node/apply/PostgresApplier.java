@@ -70,7 +70,7 @@ public final class PostgresApplier implements Applier, AutoCloseable {
      *
      * @param appliedIndex receives the applied index, which moves back when PostgreSQL has lost commits
      * @param results receives the results of commands
-     * @param consent the vote by which all members cancel a slow command
+     * @param vote the vote by which all members cancel a slow command
      * @param transactions runs clients' transactions on this node
      */
     public record Parts(
@@ -78,7 +78,7 @@ public final class PostgresApplier implements Applier, AutoCloseable {
             DurableLog log,
             AppliedIndex appliedIndex,
             AppliedResults results,
-            CancellationVote consent,
+            CancellationVote vote,
             TransactionCoordinator transactions) {}
 
     /**
@@ -100,9 +100,9 @@ public final class PostgresApplier implements Applier, AutoCloseable {
         appliedIndex.onWaiter(queue::nudge);
         this.publication = new Publication(appliedIndex);
         this.resolutions = new Resolutions(log);
-        this.barrier = new CommitBarrier(
-                new CommitBarrierFile(parts.consent.file()), resolutions, parts.consent.unsureBelow());
-        this.slow = new SlowCommands(parts.consent, barrier, resolutions, results);
+        this.barrier =
+                new CommitBarrier(new CommitBarrierFile(parts.vote.file()), resolutions, parts.vote.unsureBelow());
+        this.slow = new SlowCommands(parts.vote, barrier, resolutions, results);
         var activity = new Activity();
         this.context = new ApplyRun.Context(
                 queue, publication, results, checkpoints, activity, barrier, counters, parts.transactions);
@@ -175,7 +175,7 @@ public final class PostgresApplier implements Applier, AutoCloseable {
      *     the command's effect to a client
      */
     public void cancelWrite(long slot, boolean anyway) {
-        slow.want(new Resolution(slot, anyway ? Resolution.Sentence.CANCEL_ANYWAY : Resolution.Sentence.CANCEL));
+        slow.want(new Resolution(slot, anyway ? Resolution.Decision.CANCEL_ANYWAY : Resolution.Decision.CANCEL));
     }
 
     /** Digests of results, for comparison with those of the peers. */

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slot the slot of the command
  */
-record Resolution(long slot, Sentence sentence) {
+record Resolution(long slot, Decision decision) {
     private static final int BYTES = 1 + Long.BYTES + 1;
 
     /** The decision. */
-    enum Sentence {
+    enum Decision {
         /** It is executed to its end. */
-        GO_ON(0),
+        CONTINUE(0),
         /**
          * It has no effect. Void if the members changed between the command's slot and the resolution: the members that voted are then not
          * those that may have reported the effect to a client.
@@ -30,14 +30,14 @@ record Resolution(long slot, Sentence sentence) {
 
         private final byte code;
 
-        Sentence(int code) {
+        Decision(int code) {
             this.code = (byte) code;
         }
 
-        private static @Nullable Sentence of(byte code) {
-            for (Sentence sentence : values()) {
-                if (sentence.code == code) {
-                    return sentence;
+        private static @Nullable Decision of(byte code) {
+            for (Decision decision : values()) {
+                if (decision.code == code) {
+                    return decision;
                 }
             }
             return null;
@@ -47,20 +47,20 @@ record Resolution(long slot, Sentence sentence) {
     /** Encodes a log entry. Its first byte distinguishes it from a command. */
     byte[] encode() {
         return ByteBuffer.allocate(BYTES)
-                .put(CommandCodec.RULING)
+                .put(CommandCodec.RESOLUTION)
                 .putLong(slot)
-                .put(sentence.code)
+                .put(decision.code)
                 .array();
     }
 
     /** Decodes a log entry; null if it is a command or unknown to this node. */
     static @Nullable Resolution of(byte[] entry) {
-        if (entry.length != BYTES || entry[0] != CommandCodec.RULING) {
+        if (entry.length != BYTES || entry[0] != CommandCodec.RESOLUTION) {
             return null;
         }
         var in = ByteBuffer.wrap(entry, 1, BYTES - 1);
         long slot = in.getLong();
-        Sentence sentence = Sentence.of(in.get());
-        return sentence == null ? null : new Resolution(slot, sentence);
+        Decision decision = Decision.of(in.get());
+        return decision == null ? null : new Resolution(slot, decision);
     }
 }

@@ -1,6 +1,6 @@
 package io.omnisql.node.apply;
 
-import io.omnisql.node.apply.Resolution.Sentence;
+import io.omnisql.node.apply.Resolution.Decision;
 import io.omnisql.node.replica.DurableLog;
 import io.omnisql.omnipaxos.Entry;
 import java.io.IOException;
@@ -88,9 +88,9 @@ final class Resolutions {
         for (Map.Entry<Long, Resolution> place : byPlace.tailMap(slot, false).entrySet()) {
             Resolution resolution = place.getValue();
             boolean haveMembersChanged = !stopSigns.subSet(slot, place.getKey()).isEmpty();
-            boolean isVoid = resolution.sentence() == Sentence.CANCEL && haveMembersChanged;
+            boolean isVoid = resolution.decision() == Decision.CANCEL && haveMembersChanged;
             if (resolution.slot() == slot && !isVoid) {
-                return resolution.sentence() != Sentence.GO_ON;
+                return resolution.decision() != Decision.CONTINUE;
             }
         }
         return null;

@@ -1,7 +1,7 @@
 package io.omnisql.node.apply;
 
 import io.omnisql.node.apply.CommitBarrier.Answer;
-import io.omnisql.node.apply.Resolution.Sentence;
+import io.omnisql.node.apply.Resolution.Decision;
 import io.omnisql.node.gateway.AppliedResults;
 import io.omnisql.node.gateway.PeerCalls;
 import io.omnisql.node.sql.RequestId;
@@ -67,7 +67,7 @@ final class SlowCommands {
         try {
             act();
         } catch (IOException e) {
-            LOG.warnf("The promise to wait at a slot could not be stored: cause=%s", e.getMessage());
+            LOG.warnf("The commit barrier could not be stored: cause=%s", e.getMessage());
         } catch (RuntimeException e) {
             LOG.error("The check for slow commands failed and is repeated", e); // The thread must continue.
         }
@@ -84,7 +84,7 @@ final class SlowCommands {
         Resolution next = due();
         if (executed != null) {
             triedNanos = now;
-            propose(new Resolution(executed, Sentence.GO_ON));
+            propose(new Resolution(executed, Decision.CONTINUE));
         } else if (next != null && resolutions.cancels(next.slot()) == null) {
             triedNanos = now;
             ask(next);
@@ -100,12 +100,12 @@ final class SlowCommands {
         }
         RequestId request = barrier.request();
         if (slot != null && request != null && results.isCancelled(request)) {
-            return new Resolution(slot, Sentence.CANCEL);
+            return new Resolution(slot, Decision.CANCEL);
         }
         Failure failure = barrier.failure();
         boolean mayFailEverywhere = failure != null && ApplyError.mayBeCausedByTheCommand(failure.sqlState());
         Long tooLong = barrier.worksFor(mayFailEverywhere ? FAILING_MAX : vote.executionMax());
-        return tooLong == null ? null : new Resolution(tooLong, Sentence.CANCEL);
+        return tooLong == null ? null : new Resolution(tooLong, Decision.CANCEL);
     }
 
     private void ask(Resolution resolution) throws IOException {
@@ -140,6 +140,6 @@ final class SlowCommands {
         boolean isTaken = vote.propose().test(new Entry.Command(resolution.encode()));
         LOG.infof(
                 "Resolution proposed: slot=%d decision=%s accepted=%s",
-                resolution.slot(), resolution.sentence(), isTaken);
+                resolution.slot(), resolution.decision(), isTaken);
     }
 }

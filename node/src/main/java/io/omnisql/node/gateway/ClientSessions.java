@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions that clients of other nodes have on this node, because it is the leader. A write that runs in its client's session leaves its
- * state there, such as the numbers that it has drawn from sequences.
+ * state there, such as the sequence values that it has generated.
  */
 public interface ClientSessions {
     /** No client of another node has a session here. */

@@ -81,7 +81,7 @@ final class AutocommitWrite {
                 && error.sqlState().equals(sqlState);
     }
 
-    /** Whether the writes certainly draw no numbers from sequences and do not ask for drawn ones. */
+    /** Whether the writes certainly neither generate nor read sequence values. */
     private boolean leavesNoState() {
         return statements.stream()
                 .allMatch(statement -> CHANGE.matcher(statement.sql()).lookingAt()

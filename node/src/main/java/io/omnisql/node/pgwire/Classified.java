@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** One statement of a client with its classification. */
 record Classified(SqlStatement statement, Classification kind) {
     /**
-     * Texts in queries that only the client's own session or only this node can answer, for example because OIDs differ between nodes.
+     * Texts in queries that only the client's own session or only this node can answer, for example because OIDs can differ.
      * Such queries run on this node, after a wait that is at least as strong as the requested read level.
      */
     private static final Pattern BOUND_TO_THIS_NODE = Pattern.compile(

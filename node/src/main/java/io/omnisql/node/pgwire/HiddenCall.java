@@ -93,7 +93,7 @@ final class HiddenCall {
 
     /**
      * Executes a statement among the client's messages, without a Sync. If it fails, for example because it was cancelled, PostgreSQL skips
-     * all messages up to the next Sync. {@code onError} then gets PostgreSQL's encoded error, and must tell the client.
+     * all messages up to the next Sync. {@code onError} then gets PostgreSQL's encoded error, and must send it to the client.
      */
     static void sendWithin(
             BackendLink backend,

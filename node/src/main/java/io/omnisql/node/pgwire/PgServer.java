@@ -246,7 +246,7 @@ public final class PgServer implements ClientSessions {
         var _ = parts.toPostgres().close();
     }
 
-    /** Tells the sessions of a new leader. Only the timer calls it. */
+    /** Notifies the sessions of a new leader. Only the timer calls it. */
     private void watchLeader() {
         long now = parts.cluster().leader();
         if (now != 0 && now != leader) {

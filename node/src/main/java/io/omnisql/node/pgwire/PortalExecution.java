@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class PortalExecution {
     private static final SqlError NOT_BEHIND_WRITE = SqlError.withHint(
             SqlState.FEATURE_NOT_SUPPORTED,
-            "a statement that was prepared by PREPARE cannot stand behind a write in one pipeline",
+            "a statement that was prepared by PREPARE cannot follow a write in one pipeline",
             "Send Sync before it.");
 
     private final PgSession session;
@@ -100,7 +100,7 @@ final class PortalExecution {
         } else {
             unit.fail(SqlError.withHint(
                     SqlState.FEATURE_NOT_SUPPORTED,
-                    statement.verb() + " cannot stand behind a write in one pipeline",
+                    statement.verb() + " cannot follow a write in one pipeline",
                     "Send Sync before it."));
         }
     }

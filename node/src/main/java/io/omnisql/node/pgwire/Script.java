@@ -76,7 +76,7 @@ record Script(String sql, List<Classified> statements) {
             if (!statement.isLoggable()) {
                 return SqlError.withHint(
                         SqlState.FEATURE_NOT_SUPPORTED,
-                        statement.verb() + " cannot stand in one string with a write",
+                        statement.verb() + " cannot be in the same query string as a write",
                         "Send it alone. The writes of one string are atomic without BEGIN and COMMIT.");
             }
         }

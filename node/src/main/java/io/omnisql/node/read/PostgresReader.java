@@ -125,7 +125,7 @@ public final class PostgresReader implements SqlReader, AutoCloseable {
         threads.execute(() -> {
             // complete() also runs the dependent stages. The memory stays reserved until they have used the results.
             try (var claim = memory.claim(System.nanoTime() + timeout.toNanos())) {
-                answer.complete(inTurn(reading, isClients, claim));
+                answer.complete(runWithSession(reading, isClients, claim));
             } catch (RuntimeException e) {
                 answer.completeExceptionally(e);
             } finally {
@@ -145,10 +145,10 @@ public final class PostgresReader implements SqlReader, AutoCloseable {
         }
     }
 
-    private List<StatementResult> inTurn(Reading reading, boolean isClients, ResultMemory.Claim claim) {
+    private List<StatementResult> runWithSession(Reading reading, boolean isClients, ResultMemory.Claim claim) {
         try {
             if (!places.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                return Refusal.error("57014", "The read did not get its turn in time");
+                return Refusal.error("57014", "The read timed out while it waited for a free session");
             }
             try {
                 return overFreshOrIdle(reading, isClients, claim);

@@ -84,7 +84,7 @@ final class StepExecutor implements Runnable {
         if (isProposal && isLogBusy) {
             wakeInTime(); // It would only be held back until the batch is durable.
         } else {
-            parts.soon().execute(this::takeTurns);
+            parts.soon().execute(this::runSteps);
         }
     }
 
@@ -93,7 +93,7 @@ final class StepExecutor implements Runnable {
         if (parts.log().hasWork()) {
             LockSupport.unpark(thread); // The log's own thread has batches to write.
         } else {
-            takeTurns();
+            runSteps();
         }
     }
 
@@ -116,7 +116,7 @@ final class StepExecutor implements Runnable {
      * Runs steps until no input waits. The holder of the lock checks the queue again after it has released the lock, so no input is
      * missed.
      */
-    private void takeTurns() {
+    private void runSteps() {
         boolean hasMore = false;
         for (int steps = 0; hasMore || inputs.hasMore(tokenSeen); steps++) {
             if (turn.isHeldByCurrentThread() || stopping || !turn.tryLock()) {

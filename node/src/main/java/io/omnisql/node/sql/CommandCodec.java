@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandCodec {
     /** First byte of a log entry that contains a resolution of a command instead of a command. */
-    public static final byte RULING = 2;
+    public static final byte RESOLUTION = 2;
 
     private static final int VERSION = 1;
     private static final int NULL_LENGTH = -1;

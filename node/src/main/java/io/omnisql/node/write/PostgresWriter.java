@@ -145,7 +145,7 @@ public final class PostgresWriter implements TransactionalWriter, AutoCloseable 
         }
         var cancellation = new Cancellation(command.deadlineNanos(), () -> {});
         running.put(command.requestId(), cancellation);
-        return CompletableFuture.supplyAsync(() -> inTurn(attempt, cancellation), threads)
+        return CompletableFuture.supplyAsync(() -> runWithSession(attempt, cancellation), threads)
                 .whenComplete((outcome, failure) -> {
                     running.remove(command.requestId(), cancellation);
                     waiting.release();
@@ -204,7 +204,7 @@ public final class PostgresWriter implements TransactionalWriter, AutoCloseable 
         running.values().stream().filter(Cancellation::isDue).forEach(late -> threads.execute(late::run));
     }
 
-    private WriteOutcome inTurn(Attempt attempt, Cancellation cancellation) {
+    private WriteOutcome runWithSession(Attempt attempt, Cancellation cancellation) {
         long left = attempt.command().deadlineNanos() - System.nanoTime();
         try {
             if (!places.tryAcquire(left, TimeUnit.NANOSECONDS)) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.node.apply.CommitBarrier.Answer;
-import io.omnisql.node.apply.Resolution.Sentence;
+import io.omnisql.node.apply.Resolution.Decision;
 import io.omnisql.node.sql.RequestId;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.Entry;
@@ -47,8 +47,8 @@ class CommitBarrierTest {
         }
     }
 
-    private static Entry resolution(long slot, Sentence sentence) {
-        return new Entry.Command(new Resolution(slot, sentence).encode());
+    private static Entry resolution(long slot, Decision decision) {
+        return new Entry.Command(new Resolution(slot, decision).encode());
     }
 
     /** Simulates an applier that executes a command for that time. */
@@ -97,7 +97,7 @@ class CommitBarrierTest {
             Thread.onSpinWait();
         }
         assertThat(passing).isNotDone();
-        decide(resolution(0, Sentence.GO_ON));
+        decide(resolution(0, Decision.CONTINUE));
         barrier.check();
 
         assertThat(passing).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(true);
@@ -115,7 +115,7 @@ class CommitBarrierTest {
 
     @Test
     void cancelledCommandDoesNotCommit() throws Exception {
-        decide(COMMAND, COMMAND, resolution(1, Sentence.CANCEL));
+        decide(COMMAND, COMMAND, resolution(1, Decision.CANCEL));
         CommitBarrier barrier = barrier(0);
         barrier.begin(0);
 
@@ -141,7 +141,7 @@ class CommitBarrierTest {
         while (after.waitsAt() == null) {
             Thread.onSpinWait();
         }
-        decide(resolution(0, Sentence.CANCEL));
+        decide(resolution(0, Decision.CANCEL));
         after.check();
         assertThat(passing).succeedsWithin(Duration.ofSeconds(10)).isEqualTo(false);
     }
@@ -190,7 +190,7 @@ class CommitBarrierTest {
 
     @Test
     void firstResolutionIsFinal() throws Exception {
-        decide(COMMAND, resolution(0, Sentence.GO_ON), resolution(0, Sentence.CANCEL));
+        decide(COMMAND, resolution(0, Decision.CONTINUE), resolution(0, Decision.CANCEL));
         resolutions.complete(0);
 
         assertThat(resolutions.cancels(0)).isFalse();
@@ -198,20 +198,20 @@ class CommitBarrierTest {
 
     @Test
     void resolutionIsVoidAfterAMembershipChangeUnlessForced() throws Exception {
-        decide(COMMAND, STOP_SIGN, resolution(0, Sentence.CANCEL));
+        decide(COMMAND, STOP_SIGN, resolution(0, Decision.CANCEL));
         resolutions.complete(0);
         assertThat(resolutions.cancels(0)).isNull();
 
-        decide(resolution(0, Sentence.CANCEL_ANYWAY));
+        decide(resolution(0, Decision.CANCEL_ANYWAY));
         assertThat(resolutions.cancels(0)).isTrue();
     }
 
     @Test
     void resolutionsBeforeARestartAreReadFromTheLog() throws Exception {
-        decide(COMMAND, COMMAND, resolution(1, Sentence.GO_ON), COMMAND);
+        decide(COMMAND, COMMAND, resolution(1, Decision.CONTINUE), COMMAND);
         resolutions = new Resolutions(log);
         resolutions.decided(log.add(COMMAND), List.of(COMMAND));
-        decide(resolution(1, Sentence.CANCEL), resolution(3, Sentence.CANCEL));
+        decide(resolution(1, Decision.CANCEL), resolution(3, Decision.CANCEL));
 
         resolutions.complete(1);
 
@@ -230,9 +230,9 @@ class CommitBarrierTest {
 
     @Test
     void resolutionsAndCommandsHaveDistinctEncodings() {
-        for (Sentence sentence : Sentence.values()) {
-            assertThat(Resolution.of(new Resolution(4_711, sentence).encode()))
-                    .isEqualTo(new Resolution(4_711, sentence));
+        for (Decision decision : Decision.values()) {
+            assertThat(Resolution.of(new Resolution(4_711, decision).encode()))
+                    .isEqualTo(new Resolution(4_711, decision));
         }
         assertThat(Resolution.of(((Entry.Command) COMMAND).bytes())).isNull();
         assertThat(Resolution.of(new byte[] {2, 0, 0, 0, 0, 0, 0, 0, 0, 3})).isNull();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.node.apply.CommitBarrier.Answer;
-import io.omnisql.node.apply.Resolution.Sentence;
+import io.omnisql.node.apply.Resolution.Decision;
 import io.omnisql.node.gateway.AppliedResult;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.NodeId;
@@ -66,8 +66,8 @@ class SlowCommandsTest {
         await().atMost(SOON).until(() -> hold(node, slot) == Answer.HELD);
     }
 
-    private static Entry resolution(long slot, Sentence sentence) {
-        return new Entry.Command(new Resolution(slot, sentence).encode());
+    private static Entry resolution(long slot, Decision decision) {
+        return new Entry.Command(new Resolution(slot, decision).encode());
     }
 
     private static void spinsBetweenNeighbours(AppliedNode node, String function) throws Exception {
@@ -184,7 +184,7 @@ class SlowCommandsTest {
 
             assertThat(AppliedNode.text(CollectedResults.get(sleeping))).contains("INSERT 0 1");
 
-            assertThat(node.log.all().get((int) slot + 1)).isEqualTo(resolution(slot, Sentence.GO_ON));
+            assertThat(node.log.all().get((int) slot + 1)).isEqualTo(resolution(slot, Decision.CONTINUE));
             assertThat(hold(node, slot)).isEqualTo(Answer.PASSED);
         }
     }
@@ -197,7 +197,7 @@ class SlowCommandsTest {
             node.decide(Commands.id(1).sql(SLEEP));
             awaitHeld(node, slot);
 
-            node.decided(resolution(slot, Sentence.CANCEL));
+            node.decided(resolution(slot, Decision.CANCEL));
 
             assertThat(AppliedNode.sqlState(CollectedResults.get(sleeping))).isEqualTo("57014");
             node.awaitAll();
@@ -215,7 +215,7 @@ class SlowCommandsTest {
             int slot = (int) node.log.size();
             node.decide(Commands.id(1).sql("INSERT INTO t SELECT 1, spin()"));
             awaitHeld(node, slot);
-            node.log.add(resolution(slot, Sentence.CANCEL));
+            node.log.add(resolution(slot, Decision.CANCEL));
             CompletableFuture<AppliedResult> next = expect(node, 2);
             node.log.add(Commands.id(2).sql("INSERT INTO t VALUES (2, 'b')").entry());
 

@@ -21,7 +21,7 @@ class ExposureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.0.0.0", "::", "192.0.2.7"})
-    void otherAddressNeedsEncryptionOrConsent(String host) {
+    void otherAddressNeedsEncryptionOrTheInsecureSetting(String host) {
         assertThatThrownBy(() -> Exposure.check(Map.of("omnisql.peer.host", host), false))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("omnisql.peer.host: " + host)
