@@ -16,10 +16,12 @@ import io.omnisql.node.transaction.TransactionRefused;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the stream of captured changes with the transactions that need it. */
 public final class CapturedChanges implements ChangeCapture, TransactionListener, AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(CapturedChanges.class);
     private static final String FOLDER = "open-transactions";
 
     private final ChangeStream stream;
@@ -66,6 +68,11 @@ public final class CapturedChanges implements ChangeCapture, TransactionListener
 
     @Override
     public void ended(EndedTransaction transaction) {
+        if (transaction.isCommitted() && transaction.hasUncapturedChanges()) {
+            LOG.errorf(
+                    "A transaction changed this node's PostgreSQL without the log; replace the node: xid=%d",
+                    transaction.xid());
+        }
         TransactionCoordinator served = coordinator;
         if (served != null && !transaction.isCommitted()) {
             served.rolledBack(transaction.xid());

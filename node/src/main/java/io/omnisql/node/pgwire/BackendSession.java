@@ -1,5 +1,7 @@
 package io.omnisql.node.pgwire;
 
+import io.omnisql.node.gateway.SqlError;
+import io.omnisql.node.sql.SessionSettings;
 import io.vertx.core.net.NetSocket;
 import java.nio.ByteBuffer;
 import org.jboss.logging.Logger;
@@ -76,7 +78,12 @@ final class BackendSession implements BackendLink.Listener {
 
     @Override
     public void parameterStatus(String name, String value) {
-        if (name.equals("default_transaction_read_only") && value.equals("off")) {
+        var refused = SessionSettings.lexicalRefusal(name, value);
+        if (refused
+                != null) { // A function has set it. The next text could contain a COMMIT that the node does not see.
+            session.fatal(SqlError.withHint(refused.sqlState(), refused.reason(), refused.hint()));
+            link.terminate();
+        } else if (name.equals("default_transaction_read_only") && value.equals("off")) {
             session.state().readOnlyWasSwitchedOff();
         } else if (session.isOpen()) {
             session.state().touched();

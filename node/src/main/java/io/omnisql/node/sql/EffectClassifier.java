@@ -90,16 +90,10 @@ public final class EffectClassifier {
         int name = tokens.isAny(1, "local", "session") ? 2 : 1;
         String setting = tokens.name(name);
         boolean isAssigned = tokens.is(name + 1, "to") || tokens.isSymbol(name + 1, "=");
-        Refused refused =
-                setting == null || !isAssigned ? null : settingRefusal(setting, Literals.value(tokens, name + 2));
+        Refused refused = setting == null || !isAssigned
+                ? null
+                : SessionSettings.lexicalRefusal(setting, Literals.value(tokens, name + 2));
         return refused == null ? StatementEffect.of(Kind.SESSION, tokens) : StatementEffect.refused(refused, tokens);
-    }
-
-    private static @Nullable Refused settingRefusal(String name, @Nullable String value) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "client_encoding" -> SessionSettings.refusal(name, value);
-            default -> null;
-        };
     }
 
     // ---- queries

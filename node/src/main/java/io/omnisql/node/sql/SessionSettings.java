@@ -106,6 +106,13 @@ public final class SessionSettings {
         };
     }
 
+    /** Like {@link #refusal}, but only for settings with which PostgreSQL would split a text into other statements than the node does. */
+    public static @Nullable Refused lexicalRefusal(String name, @Nullable String value) {
+        boolean isLexical =
+                name.equalsIgnoreCase("client_encoding") || name.equalsIgnoreCase("standard_conforming_strings");
+        return isLexical ? refusal(name, value) : null;
+    }
+
     private static Refused readOnly() {
         return Refused.unsupported(
                 "a client's own session is read only: its writes go through the log",

@@ -56,6 +56,23 @@ class SessionStateIT {
         return seen;
     }
 
+    /** Rule R4. With backslash escapes, PostgreSQL finds a COMMIT in what is a literal for the node. */
+    @Test
+    void settingsCannotHideACommitFromTheNode() throws SQLException {
+        String url = cluster.node(cluster.awaitLeader()).jdbcUrl() + "?preferQueryMode=simple";
+        for (String setting : List.of(
+                "SET standard_conforming_strings = off",
+                "SELECT set_config('standard_' || 'conforming_strings', 'off', true)")) {
+            try (Connection client = DriverManager.getConnection(url, "app", TestCluster.PASSWORD)) {
+                TestCluster.execute(client, "BEGIN", "CREATE TABLE hidden ()");
+
+                assertThatThrownBy(() -> TestCluster.execute(client, setting, "SELECT '\\''; COMMIT; --'"))
+                        .hasStackTraceContaining("standard_conforming_strings must stay on");
+            }
+        }
+        cluster.assertEqualDatabases("SELECT to_regclass('hidden')");
+    }
+
     @Test
     void settingsApplyToEveryStatement() throws SQLException {
         int leader = cluster.awaitLeader();
@@ -140,6 +157,8 @@ class SessionStateIT {
             var insert = here.prepareStatement("INSERT INTO lamp (light) VALUES (?) RETURNING light");
             insert.setObject(1, "red", Types.OTHER);
             insert.execute();
+            TestCluster.execute(
+                    here, "SET omnisql.timeout = '5s'"); // The follower waits this long for its own applier.
             try (var _ = follower.pauseApplier()) {
                 definition.execute("ALTER TYPE light ADD VALUE 'green'");
                 insert.setObject(1, "green", Types.OTHER);
