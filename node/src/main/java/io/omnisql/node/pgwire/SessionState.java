@@ -26,7 +26,7 @@ final class SessionState {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int PREPARED_TEXTS_MAX = 100;
     /** Attempts to read the state. A cancel request for the previous statement may hit this query instead. */
-    private static final int ATTEMPTS = 3;
+    private static final int ATTEMPTS = 20;
 
     /** Restores the default that a session needs between transactions, because a function may have changed it. */
     static final String RESTORE_READ_ONLY = "SET default_transaction_read_only = on";

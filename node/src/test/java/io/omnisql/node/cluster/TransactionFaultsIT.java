@@ -14,8 +14,10 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -27,6 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Concurrent transactions while nodes, PostgreSQL servers, sessions and connections fail. */
 class TransactionFaultsIT {
     private static final int CANCELLED = 300;
+    /** The node ends a session whose own statements are cancelled 20 times in a row. */
+    private static final int CANCELLATIONS_PER_WRITE = 10;
+
     private static final int CLIENTS = 12;
     private static final int SOME = 30;
     private static final Duration RECOVERED = Duration.ofSeconds(60);
@@ -206,24 +211,31 @@ class TransactionFaultsIT {
     void sessionWorksAfterACancelledStatement() throws Exception {
         TestNode leader = leader();
         var isOver = new AtomicBoolean();
-        int acknowledged = 0;
+        var allowed = new Semaphore(0);
+        List<String> acknowledged = new ArrayList<>();
         try (Connection client = cluster.connect(leader.id(), "leader");
                 PostgresSession canceller = leader.connectToPostgres()) {
             execute(client, "CREATE TABLE cancelled (id int)");
             Thread cancelling = Thread.startVirtualThread(() -> {
                 while (!isOver.get()) {
+                    allowed.acquireUninterruptibly();
                     cancel(canceller);
                 }
             });
             var errors = new TreeMap<String, Integer>();
             for (int i = 0; i < CANCELLED; i++) {
-                try (PreparedStatement insert = client.prepareStatement("INSERT INTO cancelled VALUES (1)")) {
-                    client.setAutoCommit(i % 2 == 0);
+                allowed.release(CANCELLATIONS_PER_WRITE - allowed.availablePermits());
+                try (PreparedStatement insert = client.prepareStatement("INSERT INTO cancelled VALUES (?)")) {
+                    insert.setInt(1, i);
+                    if (i % 2 == 1) {
+                        // The driver sends its own BEGIN together with the INSERT, which commits if BEGIN is cancelled.
+                        execute(client, "BEGIN");
+                    }
                     insert.executeUpdate();
                     if (i % 2 == 1) {
-                        client.commit();
+                        execute(client, "COMMIT");
                     }
-                    acknowledged++;
+                    acknowledged.add(Integer.toString(i));
                 } catch (SQLException e) {
                     errors.merge(e.getSQLState(), 1, Integer::sum);
                     if (i % 2 == 1) {
@@ -232,10 +244,11 @@ class TransactionFaultsIT {
                 }
             }
             isOver.set(true);
+            allowed.release();
             cancelling.join();
             assertThat(errors).containsOnlyKeys("57014");
-            assertThat(TestCluster.query(client, "SELECT count(*) FROM cancelled"))
-                    .containsExactly(Integer.toString(acknowledged));
+            assertThat(TestCluster.query(client, "SELECT id FROM cancelled"))
+                    .containsExactlyInAnyOrderElementsOf(acknowledged);
         }
     }
 
@@ -251,7 +264,7 @@ class TransactionFaultsIT {
     private static void rollBack(Connection client) throws SQLException {
         for (int attempt = 0; ; attempt++) {
             try {
-                client.rollback();
+                execute(client, "ROLLBACK");
                 return;
             } catch (SQLException e) {
                 if (attempt == 100) {
