@@ -91,7 +91,8 @@ command -v mvn >/dev/null || { echo "run-tests.sh: Maven 3.8 or newer is needed 
 cd "$root"
 
 commit=$(git rev-parse HEAD 2>/dev/null || echo 0)
-maven=(mvn -B "-Dseed.base=${commit:0:12}")
+# The operator does not depend on the other modules, so Maven tests it beside them.
+maven=(mvn -B -T 2 "-Dseed.base=${commit:0:12}")
 
 case "$what" in
   all) "${maven[@]}" verify "$@" && scripts/check-terraform.sh && scripts/check-helm.sh && scripts/tour.sh &&

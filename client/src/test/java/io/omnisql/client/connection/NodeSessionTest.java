@@ -23,6 +23,8 @@ class NodeSessionTest {
 
     @BeforeEach
     void createTable() throws SQLException {
+        // A statement that timed out in an earlier test still has its locks.
+        POSTGRES.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
         POSTGRES.execute("DROP TABLE IF EXISTS item");
         POSTGRES.execute("CREATE TABLE item (number INT)");
     }

@@ -35,14 +35,15 @@ class SlowWriteIT {
 
     @BeforeAll
     static void startThreeNodes() throws IOException {
-        cluster = TestCluster.start(folder, 3, Map.of("OMNISQL_SQL_TIMEOUT", "30s"));
+        cluster = TestCluster.start(folder, 3, Map.of("OMNISQL_SQL_TIMEOUT", "15s"));
     }
 
     @BeforeEach
     void createTableAndEndlessFunction() throws SQLException {
         execute("CREATE TABLE IF NOT EXISTS item (id bigint PRIMARY KEY, name text)");
         execute("DELETE FROM item");
-        execute("CREATE OR REPLACE FUNCTION spin() RETURNS text LANGUAGE plpgsql AS 'BEGIN LOOP END LOOP; END'");
+        execute(
+                "CREATE OR REPLACE FUNCTION spin() RETURNS text LANGUAGE plpgsql AS 'BEGIN LOOP PERFORM pg_sleep(0.01); END LOOP; END'");
     }
 
     @AfterEach

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A node in its own process. */
 final class TestNode {
-    private static final Path JAR =
-            Path.of("target", "quarkus-app", "quarkus-run.jar").toAbsolutePath();
     private static final int LOG_TAIL_LINES = 40;
 
     static final String PEER_SECRET = "the secret of all nodes in a test cluster";
@@ -140,23 +137,15 @@ final class TestNode {
         return folder.resolve("node.log");
     }
 
-    synchronized void start() {
-        if (!Files.exists(JAR)) {
-            throw new IllegalStateException(JAR + " is missing: these tests run after the package phase");
-        }
+    void start() {
+        start(NodeJvm.cacheOption());
+    }
+
+    synchronized void start(String cacheOption) {
         try {
             Path temporary = Files.createDirectories(
                     folder.resolve("tmp")); // Removed together with the files of a killed process.
-            var builder = new ProcessBuilder(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:+UseSerialGC",
-                    "-Xmx224m",
-                    "-XX:+ExitOnOutOfMemoryError",
-                    "-Djava.io.tmpdir=" + temporary,
-                    "-XX:MetaspaceSize=128m", // Avoids full collections during the start.
-                    "-XX:TieredStopAtLevel=1", // Most nodes end before the optimising compiler pays off.
-                    "-jar",
-                    JAR.toString());
+            var builder = new ProcessBuilder(NodeJvm.command(cacheOption, "-Djava.io.tmpdir=" + temporary));
             builder.environment().putAll(settings);
             process = builder.redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
@@ -168,8 +157,7 @@ final class TestNode {
 
     /** Runs the program with these arguments and this node's settings, and waits for its end. */
     Program.Result run(String... arguments) {
-        var command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", JAR.toString()));
+        List<String> command = NodeJvm.command(NodeJvm.cacheOption());
         command.addAll(List.of(arguments));
         return Program.run(folder, Duration.ofMinutes(2), settings, command.toArray(String[]::new));
     }
