@@ -92,7 +92,7 @@ public final class EffectClassifier {
         boolean isAssigned = tokens.is(name + 1, "to") || tokens.isSymbol(name + 1, "=");
         Refused refused = setting == null || !isAssigned
                 ? null
-                : SessionSettings.lexicalRefusal(setting, Literals.value(tokens, name + 2));
+                : SessionSettings.lexicalRefusal(setting, SettingClassifier.value(tokens, name + 2));
         return refused == null ? StatementEffect.of(Kind.SESSION, tokens) : StatementEffect.refused(refused, tokens);
     }
 

@@ -61,7 +61,8 @@ final class SettingClassifier {
         return new OmnisqlSetting(setting.verb(), setting.name(), isDefault ? null : value);
     }
 
-    private static @Nullable String value(Tokens tokens, int i) {
+    /** The value of a SET statement at this token: a string, a word or a number. */
+    static @Nullable String value(Tokens tokens, int i) {
         String literal = Literals.value(tokens, i);
         if (literal != null) {
             return literal;

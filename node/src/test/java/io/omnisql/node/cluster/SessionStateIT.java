@@ -64,7 +64,12 @@ class SessionStateIT {
                 "SET standard_conforming_strings = off",
                 "SELECT set_config('standard_' || 'conforming_strings', 'off', true)")) {
             try (Connection client = DriverManager.getConnection(url, "app", TestCluster.PASSWORD)) {
-                TestCluster.execute(client, "BEGIN", "CREATE TABLE hidden ()");
+                TestCluster.execute(
+                        client,
+                        "BEGIN",
+                        "SET standard_conforming_strings = on",
+                        "SET client_encoding TO UTF8",
+                        "CREATE TABLE hidden ()");
 
                 assertThatThrownBy(() -> TestCluster.execute(client, setting, "SELECT '\\''; COMMIT; --'"))
                         .hasStackTraceContaining("standard_conforming_strings must stay on");
