@@ -95,8 +95,15 @@ commit=$(git rev-parse HEAD 2>/dev/null || echo 0)
 maven=(mvn -B -T 2 "-Dseed.base=${commit:0:12}")
 
 case "$what" in
-  all) "${maven[@]}" verify "$@" && scripts/check-terraform.sh && scripts/check-helm.sh && scripts/tour.sh &&
-    scripts/check-applications.sh ;;
+  all)
+    rm -rf ./*/target/classes # A build with -Dquick may have compiled them without static analysis.
+    "${maven[@]}" verify "$@"
+    # These checks use about one core each, and their clusters have different ports.
+    scripts/check-applications.sh &
+    status=0
+    scripts/check-terraform.sh && scripts/check-helm.sh && scripts/tour.sh || status=$?
+    wait $! && exit "$status"
+    ;;
   fast) "${maven[@]}" verify -DskipITs "$@" ;;
   simulate) "${maven[@]}" -pl node -am test -Dtest="$simulation" -Dsurefire.failIfNoSpecifiedTests=false "$@" ;;
   cluster) "${maven[@]}" -pl node -am verify -DskipUnitTests=true "$@" ;;
