@@ -22,6 +22,7 @@ final class BallotLeaderElection {
     private final long configurationId;
     private final Outbox outbox;
     private final @Nullable HeartbeatReply[] replies;
+    private final @Nullable HeartbeatRequest[] lastRequests;
     private @Nullable HeartbeatReply[] lastReplies;
     private int priority;
     private Ballot own;
@@ -38,6 +39,7 @@ final class BallotLeaderElection {
         this.priority = priority;
         this.replies = new HeartbeatReply[members.count()];
         this.lastReplies = replies.clone();
+        this.lastRequests = new HeartbeatRequest[members.count()];
         // After a restart this node's own ballot has number 0, so the other nodes see that their leader is gone.
         this.own = ballot(promise.isNone() ? 1 : 0);
         this.leader = promise.isNone() ? own : promise;
@@ -80,7 +82,37 @@ final class BallotLeaderElection {
     }
 
     void onRequest(int from, HeartbeatRequest request) {
-        outbox.send(from, new HeartbeatReply(request.round(), own, leader, happy));
+        lastRequests[from] = request;
+        reply(from);
+    }
+
+    /** Answers the member's last request. A repeated reply replaces the earlier one. */
+    private void reply(int member) {
+        HeartbeatRequest request = lastRequests[member];
+        if (request != null) {
+            outbox.send(member, new HeartbeatReply(request.round(), own, leader, happy));
+        }
+    }
+
+    /** Repeats the heartbeats that were lost without the link. Otherwise the nodes of a new cluster would all elect themselves. */
+    void onLinkUp(int member) {
+        outbox.send(member, new HeartbeatRequest(configurationId, round));
+        reply(member);
+    }
+
+    /**
+     * If the member is the leader, this node is unhappy at once and corrects its replies. When the leader's process ends, all nodes do
+     * so, and the next election timeout elects a successor. A single broken link deposes no leader, because other nodes stay happy.
+     */
+    void onLinkDown(int member) {
+        if (members.leaderOf(leader) != member) {
+            return;
+        }
+        replies[member] = null;
+        happy = false;
+        for (int peer = 0; peer < members.count(); peer++) {
+            reply(peer);
+        }
     }
 
     /** Counts one reply per member, even if the reply arrives several times. */
@@ -102,7 +134,9 @@ final class BallotLeaderElection {
         followHighest();
         happy = computeHappy(isAccepting);
         timeoutsToGiveWay = Math.max(0, timeoutsToGiveWay - 1);
-        if (!happy && timeoutsToGiveWay == 0 && isConnectedToPrepareQuorum() && isNoPeerHappy()) {
+        // The replies of this round can be older than the promise, so they prove nothing about its leader.
+        boolean hasNewLeader = promise.compareTo(leader) > 0;
+        if (!happy && !hasNewLeader && timeoutsToGiveWay == 0 && isConnectedToPrepareQuorum() && isNoPeerHappy()) {
             own = ballot(leader.number() + 1);
             leader = own;
             happy = true;

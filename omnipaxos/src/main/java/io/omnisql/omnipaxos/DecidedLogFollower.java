@@ -1,6 +1,7 @@
 package io.omnisql.omnipaxos;
 
 import io.omnisql.omnipaxos.Message.FollowRequest;
+import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,17 @@ final class DecidedLogFollower {
             source = next(source);
             ask();
         }
+    }
+
+    /** The entries that belong to the current configuration, including its stop sign. */
+    List<Entry> untilStopSign(List<Entry> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i) instanceof Entry.StopSign sign
+                    && sign.next().id() > acceptor.configuration().id()) {
+                return entries.subList(0, i + 1);
+            }
+        }
+        return entries;
     }
 
     /** The node after {@code one}, in cyclic order of all nodes that may have newer entries. */

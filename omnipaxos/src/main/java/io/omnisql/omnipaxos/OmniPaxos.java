@@ -125,7 +125,7 @@ public final class OmniPaxos {
         if (!isWanted || followed.configurationId() != configuration().id()) {
             return;
         }
-        List<Entry> entries = untilStopSign(followed.entries());
+        List<Entry> entries = logFollower.untilStopSign(followed.entries());
         long decidedIndex = acceptor.log().decidedIndex();
         boolean isNewer = followed.from() <= decidedIndex && decidedIndex < followed.from() + entries.size();
         logFollower.answered(from, isNewer);
@@ -142,16 +142,6 @@ public final class OmniPaxos {
         if (voter == null || logFollower.isLeftBehind()) {
             logFollower.ask();
         }
-    }
-
-    private List<Entry> untilStopSign(List<Entry> entries) {
-        for (int i = 0; i < entries.size(); i++) {
-            if (entries.get(i) instanceof Entry.StopSign sign
-                    && sign.next().id() > configuration().id()) {
-                return entries.subList(0, i + 1);
-            }
-        }
-        return entries;
     }
 
     /**
@@ -207,6 +197,13 @@ public final class OmniPaxos {
         logFollower.met(peer);
         if (voter != null) {
             voter.reconnected(peer);
+        }
+    }
+
+    /** The connection that carries heartbeats to a node was opened or broke. The call is optional; it makes elections faster. */
+    public void heartbeatLinkChanged(NodeId peer, boolean isUp) {
+        if (voter != null) {
+            voter.heartbeatLinkChanged(peer, isUp);
         }
     }
 

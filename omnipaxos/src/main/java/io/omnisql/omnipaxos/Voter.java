@@ -137,6 +137,18 @@ final class Voter {
         }
     }
 
+    void heartbeatLinkChanged(NodeId peer, boolean isUp) {
+        int member = members.memberOf(peer);
+        if (member < 0 || member == members.self()) {
+            return;
+        }
+        if (isUp) {
+            election.onLinkUp(member);
+        } else {
+            election.onLinkDown(member);
+        }
+    }
+
     void setPriority(int priority) {
         election.setPriority(priority);
     }

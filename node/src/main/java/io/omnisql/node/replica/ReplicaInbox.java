@@ -11,4 +11,7 @@ public interface ReplicaInbox {
 
     /** The connection to a peer was made again. Messages in either direction may have been lost. */
     void reconnected(NodeId peer);
+
+    /** The connection that carries this node's heartbeats to a peer was opened or broke. */
+    void heartbeatLinkChanged(NodeId peer, boolean isUp);
 }

@@ -24,8 +24,15 @@ sealed interface ReplicaInput {
         return switch (this) {
             case FromPeer(NodeId _, Message message) -> bytes(message);
             case Propose(long _, Entry.Command command) -> command.sizeBytes();
-            case Reconnected _, ReadIndex _, HandOver _, Reconfigure _, SetPriority _, Mark _, Trim _, BecomeLeader _ ->
-                0;
+            case Reconnected _,
+                    HeartbeatLink _,
+                    ReadIndex _,
+                    HandOver _,
+                    Reconfigure _,
+                    SetPriority _,
+                    Mark _,
+                    Trim _,
+                    BecomeLeader _ -> 0;
         };
     }
 
@@ -58,6 +65,9 @@ sealed interface ReplicaInput {
 
     /** The connection to a peer was made again. */
     record Reconnected(NodeId peer) implements ReplicaInput {}
+
+    /** The connection for heartbeats to a peer was opened or broke. */
+    record HeartbeatLink(NodeId peer, boolean isUp) implements ReplicaInput {}
 
     /** A command of a client of this node. */
     record Propose(long proposalId, Entry.Command command) implements ReplicaInput {}

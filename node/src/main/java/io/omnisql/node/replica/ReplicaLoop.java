@@ -142,6 +142,11 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
     }
 
     @Override
+    public void heartbeatLinkChanged(NodeId peer, boolean isUp) {
+        boolean _ = enqueue(new ReplicaInput.HeartbeatLink(peer, isUp));
+    }
+
+    @Override
     public void durable(long token) {
         inputs.durable(token);
         StepExecutor started = steps;

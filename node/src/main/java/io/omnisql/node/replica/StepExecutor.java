@@ -245,6 +245,7 @@ final class StepExecutor implements Runnable {
         switch (input) {
             case ReplicaInput.FromPeer(NodeId from, Message message) -> receive(from, message);
             case ReplicaInput.Reconnected(NodeId peer) -> core.reconnected(peer);
+            case ReplicaInput.HeartbeatLink(NodeId peer, boolean isUp) -> core.heartbeatLinkChanged(peer, isUp);
             case ReplicaInput.Propose(long proposalId, Entry.Command command) -> propose(proposalId, command);
             case ReplicaInput.ReadIndex(long readId) -> core.requestReadIndex(readId);
             case ReplicaInput.BecomeLeader() -> core.tryBecomeLeader();

@@ -168,6 +168,7 @@ final class PeerConnection {
         transportContext.refusals().forget(target.name());
         LOG.infof("Peer link up: peer=%s channel=%s", target.peer(), target.channel());
         reportReconnected();
+        reportHeartbeatLink();
     }
 
     private void onDown(PeerSocket socket, String reason) {
@@ -175,6 +176,7 @@ final class PeerConnection {
         if (link == socket) {
             link = null;
             LOG.infof("Peer link down: peer=%s channel=%s reason=%s", target.peer(), target.channel(), reason);
+            reportHeartbeatLink();
             calls.failAll("The link to the peer broke: " + reason);
             if (reason.equals(PeerSocket.SILENT)) {
                 transportContext.sessions().close(target.peer());
@@ -188,6 +190,12 @@ final class PeerConnection {
         boolean isOpen = link != null && transportContext.passes(target.peer(), LinkFilter.Direction.OUT);
         if (isOpen && hasGap.getAndSet(false)) {
             reportReconnected();
+        }
+    }
+
+    private void reportHeartbeatLink() {
+        if (target.channel() == Channel.URGENT && !closed) {
+            transportContext.inbox().heartbeatLinkChanged(target.peer(), isUp());
         }
     }
 

@@ -171,6 +171,7 @@ class PeerTransportTest {
 
         RecordingInbox.await(() -> first.reconnections(TWO) == 4);
         RecordingInbox.await(() -> again.reconnections(ONE) == 2);
+        RecordingInbox.await(() -> first.heartbeatLink(TWO).equals(List.of(true, false, true)));
         one.send(TWO, accepted(2));
         RecordingInbox.await(() -> !again.received().isEmpty());
         assertThat(again.from(ONE)).containsExactly(accepted(2));

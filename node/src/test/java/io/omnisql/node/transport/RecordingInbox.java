@@ -5,6 +5,7 @@ import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
@@ -16,6 +17,7 @@ final class RecordingInbox implements ReplicaInbox {
 
     private final List<Received> received = new CopyOnWriteArrayList<>();
     private final List<NodeId> reconnected = new CopyOnWriteArrayList<>();
+    private final List<Map.Entry<NodeId, Boolean>> heartbeatLinks = new CopyOnWriteArrayList<>();
 
     @Override
     public void received(NodeId from, Message message) {
@@ -25,6 +27,19 @@ final class RecordingInbox implements ReplicaInbox {
     @Override
     public void reconnected(NodeId peer) {
         reconnected.add(peer);
+    }
+
+    @Override
+    public void heartbeatLinkChanged(NodeId peer, boolean isUp) {
+        heartbeatLinks.add(Map.entry(peer, isUp));
+    }
+
+    /** Returns the reported states of the link for heartbeats, in order. */
+    List<Boolean> heartbeatLink(NodeId peer) {
+        return heartbeatLinks.stream()
+                .filter(link -> link.getKey().equals(peer))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     List<Received> received() {

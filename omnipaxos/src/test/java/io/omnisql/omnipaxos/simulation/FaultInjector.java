@@ -30,6 +30,7 @@ final class FaultInjector {
         repeat(faults.changeTicks(), cluster.membership()::change);
         repeat(faults.lossTicks(), cluster.membership()::destroyDisk);
         repeat(faults.hangTicks(), this::hang);
+        repeat(faults.cutTicks(), this::reportLinks);
     }
 
     void stop() {
@@ -65,6 +66,16 @@ final class FaultInjector {
             case 4 -> keepOnlyLinksOf(any());
             case 5 -> keepOnlyNeighbours();
             default -> cluster.healLinks();
+        }
+    }
+
+    /** Reports links to one node as open or broken, regardless of their state: real reports can be late. */
+    private void reportLinks() {
+        NodeId peer = any();
+        for (SimulatedReplica replica : List.copyOf(cluster.replicas())) {
+            boolean isUp = random.nextInt(4) == 0;
+            replica.input(core -> core.heartbeatLinkChanged(peer, isUp));
+            cluster.afterInput(replica);
         }
     }
 

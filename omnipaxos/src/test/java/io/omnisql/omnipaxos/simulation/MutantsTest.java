@@ -22,7 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * with an F repeat known faults of other implementations, see docs/architecture/omnipaxos.md.
  */
 class MutantsTest {
-    private static final int SEEDS_MAX = 500;
+    /** Some mutants need about 100 seeds on average; no commit may miss them by chance. */
+    private static final int SEEDS_MAX = 3_000;
+
     private static final Path SOURCES = Path.of("src/main/java/io/omnisql/omnipaxos");
 
     @TempDir
