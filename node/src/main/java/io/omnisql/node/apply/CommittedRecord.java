@@ -9,7 +9,8 @@ import java.util.List;
 
 /** The statement by which a transaction in its client's session records itself in the ledger, just before it commits. */
 final class CommittedRecord {
-    private static final String SQL = "SELECT omnisql.record_committed($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11)";
+    private static final String SQL =
+            "SELECT omnisql.record_committed($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)";
 
     /** The log is durable, so the transaction need not be. */
     private static final String ASYNCHRONOUSLY = ", pg_catalog.set_config('synchronous_commit', 'off', true)";
@@ -20,7 +21,18 @@ final class CommittedRecord {
     private static final int INT8_ARRAY = 1016;
     private static final int BOOL_ARRAY = 1000;
     private static final List<Integer> TYPES = List.of(
-            BYTEA, INT8, INT8, INT8, BYTEA, TEXT_ARRAY, TEXT_ARRAY, INT8_ARRAY, BOOL_ARRAY, INT8_ARRAY, INT8_ARRAY);
+            BYTEA,
+            INT8,
+            INT8,
+            INT8,
+            BYTEA,
+            TEXT_ARRAY,
+            TEXT_ARRAY,
+            INT8_ARRAY,
+            BOOL_ARRAY,
+            INT8_ARRAY,
+            INT8_ARRAY,
+            INT8);
 
     private CommittedRecord() {}
 
@@ -49,7 +61,8 @@ final class CommittedRecord {
                         LedgerRecord.array(sequences, SequencePosition::lastValue),
                         LedgerRecord.array(sequences, SequencePosition::isCalled),
                         LedgerRecord.array(sequences, SequencePosition::version),
-                        LedgerRecord.array(key, number -> number)));
+                        LedgerRecord.array(key, number -> number),
+                        Long.toString(progress.definitionIndex())));
     }
 
     private static String bytea(byte[] bytes) {

@@ -64,6 +64,7 @@ CREATE TABLE IF NOT EXISTS omnisql.progress (
     are_called boolean[] NOT NULL,
     versions bigint[] NOT NULL
 );
+ALTER TABLE omnisql.progress ADD COLUMN IF NOT EXISTS definition_index bigint NOT NULL DEFAULT 0;
 
 -- At most one row: the prepared transaction that the ledger already contains. After a crash it may still have to be committed.
 CREATE TABLE IF NOT EXISTS omnisql.committing (name text PRIMARY KEY);
@@ -207,12 +208,15 @@ BEGIN
     END IF;
 END $$;
 
+-- An earlier version had one parameter less.
+DROP FUNCTION IF EXISTS omnisql.record_committed(bytea, bigint, bigint, bigint, bytea, text[], text[], bigint[], boolean[], bigint[], bigint[]);
+
 -- The last statement before COMMIT of a transaction that ran in its client's session. "key" is empty, or the request id of the client's
 -- idempotency key.
 CREATE OR REPLACE FUNCTION omnisql.record_committed(
     token bytea, until_slot bigint, time_micros bigint, digest bigint, requests bytea,
     sequence_schemas text[], sequence_names text[], last_values bigint[], are_called boolean[], versions bigint[],
-    key bigint[])
+    key bigint[], ddl_index bigint)
 RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -220,7 +224,7 @@ BEGIN
         RAISE EXCEPTION 'permission denied for function record_committed' USING ERRCODE = '42501';
     END IF;
     INSERT INTO omnisql.progress
-    VALUES (until_slot, time_micros, digest, sequence_schemas, sequence_names, last_values, are_called, versions);
+    VALUES (until_slot, time_micros, digest, sequence_schemas, sequence_names, last_values, are_called, versions, ddl_index);
     INSERT INTO omnisql.requests VALUES (until_slot - 1, until_slot, requests);
     IF cardinality(key) > 0 THEN
         INSERT INTO omnisql.keys VALUES (key[1], key[2], key[3], until_slot - 1, time_micros, NULL)
@@ -254,7 +258,8 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
     SET last_value = excluded.last_value, is_called = excluded.is_called, version = excluded.version
     WHERE excluded.version > s.version;
     UPDATE omnisql.applied a
-    SET applied_index = last.until_slot, last_time_micros = last.time_micros, rolling_digest = last.digest
+    SET applied_index = last.until_slot, last_time_micros = last.time_micros, rolling_digest = last.digest,
+        definition_index = greatest(a.definition_index, last.definition_index)
     FROM omnisql.progress last
     WHERE last.until_slot = omnisql.recorded_until() AND last.until_slot > a.applied_index;
     DELETE FROM omnisql.progress p USING omnisql.applied a WHERE p.until_slot <= a.applied_index;
@@ -281,6 +286,6 @@ REVOKE ALL ON FUNCTION omnisql.capture_sequences(), omnisql.restore_sequences(),
 -- These functions run in sessions of all roles. Without the token they only fail.
 GRANT EXECUTE ON FUNCTION omnisql.record_applied(bytea, bigint, bigint, bigint, bigint, bigint, bytea, boolean) TO PUBLIC;
 GRANT EXECUTE ON FUNCTION omnisql.record_committed(
-    bytea, bigint, bigint, bigint, bytea, text[], text[], bigint[], boolean[], bigint[], bigint[]) TO PUBLIC;
+    bytea, bigint, bigint, bigint, bytea, text[], text[], bigint[], boolean[], bigint[], bigint[], bigint) TO PUBLIC;
 GRANT EXECUTE ON FUNCTION omnisql.record_keys(bytea, bigint[], bigint[], bigint[], bigint[], text[], bigint) TO PUBLIC;
 GRANT USAGE ON SCHEMA omnisql TO PUBLIC;

@@ -10,7 +10,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -133,6 +135,26 @@ class CrashPointsIT {
             insert(next, ++nextId, isolation);
             assertThat(commit(next)).isEqualTo("committed");
         }
+    }
+
+    /** Otherwise this node would execute statement entries with outdated plans, which the other nodes refuse. */
+    @Test
+    void executorRemembersItsLastDdlStatementAfterACrash() throws SQLException {
+        TestNode leader = cluster.node(cluster.awaitLeader());
+        try (Connection client = cluster.connect(leader.id(), "leader")) {
+            TestCluster.execute(client, "BEGIN", "CREATE TABLE created_before_crash ()", "COMMIT");
+            leader.kill();
+        }
+        leader.start();
+        cluster.awaitReady();
+
+        Set<String> indexes = new HashSet<>();
+        for (int id : cluster.ids()) {
+            try (PostgresSession session = cluster.node(id).connectToPostgres()) {
+                indexes.addAll(TestCluster.query(session, "SELECT definition_index FROM omnisql.applied"));
+            }
+        }
+        assertThat(indexes).hasSize(1);
     }
 
     /** Transactions that are decided together commit at the same time. After a crash a later one may be there without an earlier one. */
