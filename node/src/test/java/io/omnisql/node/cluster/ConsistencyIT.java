@@ -25,11 +25,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks the histories of clients while nodes and their PostgreSQL are killed, paused and isolated. No acknowledged
@@ -72,22 +73,28 @@ class ConsistencyIT {
         return new ConsistencySettings(session, 6, FAULTS_FOR, 300, 20_000, seed(), Duration.ofSeconds(90), output);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @EnumSource(WorkloadKind.class)
-    void historiesAreValidUnderFaults(WorkloadKind kind) throws Exception {
+    /** Two workloads share each series of faults, because the restarts of nodes take most of the time. */
+    @ParameterizedTest(name = "{0} and {1}")
+    @CsvSource({"BANK, SET", "REGISTER, APPEND"})
+    void historiesAreValidUnderFaults(WorkloadKind one, WorkloadKind other) throws Exception {
         System.out.println("Faults from -Dseed=" + seed());
-        ConsistencySettings settings = settings(kind);
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<Verdict> verdict = executor.submit(() -> new ConsistencyRun(kind, settings).run());
-            injectFaults(verdict, new SplittableRandom(seed() + kind.name().hashCode()));
+            List<Future<Verdict>> verdicts = Stream.of(one, other)
+                    .map(kind -> executor.submit(() -> new ConsistencyRun(kind, settings(kind)).run()))
+                    .toList();
+            injectFaults(
+                    verdicts.getFirst(),
+                    new SplittableRandom(seed() + one.name().hashCode()));
             recover();
-
-            assertThat(verdict.get(3, TimeUnit.MINUTES).violations())
-                    .as("-Dseed=" + seed())
-                    .isEmpty();
-            assertThat(verdict.get().ok()).isGreaterThan(100);
+            for (Future<Verdict> verdict : verdicts) {
+                assertThat(verdict.get(3, TimeUnit.MINUTES).violations())
+                        .as("-Dseed=" + seed())
+                        .isEmpty();
+                assertThat(verdict.get().ok()).isGreaterThan(100);
+            }
         }
-        assertEqual(kind);
+        assertEqual(one);
+        assertEqual(other);
     }
 
     private static void injectFaults(Future<Verdict> verdict, SplittableRandom random) throws Exception {

@@ -63,7 +63,8 @@ final class DatabaseComparison {
         try {
             Awaitility.await()
                     .atMost(EQUAL_MAX)
-                    .pollInterval(Duration.ofMillis(250))
+                    .pollDelay(Duration.ZERO)
+                    .pollInterval(Duration.ofMillis(500))
                     .ignoreExceptionsInstanceOf(SQLException.class)
                     .until(this::areEqual);
         } catch (ConditionTimeoutException late) {
@@ -73,7 +74,7 @@ final class DatabaseComparison {
 
     private boolean areEqual() throws SQLException {
         List<String> first = dump(cluster.ids().getFirst());
-        for (int id : cluster.ids()) {
+        for (int id : cluster.ids().subList(1, cluster.ids().size())) {
             if (!dump(id).equals(first)) {
                 return false;
             }

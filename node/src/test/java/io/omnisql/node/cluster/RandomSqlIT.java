@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * clients change the same tables concurrently, sometimes while a node fails. In the end all databases must be equal
  * without a repair.
  *
- * <p>{@code -Dseed=N} repeats the statements of the first part exactly. {@code -Dhours=N} runs seed after seed, also
+ * <p>{@code -Dseed=N} repeats the statements of the first part exactly. The second part depends on timing; {@code -Drepeat=N} tries it N times. {@code -Dhours=N} runs seed after seed, also
  * after failures.
  */
 class RandomSqlIT {
@@ -72,7 +72,7 @@ class RandomSqlIT {
 
     static LongStream seeds() {
         if (Long.getLong("seed") != null) {
-            return LongStream.of(Long.getLong("seed"));
+            return LongStream.generate(() -> Long.getLong("seed")).limit(Integer.getInteger("repeat", 1));
         }
         String hours = System.getProperty("hours");
         if (hours == null) {
@@ -108,7 +108,7 @@ class RandomSqlIT {
             logs = new NodeLogs(cluster);
             throw new AssertionError(
                     "./run-tests.sh random-sql -Dseed=" + seed + " repeats this; the statements are in "
-                            + script.toAbsolutePath(),
+                            + script.toAbsolutePath() + ": " + failure,
                     failure);
         }
     }

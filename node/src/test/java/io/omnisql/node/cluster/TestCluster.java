@@ -3,6 +3,7 @@ package io.omnisql.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.pgclient.PostgresSession;
+import io.omnisql.node.postgres.TestPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +58,9 @@ final class TestCluster implements AutoCloseable {
         for (TestNode node : cluster.nodes.values()) {
             cluster.configure(node);
             settings.forEach(node::set);
+            if (count > 1) { // Single nodes and nodes that join later run initdb themselves.
+                TestPostgres.copyTemplate(Files.createDirectories(node.folder()).resolve("postgresql"));
+            }
         }
         try {
             cluster.nodes.values().forEach(TestNode::start);
@@ -189,6 +193,7 @@ final class TestCluster implements AutoCloseable {
         try {
             Awaitility.await()
                     .atMost(READY)
+                    .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(200))
                     .until(() -> {
                         try {

@@ -185,7 +185,7 @@ final class TestNode {
             List<ProcessHandle> ofPostgres =
                     running.descendants().toList(); // A busy backend would not notice the end of the others.
             signal("KILL", running.pid());
-            ofPostgres.forEach(each -> signal("KILL", each.pid()));
+            ofPostgres.forEach(ProcessHandle::destroyForcibly);
             awaitEnd(running);
         }
     }

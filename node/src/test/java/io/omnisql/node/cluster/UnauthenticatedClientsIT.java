@@ -186,6 +186,7 @@ class UnauthenticatedClientsIT {
         properties.setProperty("user", "app");
         properties.setProperty("password", password);
         properties.setProperty("localSocketAddress", client);
+        properties.setProperty("socketTimeout", "5"); // The last guesses would wait for half a minute.
         return DriverManager.getConnection(cluster.node(1).jdbcUrl(), properties);
     }
 

@@ -3,9 +3,8 @@ package io.omnisql.node.pgwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.smallrye.certs.CertificateGenerator;
+import io.omnisql.node.TestCertificates;
 import io.smallrye.certs.CertificateRequest;
-import io.smallrye.certs.Format;
 import io.smallrye.certs.PemCertificateFiles;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -33,17 +32,16 @@ class EncryptionTest {
     private static final int CONNECTIONS = 30;
 
     @TempDir
-    Path folder;
+    static Path folder;
 
     private PemCertificateFiles certificate(String name) throws Exception {
-        return (PemCertificateFiles) new CertificateGenerator(folder, true)
-                .generate(new CertificateRequest()
+        return TestCertificates.get(
+                folder,
+                new CertificateRequest()
                         .withName(name)
-                        .withFormat(Format.PEM)
                         .withCN("localhost")
                         .withSubjectAlternativeName("IP:127.0.0.1")
-                        .withClientCertificate())
-                .getFirst();
+                        .withClientCertificate());
     }
 
     private static SSLOptions options(PemCertificateFiles files) {

@@ -43,7 +43,7 @@ public final class TestPostgres implements AutoCloseable {
     private static TestPostgres start(Path folder, Map<String, String> extra) throws IOException {
         EmbeddedPostgres postgres = null;
         try {
-            copyTemplate(folder);
+            copyTemplate(folder.resolve("cluster"));
             postgres = EmbeddedPostgres.start(settings(folder, extra));
             postgres.awaitReady(START_MAX);
             return new TestPostgres(folder, postgres);
@@ -102,7 +102,8 @@ public final class TestPostgres implements AutoCloseable {
                 folder.resolve("cluster"), PostgresBinaries.defaultCache(), socketFolder(folder), 100, extra);
     }
 
-    private static synchronized void copyTemplate(Path folder) throws IOException {
+    /** Creates the folder of an instance as a copy, which is much faster than initdb. */
+    public static synchronized void copyTemplate(Path folder) throws IOException {
         Path cache = PostgresBinaries.defaultCache();
         PostgresBinaries binaries = PostgresBinaries.unpackedIn(cache);
         Path template = cache.resolve("template-" + binaries.folder().getFileName());
@@ -111,7 +112,7 @@ public final class TestPostgres implements AutoCloseable {
             new ClusterFolder(fresh, ProcessUser.current()).prepare(binaries);
             PostgresBinaries.renameOrDrop(fresh, template);
         }
-        copy(template, folder.resolve("cluster"));
+        copy(template, folder);
     }
 
     private static void copy(Path from, Path to) throws IOException {

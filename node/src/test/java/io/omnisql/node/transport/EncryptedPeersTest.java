@@ -3,11 +3,10 @@ package io.omnisql.node.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnisql.node.TestCertificates;
 import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
-import io.smallrye.certs.CertificateGenerator;
 import io.smallrye.certs.CertificateRequest;
-import io.smallrye.certs.Format;
 import io.smallrye.certs.PemCertificateFiles;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -32,7 +31,7 @@ class EncryptedPeersTest {
     private static final Duration LONG = Duration.ofSeconds(20);
 
     @TempDir
-    Path folder;
+    static Path folder;
 
     private final TestNodes nodes;
     private final RecordingInbox first = new RecordingInbox();
@@ -48,13 +47,8 @@ class EncryptedPeersTest {
     }
 
     private PemCertificateFiles certificate(String name, String host) throws Exception {
-        return (PemCertificateFiles) new CertificateGenerator(folder, true)
-                .generate(new CertificateRequest()
-                        .withName(name)
-                        .withFormat(Format.PEM)
-                        .withCN(name)
-                        .withSubjectAlternativeName(host))
-                .getFirst();
+        return TestCertificates.get(
+                folder, new CertificateRequest().withName(name).withCN(name).withSubjectAlternativeName(host));
     }
 
     private static SSLOptions options(PemCertificateFiles own, PemCertificateFiles... trusted) {
@@ -126,7 +120,7 @@ class EncryptedPeersTest {
     void discoveryUsesCertificates() throws Exception {
         PemCertificateFiles a = certificate("a", "IP:127.0.0.1");
         PemCertificateFiles b = certificate("b", "IP:127.0.0.1");
-        PemCertificateFiles other = certificate("other", "DNS:other.example");
+        PemCertificateFiles other = certificate("elsewhere", "DNS:elsewhere.example");
         try (var waiting = new DiscoveryService(
                         nodes.vertx, nodes.settings(1, null).encrypted(options(a, b, other)));
                 var asking = new DiscoveryService(

@@ -2,11 +2,10 @@ package io.omnisql.node.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.TestCertificates;
 import io.omnisql.node.gateway.PeerCalls;
 import io.omnisql.omnipaxos.NodeId;
-import io.smallrye.certs.CertificateGenerator;
 import io.smallrye.certs.CertificateRequest;
-import io.smallrye.certs.Format;
 import io.smallrye.certs.PemCertificateFiles;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -38,7 +37,7 @@ class PeerCertificateTest {
     private static final PeerCalls.Handler ECHO = (from, kind, payload) -> CompletableFuture.completedStage(payload);
 
     @TempDir
-    Path folder;
+    static Path folder;
 
     private final TestNodes nodes;
     private final RecordingInbox inbox = new RecordingInbox();
@@ -59,13 +58,11 @@ class PeerCertificateTest {
     }
 
     private PemCertificateFiles certificate(String name, String... hosts) throws Exception {
-        var request =
-                new CertificateRequest().withName(name).withFormat(Format.PEM).withCN(name);
+        var request = new CertificateRequest().withName(name).withCN(name);
         for (String host : hosts) {
             request.withSubjectAlternativeName(host);
         }
-        return (PemCertificateFiles)
-                new CertificateGenerator(folder, true).generate(request).getFirst();
+        return TestCertificates.get(folder, request);
     }
 
     private void startNodeOne(@Nullable ClusterSecret secret, PemCertificateFiles trusted) throws IOException {
