@@ -5,6 +5,7 @@ import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.OmniPaxos;
+import io.omnisql.omnipaxos.Output;
 import io.omnisql.omnipaxos.ProposeResult;
 import io.omnisql.omnipaxos.Status;
 import java.time.Duration;
@@ -230,8 +231,13 @@ final class StepExecutor implements Runnable {
             nextTickNanos = now + parts.tick().toNanos();
         }
         if (parts.core().hasOutput()) {
-            handler.handle(parts.core().takeOutput());
-            publish();
+            Output output = parts.core().takeOutput();
+            Status before = status;
+            // Reads at level leader wait for this decided index, so it must cover every write that the output
+            // acknowledges.
+            status = parts.core().status();
+            handler.handle(output);
+            reportChange(before, status);
         }
         isLogBusy = handler.isLogBusy();
         if (!held.isEmpty() || coalescer.isAwaited()) {
@@ -285,10 +291,7 @@ final class StepExecutor implements Runnable {
         LOG.debugf("The log is trimmed: compactedIndex=%d", reached);
     }
 
-    private void publish() {
-        Status before = status;
-        Status after = parts.core().status();
-        status = after;
+    private void reportChange(Status before, Status after) {
         boolean roleChanged = before.role() != after.role() || before.phase() != after.phase();
         boolean isReconfigured =
                 before.configuration().id() != after.configuration().id();

@@ -17,6 +17,7 @@ import io.omnisql.omnipaxos.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +43,7 @@ class StepExecutorTest {
     private volatile Executor soonest = Runnable::run;
     private final Client client = new Client();
     private final Queue<Long> decidedFrom = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Status> statusAtDecision = new CompletableFuture<>();
 
     /** Records the writes and their threads. */
     private final class Disk implements DurableLog {
@@ -132,7 +135,7 @@ class StepExecutorTest {
                 core,
                 disk,
                 (to, message) -> {},
-                (from, entries) -> decidedFrom.add(from),
+                this::decided,
                 client,
                 (sender, index) -> {},
                 task -> soonest.execute(task),
@@ -145,6 +148,13 @@ class StepExecutorTest {
         await("the thread is idle")
                 .atMost(TIMEOUT)
                 .until(() -> replicaThread().getState() == Thread.State.TIMED_WAITING);
+    }
+
+    private void decided(long from, List<Entry> entries) {
+        decidedFrom.add(from);
+        if (!entries.isEmpty()) {
+            statusAtDecision.complete(Objects.requireNonNull(loop.status()));
+        }
     }
 
     private static Thread replicaThread() {
@@ -173,6 +183,16 @@ class StepExecutorTest {
         assertThat(decidedFrom).startsWith(0L);
     }
 
+    /** Otherwise a read at level leader could miss a write that was already acknowledged. */
+    @Test
+    void statusShowsADecisionBeforeTheApplierGetsIt() {
+        propose(1);
+
+        assertThat(statusAtDecision.thenApply(Status::decidedIndex))
+                .succeedsWithin(TIMEOUT)
+                .isEqualTo(1L);
+    }
+
     @Test
     void threadThatQueuesAnInputRunsTheStep() {
         propose(1);
@@ -197,15 +217,12 @@ class StepExecutorTest {
     @Test
     void proposalsShareABatchWhileTheLogIsBusy() {
         disk.acknowledges = false;
-        propose(1);
-        propose(2);
-        propose(3);
-        assertThat(disk.appends()).hasSize(1);
+        LongStream.rangeClosed(1, 500).forEach(this::propose);
 
-        loop.durable(disk.appends().getFirst().token());
-
-        awaitAppends(2);
-        assertThat(disk.appends()).extracting(Disk.Append::entries).containsExactly(1, 2);
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        disk.appends().stream().mapToInt(Disk.Append::entries).sum() == 500);
+        assertThat(disk.appends()).as("about one batch for each millisecond").hasSizeLessThan(250);
     }
 
     @Test
