@@ -83,8 +83,8 @@ final class ApplyPosition {
     }
 
     /** The progress after the next entries, which have these outcomes. */
-    Progress after(List<CommandOutcome> outcomes, long timeMicros, long definitionIndex) {
-        return new Progress(timeMicros, ResultDigest.roll(progress.digest(), outcomes), definitionIndex);
+    Progress after(List<CommandOutcome> outcomes, long timeMicros, long ddlIndex) {
+        return new Progress(timeMicros, ResultDigest.roll(progress.digest(), outcomes), ddlIndex);
     }
 
     /** The progress after an entry that is not executed, because it was executed before or may have been. */
@@ -92,7 +92,7 @@ final class ApplyPosition {
         return new Progress(
                 progress.timeMicros(),
                 ResultDigest.roll(progress.digest(), index, ResultDigest.DUPLICATE),
-                progress.definitionIndex());
+                progress.ddlIndex());
     }
 
     // ---- steps that the ledger has recorded

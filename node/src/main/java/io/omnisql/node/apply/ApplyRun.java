@@ -124,7 +124,7 @@ final class ApplyRun implements AutoCloseable {
             passOver(first, duplicates.results(first.requestId(), original), original);
         } else if (transactions.epoch().isTransactional()) {
             recordFailed(first, List.of(), Failure.of(0, Refusal.transactionsRun()));
-        } else if (first.isPlannedBefore(position.progress().definitionIndex())) {
+        } else if (first.isPlannedBefore(position.progress().ddlIndex())) {
             recordFailed(first, List.of(), Failure.of(0, Refusal.planOutdated()));
         } else {
             apply(group(first));
@@ -139,7 +139,7 @@ final class ApplyRun implements AutoCloseable {
         List<DecidedCommand> group = grouper.group(
                 batch,
                 next(),
-                new Grouper.CatalogState(traits, position.progress().definitionIndex()));
+                new Grouper.CatalogState(traits, position.progress().ddlIndex()));
         // The barrier checks the first command again, because its resolution may arrive just now.
         long until = context.barrier.firstCancelled(from + 1, from + group.size());
         return group.subList(0, Math.toIntExact(until - from));
@@ -207,9 +207,9 @@ final class ApplyRun implements AutoCloseable {
             return Failure.of(0, Refusal.cancelled(null));
         }
         DecidedCommand last = group.getLast();
-        long definitionIndex =
-                last.changesCatalog() ? last.slot() + 1 : position.progress().definitionIndex();
-        Progress after = position.after(outcomes.outcomes(), times[times.length - 1], definitionIndex);
+        long ddlIndex =
+                last.changesCatalog() ? last.slot() + 1 : position.progress().ddlIndex();
+        Progress after = position.after(outcomes.outcomes(), times[times.length - 1], ddlIndex);
         LedgerRecord record = ledger.record(from, until, after, outcomes.outcomes());
         boolean isCertain = !leavesTraces && !last.changesCatalog() && !traits.hasDeferrableConstraints();
         if (isCertain) {
@@ -300,7 +300,7 @@ final class ApplyRun implements AutoCloseable {
                 reported.isRecorded() ? reported : CommandOutcome.failed(command, List.of(), outcome.shortened());
         long time = position.times(List.of(command))[0];
         Progress after =
-                position.after(List.of(reported), time, position.progress().definitionIndex());
+                position.after(List.of(reported), time, position.progress().ddlIndex());
         ledger.recordWithoutEffect(ledger.record(slot, slot + 1, after, List.of(recorded)));
         position.advance(List.of(reported), after);
     }
@@ -343,17 +343,17 @@ final class ApplyRun implements AutoCloseable {
         }
         List<TransactionSteps.Step> group = transactions.plan(
                 transactionGrouper.group(first, entries, slot, transactions), slot, position.progress());
-        boolean defines = !transactions.isVoid(group.getFirst().outcome()) && TransactionSteps.defines(first);
+        boolean hasDdl = !transactions.isVoid(group.getFirst().outcome()) && TransactionSteps.hasDdl(first);
         boolean _ = context.barrier.pass(slot, slot + group.size());
         transactions.apply(group);
-        if (defines) {
-            context.counters.catalogChanged(); // Before the applied index shows the new definitions.
+        if (hasDdl) {
+            context.counters.catalogChanged(); // Before the applied index shows the new catalog.
         }
         position.advance(
                 group.stream().map(TransactionSteps.Step::outcome).toList(),
                 group.getLast().after());
         transactionGrouper.succeeded();
-        if (defines) {
+        if (hasDdl) {
             readCatalog();
         }
     }

@@ -46,9 +46,9 @@ final class CommittedRecord {
         RequestId id = outcome.requestId();
         List<Long> key = outcome.isKeyed() ? List.of(id.sessionHigh(), id.sessionLow(), id.sequence()) : List.of();
         // If a crash could undo a DDL statement, its repetition would give the objects other ids.
-        boolean defines = progress.definitionIndex() == outcome.slot() + 1;
+        boolean hasDdl = progress.ddlIndex() == outcome.slot() + 1;
         return new LedgerStatement(
-                defines ? SQL : SQL + ASYNCHRONOUSLY,
+                hasDdl ? SQL : SQL + ASYNCHRONOUSLY,
                 TYPES,
                 List.of(
                         bytea(token),
@@ -62,7 +62,7 @@ final class CommittedRecord {
                         LedgerRecord.array(sequences, SequencePosition::isCalled),
                         LedgerRecord.array(sequences, SequencePosition::version),
                         LedgerRecord.array(key, number -> number),
-                        Long.toString(progress.definitionIndex())));
+                        Long.toString(progress.ddlIndex())));
     }
 
     private static String bytea(byte[] bytes) {

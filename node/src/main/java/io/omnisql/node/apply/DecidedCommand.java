@@ -53,8 +53,8 @@ record DecidedCommand(long slot, ReplicatedCommand command, int bytes) {
      * Whether the command was planned before a DDL statement that precedes it in the log. The plan ensures that the command has the same
      * effect on all replicas; the DDL statement may have changed that.
      */
-    boolean isPlannedBefore(long definitionIndex) {
-        return envelope().plannedAtIndex() < definitionIndex;
+    boolean isPlannedBefore(long ddlIndex) {
+        return envelope().plannedAtIndex() < ddlIndex;
     }
 
     /** Whether it may change the catalog. Everything that was read from the catalog must then be read again. */

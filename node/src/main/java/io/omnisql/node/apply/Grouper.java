@@ -34,7 +34,7 @@ final class Grouper {
     }
 
     /** The catalog's properties, and the index after the last DDL statement. */
-    record CatalogState(CatalogTraits traits, long definitionIndex) {}
+    record CatalogState(CatalogTraits traits, long ddlIndex) {}
 
     /** Returns the command at {@code next} and the following ones that can share its transaction. */
     List<DecidedCommand> group(List<DecidedCommand> batch, int next, CatalogState now) {
@@ -82,7 +82,7 @@ final class Grouper {
     private boolean canJoin(DecidedCommand command, DecidedCommand first, CatalogState now) {
         return command.envelope().sessionUser().equals(first.envelope().sessionUser())
                 && !mustBeAlone(command, now.traits)
-                && !command.isPlannedBefore(now.definitionIndex)
+                && !command.isPlannedBefore(now.ddlIndex)
                 && !isExpired(command)
                 && !duplicates.mayKnow(command);
     }

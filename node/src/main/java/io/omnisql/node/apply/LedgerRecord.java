@@ -59,7 +59,7 @@ record LedgerRecord(
                 int8(until),
                 int8(progress.timeMicros()),
                 int8(progress.digest()),
-                int8(progress.definitionIndex()),
+                int8(progress.ddlIndex()),
                 packed,
                 changesCatalog == null ? null : new byte[] {(byte) (changesCatalog ? 1 : 0)});
     }
@@ -101,7 +101,7 @@ record LedgerRecord(
     /**
      * What the ledger updates together with the applied index.
      *
-     * @param definitionIndex the index after the last DDL statement: commands that were planned before it must be planned again
+     * @param ddlIndex the index after the last DDL statement: commands that were planned before it must be planned again
      */
-    record Progress(long timeMicros, long digest, long definitionIndex) {}
+    record Progress(long timeMicros, long digest, long ddlIndex) {}
 }

@@ -38,7 +38,7 @@ public final class Refusal {
     static StatementResult planOutdated() {
         return error(
                         ReplicatedCommand.PLAN_OUTDATED,
-                        "A definition was applied after this command was planned: not executed")
+                        "the statement was not executed, because a DDL statement ran after it was planned")
                 .getFirst();
     }
 

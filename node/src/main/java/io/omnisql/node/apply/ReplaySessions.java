@@ -40,9 +40,9 @@ final class ReplaySessions {
      * alone.
      */
     void apply(List<Transaction> transactions, LedgerRecord record) throws IOException, LocalFailureException {
-        boolean defines = TransactionSteps.defines(transactions.getFirst());
-        String role = defines ? transactions.getFirst().sessionUser() : ROLE;
-        if (defines && !sessions.has(role) && !ledger.admits(role)) {
+        boolean hasDdl = TransactionSteps.hasDdl(transactions.getFirst());
+        String role = hasDdl ? transactions.getFirst().sessionUser() : ROLE;
+        if (hasDdl && !sessions.has(role) && !ledger.admits(role)) {
             // The client's session is older than the change of its role. Only a snapshot gets this node past the entry.
             throw new LocalFailureException(
                     "The DDL statements at slot " + record.from() + " cannot be applied: role " + role
@@ -56,7 +56,7 @@ final class ReplaySessions {
         } finally {
             activity.ended();
         }
-        if (defines) {
+        if (hasDdl) {
             forgetTables();
         }
     }

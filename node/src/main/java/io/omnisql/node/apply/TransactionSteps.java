@@ -103,9 +103,9 @@ final class TransactionSteps {
     }
 
     /** Whether it changes the catalog. */
-    static boolean defines(TransactionEntry entry) {
+    static boolean hasDdl(TransactionEntry entry) {
         return entry instanceof Transaction transaction
-                && (transaction.parts().hasDefinitions()
+                && (transaction.parts().hasDdl()
                         || transaction.changes().changes().stream().anyMatch(Change.DdlStatement.class::isInstance));
     }
 
@@ -119,7 +119,7 @@ final class TransactionSteps {
             before = new Progress(
                     Math.max(time, before.timeMicros() + 1),
                     ResultDigest.roll(before.digest(), List.of(outcome)),
-                    !isVoid(outcome) && defines(entry) ? outcome.slot() + 1 : before.definitionIndex());
+                    !isVoid(outcome) && hasDdl(entry) ? outcome.slot() + 1 : before.ddlIndex());
             steps.add(new Step(entry, ownOf(entry), outcome, before));
         }
         return steps;
@@ -148,7 +148,7 @@ final class TransactionSteps {
         return entry instanceof Transaction transaction
                 && epoch.accepts(transaction)
                 && transaction.parts().count() == 0
-                && !defines(transaction);
+                && !hasDdl(transaction);
     }
 
     /** The transaction of the entry, if it is still open on this node. */
@@ -200,7 +200,7 @@ final class TransactionSteps {
                 ledger.parts().delete(abandoned.transaction());
             }
             case Transaction transaction -> {
-                if (own == null || defines(transaction)) {
+                if (own == null || hasDdl(transaction)) {
                     // The progress refers to sequences by their names, which a DDL statement may change.
                     ledger.gatherProgress();
                 }

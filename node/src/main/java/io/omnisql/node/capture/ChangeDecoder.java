@@ -148,9 +148,9 @@ final class ChangeDecoder implements AutoCloseable {
                     fence(transaction, Long.parseLong(texts().getFirst()));
                 }
             }
-            case DEFINITIONS -> {
+            case DDL -> {
                 if (type == 'I') {
-                    define(transaction, subtransaction, definition(texts()), CHANGE_BYTES + 2L * size);
+                    addDdl(transaction, subtransaction, ddl(texts()), CHANGE_BYTES + 2L * size);
                 }
             }
             case MISSING_VALUES -> {
@@ -180,14 +180,14 @@ final class ChangeDecoder implements AutoCloseable {
         }
     }
 
-    private void define(OpenTransaction transaction, int subtransaction, Change.DdlStatement definition, long bytes)
+    private void addDdl(OpenTransaction transaction, int subtransaction, Change.DdlStatement ddl, long bytes)
             throws IOException {
-        if (definition.sql().isEmpty()) {
+        if (ddl.sql().isEmpty()) {
             transactions.withdrawDdl(transaction);
-        } else if (definition.role().isEmpty()) {
-            transactions.replaceDdl(transaction, definition.sql());
-        } else if (listener.isRepeatable(definition.sql())) {
-            transactions.add(transaction, subtransaction, definition, bytes);
+        } else if (ddl.role().isEmpty()) {
+            transactions.replaceDdl(transaction, ddl.sql());
+        } else if (listener.isRepeatable(ddl.sql())) {
+            transactions.add(transaction, subtransaction, ddl, bytes);
         } else {
             transactions.drop(transaction);
         }
@@ -270,7 +270,7 @@ final class ChangeDecoder implements AutoCloseable {
         return texts;
     }
 
-    private static Change.DdlStatement definition(List<String> row) {
+    private static Change.DdlStatement ddl(List<String> row) {
         List<String> names = TextArray.parse(row.get(2));
         List<String> values = TextArray.parse(row.get(3));
         var settings = new TreeMap<String, String>();

@@ -12,7 +12,7 @@ record Relation(Kind kind, Table table) {
         /** A client's table. Its rows are replicated. */
         REPLICATED,
         FENCES,
-        DEFINITIONS,
+        DDL,
         MISSING_VALUES,
         OBJECT_IDS,
         LARGE_OBJECTS,
@@ -43,7 +43,7 @@ record Relation(Kind kind, Table table) {
         }
         return switch (name) {
             case "fences" -> Kind.FENCES;
-            case "definitions" -> Kind.DEFINITIONS;
+            case "definitions" -> Kind.DDL;
             case "missing_values" -> Kind.MISSING_VALUES;
             case "object_ids" -> Kind.OBJECT_IDS;
             case "large_object_changes" -> Kind.LARGE_OBJECTS;

@@ -33,7 +33,7 @@ final class SpillFile implements StoredChanges {
      *
      * @param weight estimated heap size of its changes, in bytes
      */
-    private record Chunk(long firstChange, long position, int tablesBefore, boolean hasDefinitions, long weight) {}
+    private record Chunk(long firstChange, long position, int tablesBefore, boolean hasDdl, long weight) {}
 
     SpillFile(SpillFolder folder) throws IOException {
         this.folder = folder;
@@ -55,8 +55,8 @@ final class SpillFile implements StoredChanges {
         ByteBuffer chunk = ChangesCodec.encodeChunk(tables, tableCount, changes, ChunkReader.CHUNK_BYTES_MAX);
         long written = Integer.BYTES + (long) chunk.remaining();
         folder.take(written);
-        boolean hasDefinitions = changes.stream().anyMatch(Change.DdlStatement.class::isInstance);
-        chunks.add(new Chunk(changeCount, bytes, tableCount, hasDefinitions, weight));
+        boolean hasDdl = changes.stream().anyMatch(Change.DdlStatement.class::isInstance);
+        chunks.add(new Chunk(changeCount, bytes, tableCount, hasDdl, weight));
         write(ByteBuffer.allocate(Integer.BYTES).putInt(chunk.remaining()).flip(), bytes);
         write(chunk, bytes + Integer.BYTES);
         bytes += written;
@@ -109,8 +109,8 @@ final class SpillFile implements StoredChanges {
     }
 
     @Override
-    public boolean hasDefinitions() {
-        return chunks.stream().anyMatch(Chunk::hasDefinitions);
+    public boolean hasDdl() {
+        return chunks.stream().anyMatch(Chunk::hasDdl);
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class ChangesCodec {
     private static final int UPDATE_BY_IDENTITY = 2;
     private static final int DELETE = 3;
     private static final int TRUNCATE = 4;
-    private static final int DEFINITION = 5;
+    private static final int DDL = 5;
     private static final int SEQUENCE = 6;
     private static final int MISSING_VALUE = 7;
 
@@ -156,7 +156,7 @@ public final class ChangesCodec {
                 out.writeBoolean(truncate.cascades());
                 out.writeBoolean(truncate.restartsIdentity());
             }
-            case DdlStatement definition -> writeDdl(out, definition);
+            case DdlStatement ddl -> writeDdl(out, ddl);
             case SequencePosition position -> {
                 out.writeByte(SEQUENCE);
                 out.writeShortText(position.schema(), 0);
@@ -204,7 +204,7 @@ public final class ChangesCodec {
                 }
                 yield new Truncate(truncated, in.readBoolean(), in.readBoolean());
             }
-            case DEFINITION -> new DdlStatement(readText(in), readText(in), readSettings(in));
+            case DDL -> new DdlStatement(readText(in), readText(in), readSettings(in));
             case SEQUENCE ->
                 new SequencePosition(readText(in), readText(in), in.readLong(), in.readBoolean(), in.readLong());
             case MISSING_VALUE -> new MissingValue(readText(in), readText(in), readText(in), readText(in));
@@ -230,12 +230,12 @@ public final class ChangesCodec {
         }
     }
 
-    private static void writeDdl(ByteWriter out, DdlStatement definition) {
-        out.writeByte(DEFINITION);
-        out.writeShortText(definition.sql(), 0);
-        out.writeShortText(definition.role(), 0);
-        out.writeVarint(definition.settings().size());
-        for (Map.Entry<String, String> setting : definition.settings().entrySet()) {
+    private static void writeDdl(ByteWriter out, DdlStatement ddl) {
+        out.writeByte(DDL);
+        out.writeShortText(ddl.sql(), 0);
+        out.writeShortText(ddl.role(), 0);
+        out.writeVarint(ddl.settings().size());
+        for (Map.Entry<String, String> setting : ddl.settings().entrySet()) {
             out.writeShortText(setting.getKey(), 0);
             out.writeShortText(setting.getValue(), 0);
         }

@@ -11,7 +11,7 @@ public interface StoredChanges extends AutoCloseable {
     long bytes();
 
     /** Whether the changes include DDL statements. */
-    boolean hasDefinitions();
+    boolean hasDdl();
 
     /** Reads {@code count} bytes from a position on, or fewer at the end. */
     byte[] read(long position, int count) throws IOException;

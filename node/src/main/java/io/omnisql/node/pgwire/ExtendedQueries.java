@@ -98,7 +98,7 @@ final class ExtendedQueries {
         }
     }
 
-    /** Whether this node's PostgreSQL needs the definitions that a prepared statement refers to. */
+    /** Whether this node's PostgreSQL needs the objects that a prepared statement refers to. */
     private boolean usesStatementHere(@Nullable FrontendMessage message) {
         String name = switch (message) {
             case Bind bind when !skipsPostgres(bind) -> bind.statement();

@@ -241,7 +241,7 @@ final class LeaderQueries {
         StatementEffect effect = effect(portal);
         if (prepared != null
                 && effect != null
-                && effect.kind() == StatementEffect.Kind.DEFINES
+                && effect.kind() == StatementEffect.Kind.DDL
                 && leader.isInTransaction()) {
             leader.announce(prepared.text());
         }

@@ -306,7 +306,7 @@ final class LeaderSession {
         if (effect.beginsTransaction() && session.state().readsOnly()) {
             return effect.sql().replace(EffectClassifier.READ_WRITE, "");
         }
-        return effect.kind() == Kind.DEFINES ? coordinator.loggable(effect.sql()) : effect.sql();
+        return effect.kind() == Kind.DDL ? coordinator.loggable(effect.sql()) : effect.sql();
     }
 
     /** Records a DDL statement in the client's transaction, so that it keeps its position among the changes. */

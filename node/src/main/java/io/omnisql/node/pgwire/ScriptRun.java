@@ -130,9 +130,9 @@ final class ScriptRun {
     }
 
     private void send(Step step) {
-        boolean defines = step.effect.kind() == Kind.DEFINES && session.status() == TransactionStatus.IN_TRANSACTION;
+        boolean isDdl = step.effect.kind() == Kind.DDL && session.status() == TransactionStatus.IN_TRANSACTION;
         String text = leader.text(step.effect);
-        if (defines) {
+        if (isDdl) {
             leader.announceBeforeQuery(text, error -> announceError = ByteBuffer.wrap(error));
         }
         next++;

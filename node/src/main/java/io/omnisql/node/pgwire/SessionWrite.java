@@ -107,7 +107,7 @@ final class SessionWrite {
     private void send(SqlStatement part, WriteStatement statement, List<Collected> results) {
         StatementEffect effect = EffectClassifier.classify(part);
         String sql = leader.text(effect);
-        if (effect.kind() == StatementEffect.Kind.DEFINES) {
+        if (effect.kind() == StatementEffect.Kind.DDL) {
             leader.announce(sql);
         }
         var collected = new Collected();

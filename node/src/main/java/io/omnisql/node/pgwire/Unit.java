@@ -27,7 +27,7 @@ final class Unit {
     private static final ByteBuffer SYNC = ByteBuffer.wrap(FrontendEncoder.encode(new Sync()));
 
     /** Classes of SQLSTATE: access rule violation, unknown schema, wrong data. */
-    private static final Set<String> DEFINITION_ERRORS = Set.of("42", "3F", "22");
+    private static final Set<String> CATALOG_ERRORS = Set.of("42", "3F", "22");
 
     private final PgSession session;
     private final PreparedStatements names;
@@ -98,7 +98,7 @@ final class Unit {
      */
     Reply parsedHereOr(Runnable atLeader, String name, Prepared prepared, Runnable undo) {
         Consumer<Piece.Frame> onError = error -> {
-            if (mayDependOnDefinitions(error)) {
+            if (mayDependOnCatalog(error)) {
                 endThen(atLeader);
             } else {
                 failedAtPostgres(error);
@@ -118,12 +118,12 @@ final class Unit {
     }
 
     /** For example an unknown table or enum value, a missing unique key for ON CONFLICT, or a missing privilege. */
-    private static boolean mayDependOnDefinitions(Piece.Frame error) {
+    private static boolean mayDependOnCatalog(Piece.Frame error) {
         if (!(BackendDecoder.UTF_8.decode(error.type(), error.body()) instanceof ErrorResponse response)) {
             return false;
         }
         String sqlState = response.fields().sqlState();
-        return DEFINITION_ERRORS.contains(sqlState.substring(0, 2))
+        return CATALOG_ERRORS.contains(sqlState.substring(0, 2))
                 && !sqlState.equals(SqlState.SYNTAX_ERROR)
                 && !sqlState.equals(SqlState.DUPLICATE_PREPARED_STATEMENT);
     }

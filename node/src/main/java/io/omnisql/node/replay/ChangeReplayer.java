@@ -113,7 +113,7 @@ public final class ChangeReplayer {
             case Change.Update update -> of(known.get(update.table())).update(update);
             case Change.Delete delete -> of(known.get(delete.table())).delete(delete);
             case Truncate truncate -> truncate(known, truncate);
-            case DdlStatement definition -> define(definition);
+            case DdlStatement ddl -> executeDdl(ddl);
             case SequencePosition position ->
                 sequences.merge(
                         SqlText.qualified(position.schema(), position.name()),
@@ -255,16 +255,16 @@ public final class ChangeReplayer {
         gatheredCharacters = 0;
     }
 
-    private void define(DdlStatement definition) throws IOException, DivergenceException {
-        String lastObjectId = definition.settings().get(DdlStatement.LAST_OBJECT_ID);
+    private void executeDdl(DdlStatement ddl) throws IOException, DivergenceException {
+        String lastObjectId = ddl.settings().get(DdlStatement.LAST_OBJECT_ID);
         if (lastObjectId != null) {
             others.add("SELECT omnisql.follow_object_id(" + SqlText.literal(lastObjectId) + ")", 1, "object ids");
         }
         flush();
         descriptions.clear();
         var sql = new StringBuilder("SELECT pg_catalog.set_config('role', $1, true)");
-        var values = new ArrayList<>(List.of(definition.role()));
-        for (Map.Entry<String, String> setting : definition.settings().entrySet()) {
+        var values = new ArrayList<>(List.of(ddl.role()));
+        for (Map.Entry<String, String> setting : ddl.settings().entrySet()) {
             values.add(setting.getKey());
             values.add(setting.getValue());
             sql.append(", pg_catalog.set_config($")
@@ -277,9 +277,9 @@ public final class ChangeReplayer {
         sql.append(", pg_catalog.set_config('check_function_bodies', 'off', true)");
         try {
             session.rows(sql.toString(), values.toArray(String[]::new));
-            session.rows(TableAsQuery.withoutData(definition.sql()));
+            session.rows(TableAsQuery.withoutData(ddl.sql()));
         } catch (PostgresError e) {
-            throw ReplayCalls.translated(e, "DDL statement " + start(definition.sql()), slots);
+            throw ReplayCalls.translated(e, "DDL statement " + start(ddl.sql()), slots);
         }
         // If a crash could undo the statement, its repetition would give the objects other ids.
         session.execute("RESET ALL; RESET ROLE; SET LOCAL synchronous_commit = on");

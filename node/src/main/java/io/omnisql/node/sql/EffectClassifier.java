@@ -53,7 +53,7 @@ public final class EffectClassifier {
             case "vacuum", "checkpoint", "reindex", "cluster" -> StatementEffect.of(Kind.MAINTAINS, tokens);
             case "analyze", "analyse" -> StatementEffect.of(Kind.MAINTAINS, tokens);
             case "create", "alter", "drop", "comment", "grant", "revoke", "reassign", "refresh", "security", "import" ->
-                definition(tokens);
+                ddl(tokens);
             case OversizedMessage.WORD -> StatementEffect.refused(OversizedMessage.refusal(tokens), tokens);
             // INSERT, LOCK, DO, CALL, EXECUTE, NOTIFY and unknown statements.
             default -> StatementEffect.of(Kind.WRITES, tokens);
@@ -100,7 +100,7 @@ public final class EffectClassifier {
 
     private static StatementEffect query(Tokens tokens) {
         if (QueryClassifier.selectInto(tokens) > 0) {
-            return definition(tokens);
+            return ddl(tokens);
         }
         return StatementEffect.of(surelyReads(tokens) ? Kind.READS : Kind.WRITES, tokens);
     }
@@ -191,7 +191,7 @@ public final class EffectClassifier {
 
     // ---- DDL
 
-    private static StatementEffect definition(Tokens tokens) {
+    private static StatementEffect ddl(Tokens tokens) {
         Refused refused = clusterWide(tokens);
         if (refused != null) {
             return StatementEffect.refused(refused, tokens);
@@ -206,7 +206,7 @@ public final class EffectClassifier {
         }
         String obstacle = TableAsQuery.obstacle(tokens.sql());
         return obstacle == null
-                ? new StatementEffect(Kind.DEFINES, withoutConcurrently(tokens), null)
+                ? new StatementEffect(Kind.DDL, withoutConcurrently(tokens), null)
                 : StatementEffect.refused(
                         Refused.unsupported(obstacle, "Use a temporary table, or write the query itself."), tokens);
     }

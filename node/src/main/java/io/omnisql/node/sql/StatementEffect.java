@@ -23,7 +23,7 @@ public record StatementEffect(
         /** May change rows or take locks. */
         WRITES,
         /** DDL. Every node executes its text. */
-        DEFINES,
+        DDL,
         /** BEGIN. */
         BEGINS,
         /** COMMIT. */
@@ -68,6 +68,6 @@ public record StatementEffect(
 
     /** Whether it needs a transaction that this node may commit. */
     public boolean needsTransaction() {
-        return kind == Kind.WRITES || kind == Kind.DEFINES;
+        return kind == Kind.WRITES || kind == Kind.DDL;
     }
 }

@@ -77,7 +77,7 @@ final class PartProposer {
             requireApplied(propose(part, owner.partMax()).toCompletableFuture().get());
             count++;
         }
-        return new Parts(count, stored.hasDefinitions(), (int) checksum.getValue());
+        return new Parts(count, stored.hasDdl(), (int) checksum.getValue());
     }
 
     private static void requireApplied(WriteOutcome outcome) throws TransactionRefused {

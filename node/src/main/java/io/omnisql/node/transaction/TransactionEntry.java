@@ -42,10 +42,10 @@ public sealed interface TransactionEntry {
      * The {@link Part}s of a transaction. Their joined bytes are the input of {@link io.omnisql.node.changes.ChunkReader}.
      *
      * @param count 0 if the transaction's own entry contains all changes
-     * @param hasDefinitions whether the parts contain DDL statements
+     * @param hasDdl whether the parts contain DDL statements
      * @param checksum CRC-32C of all their bytes
      */
-    record Parts(int count, boolean hasDefinitions, int checksum) {
+    record Parts(int count, boolean hasDdl, int checksum) {
         /** For a transaction that fits in one entry. */
         public static final Parts NONE = new Parts(0, false, 0);
     }

@@ -51,7 +51,7 @@ public final class TransactionEntryCodec {
                 out.writeBoolean(transaction.isKeyed());
                 write(out, transaction.results());
                 out.writeVarint(transaction.parts().count());
-                out.writeBoolean(transaction.parts().hasDefinitions());
+                out.writeBoolean(transaction.parts().hasDdl());
                 out.writeInt(transaction.parts().checksum());
                 byte[] changes = ChangesCodec.encode(transaction.changes(), bytesMax);
                 out.writeVarint(changes.length);

@@ -160,7 +160,7 @@ final class WriteSession implements TransactionSession {
                     .getFirst();
         }
         String sql = effect.sql();
-        if (effect.kind() == StatementEffect.Kind.DEFINES) {
+        if (effect.kind() == StatementEffect.Kind.DDL) {
             sql = loggable.apply(effect.sql());
             session.execute(String.join(";", HIDE_PARAMETERS));
             session.rows(DdlAnnouncement.SQL, bytea(token), sql);

@@ -44,7 +44,7 @@ class LargeTransactionTest {
             CapturedTransaction captured = get(database.capture(session));
 
             assertThat(captured.stored()).isNotNull();
-            assertThat(captured.stored().hasDefinitions()).isFalse(); // The DDL statement was not captured.
+            assertThat(captured.stored().hasDdl()).isFalse(); // The DDL statement was not captured.
             List<String> rows = IntStream.rangeClosed(1, 30_000)
                     .mapToObj(id -> "+t(" + id + ",v" + id + ")")
                     .toList();
