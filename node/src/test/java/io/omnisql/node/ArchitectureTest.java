@@ -91,6 +91,17 @@ class ArchitectureTest {
             "org.apache.commons.compress..");
 
     @ArchTest
+    static final ArchRule REPAIR_POINTS_INWARD = dependencies(
+            "repair",
+            "io.omnisql.omnipaxos..",
+            ROOT + "apply..",
+            ROOT + "replica..",
+            ROOT + "gateway..",
+            ROOT + "codec..",
+            ROOT + "pgclient..",
+            ROOT + "postgres..");
+
+    @ArchTest
     static final ArchRule APPLY_POINTS_INWARD = dependencies(
             "apply",
             ROOT + "settings..",

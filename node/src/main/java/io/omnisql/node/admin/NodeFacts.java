@@ -109,6 +109,12 @@ public record NodeFacts(
         /** The state of snapshots. */
         SnapshotProgress snapshots();
 
+        /** The last slot at which the tables were equal to those of a majority; 0 if there was none since the start. */
+        long tablesConfirmedSlot();
+
+        /** Whether the data from before a repair are still on disk. */
+        boolean hasKeptDivergedData();
+
         /** Number of connected SQL clients. */
         int sqlConnections();
     }

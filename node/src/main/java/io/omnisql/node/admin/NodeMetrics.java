@@ -145,6 +145,14 @@ public class NodeMetrics {
                 "omnisql.snapshot.fetched.bytes",
                 "Received bytes of the snapshot that this node waits for",
                 () -> outside.snapshots().fetchedBytes());
+        gauge(
+                "omnisql.tables.confirmed.slot",
+                "Last slot at which this node's tables were equal to those of a majority",
+                outside::tablesConfirmedSlot);
+        gauge(
+                "omnisql.diverged.data.kept",
+                "1 after this node has replaced diverged data, until their copy is deleted",
+                () -> number(outside.hasKeptDivergedData()));
     }
 
     private void replica(ReplicaLoop loop) {

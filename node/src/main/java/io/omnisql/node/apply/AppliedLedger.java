@@ -123,7 +123,7 @@ final class AppliedLedger implements AutoCloseable {
     void recordWithoutEffect(LedgerRecord record) throws IOException {
         gatherProgress();
         pipeline.control(0, "BEGIN");
-        commit(record);
+        commit(record.withoutSequences()); // Open transactions of this node may have locked or advanced them.
     }
 
     /** Does the same for a transaction entry, and stores the epoch that begins there, if any. */

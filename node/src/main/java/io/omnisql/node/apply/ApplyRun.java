@@ -11,6 +11,7 @@ import io.omnisql.node.transaction.TransactionEntry;
 import io.omnisql.omnipaxos.Entry;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,8 @@ final class ApplyRun implements AutoCloseable {
             Activity activity,
             CommitBarrier barrier,
             Counters counters,
-            TransactionCoordinator coordinator) {}
+            TransactionCoordinator coordinator,
+            LongConsumer comparison) {}
 
     private ApplyRun(
             Context context, Limits limits, OutcomeBuilder outcomes, ApplierSessions sessions, AppliedLedger ledger)
@@ -323,6 +325,9 @@ final class ApplyRun implements AutoCloseable {
         TransactionEntry first = TransactionSteps.decode(entries.getFirst(), slot);
         if (first == null) {
             passOverNoCommand();
+            if (ComparisonEntry.is(entries.getFirst())) {
+                context.comparison.accept(slot);
+            }
             return;
         }
         long original = duplicates.slotOf(first.requestId(), slot);
@@ -370,7 +375,7 @@ final class ApplyRun implements AutoCloseable {
         position.advance(List.of(step.outcome()), step.after());
     }
 
-    /** Skips a stop sign or a resolution: it has a slot, but executes nothing. */
+    /** Skips a stop sign, a resolution or a comparison entry: it has a slot, but executes nothing. */
     private void passOverNoCommand() throws IOException, LocalFailureException {
         long slot = position.index();
         Progress unchanged = position.progress();

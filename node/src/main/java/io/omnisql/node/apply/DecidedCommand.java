@@ -17,13 +17,14 @@ record DecidedCommand(long slot, ReplicatedCommand command, int bytes) {
     /** Functions whose effect lasts longer than their statement, so that it could change other commands of the transaction. */
     private static final String[] LEAVING_TRACES = {"set_config", "setval"};
 
-    /** Decodes the commands before the first entry that is not one: a stop sign, a resolution or a transaction entry. */
+    /** Decodes the commands before the first entry that is not one: for example a stop sign or a transaction entry. */
     static List<DecidedCommand> decode(long from, List<Entry> entries) throws LocalFailureException {
         var commands = new ArrayList<DecidedCommand>(entries.size());
         long slot = from;
         for (Entry entry : entries) {
             if (!(entry instanceof Entry.Command(byte[] bytes))
                     || Resolution.of(bytes) != null
+                    || ComparisonEntry.is(entry)
                     || TransactionEntryCodec.isTransactional(bytes)) {
                 break;
             }

@@ -60,7 +60,7 @@ public final class PostgresApplier implements Applier, AutoCloseable {
     /** Index below which clients have their results. */
     private long known;
 
-    private volatile Repair repair = new Repair(decidedIndex -> {}, () -> 0);
+    private volatile Repair repair = new Repair(decidedIndex -> {}, () -> 0, slot -> {});
 
     /** How often in succession a change did not fit this node's data. */
     private int differences;
@@ -105,7 +105,15 @@ public final class PostgresApplier implements Applier, AutoCloseable {
         this.slow = new SlowCommands(parts.vote, barrier, resolutions, results);
         var activity = new Activity();
         this.context = new ApplyRun.Context(
-                queue, publication, results, checkpoints, activity, barrier, counters, parts.transactions);
+                queue,
+                publication,
+                results,
+                checkpoints,
+                activity,
+                barrier,
+                counters,
+                parts.transactions,
+                slot -> repair.compareTables.accept(slot));
         this.watch = new ApplyWatch(
                 new ApplyWatch.Watched(activity, publication, counters, slow),
                 () -> sessions().system(),
@@ -113,12 +121,13 @@ public final class PostgresApplier implements Applier, AutoCloseable {
     }
 
     /**
-     * Replaces this node's data when they differ from the leader's.
+     * Finds and replaces data of this node that differ from those of other nodes.
      *
      * @param replaceData gets the index that the new data must have reached, and may get it several times
      * @param nodesBefore number of nodes that do it earlier if they need it, too
+     * @param compareTables gets the slot of each {@link ComparisonEntry}; no later entry is applied before it returns
      */
-    public record Repair(LongConsumer replaceData, IntSupplier nodesBefore) {}
+    public record Repair(LongConsumer replaceData, IntSupplier nodesBefore, LongConsumer compareTables) {}
 
     /** Sets what happens when this node's data differ from the leader's. */
     public void onDifference(Repair chosen) {

@@ -10,7 +10,7 @@ import java.util.List;
  * 64-bit hashes of the results of statements. They are equal on all replicas whose data agree. The order of rows, object ids and the texts
  * of messages do not count.
  */
-final class ResultDigest {
+public final class ResultDigest {
     /** The digest of a command that is not executed because it was executed before. */
     static final long DUPLICATE = 0x64_75_70_6C_69_63_61_74L;
 
@@ -24,7 +24,7 @@ final class ResultDigest {
     private ResultDigest() {}
 
     /** Hash of a range of bytes; {@code until} is exclusive. */
-    static long hash(byte[] bytes, int from, int until) {
+    public static long hash(byte[] bytes, int from, int until) {
         long hash = START + (until - from);
         int at = from;
         for (; at + Long.BYTES <= until; at += Long.BYTES) {
@@ -38,7 +38,7 @@ final class ResultDigest {
     }
 
     /** Hash of a text. */
-    static long hash(String text) {
+    public static long hash(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         return hash(bytes, 0, bytes.length);
     }

@@ -39,7 +39,8 @@ public interface PeerCalls {
         HOLD,
         WRITE_AT_LEADER,
         CANCEL_WRITE,
-        REPEAT_WRITE
+        REPEAT_WRITE,
+        TABLE_CHECKSUMS
     }
 
     /** Answers requests of peers. Called on an event loop, so it must not block. A stage that fails makes the peer's call fail. */

@@ -13,7 +13,20 @@ import java.nio.file.StandardOpenOption;
  * repeat the replacement until it succeeds.
  */
 public final class DataReplacement {
+    private static final String KEEP_REQUEST = "keep-pgdata";
+    private static final String KEPT = "pgdata.diverged";
+
     private DataReplacement() {}
+
+    /** The next {@link #replace} moves the old data to {@code pgdata.diverged} instead of deleting them. Only one such copy is kept. */
+    public static void keepAtNextReplacement(Path dataFolder) throws IOException {
+        Files.writeString(dataFolder.resolve(KEEP_REQUEST), "");
+    }
+
+    /** Whether such a copy exists. */
+    public static boolean hasKeptData(Path dataFolder) {
+        return Files.exists(dataFolder.resolve(KEPT));
+    }
 
     /** Writes PostgreSQL's files into an empty folder. */
     @FunctionalInterface
@@ -33,6 +46,7 @@ public final class DataReplacement {
                 new ClusterFolder(dataFolder.toAbsolutePath(), ProcessUser.SAME); // The next start changes the owner.
         ClusterFolder.privateFolder(cluster.folder());
         OrphanedProcesses.kill(cluster.data());
+        keepIfRequested(cluster);
         Path incoming = cluster.folder().resolve("pgdata.incoming");
         Path replaced = cluster.folder().resolve("pgdata.replaced");
         ClusterFolder.delete(incoming);
@@ -46,6 +60,16 @@ public final class DataReplacement {
         Files.move(incoming, cluster.data(), StandardCopyOption.ATOMIC_MOVE);
         forceOne(cluster.folder());
         ClusterFolder.delete(replaced);
+    }
+
+    private static void keepIfRequested(ClusterFolder cluster) throws IOException {
+        Path request = cluster.folder().resolve(KEEP_REQUEST);
+        if (Files.exists(request) && Files.exists(cluster.data())) {
+            Path kept = cluster.folder().resolve(KEPT);
+            ClusterFolder.delete(kept);
+            Files.move(cluster.data(), kept, StandardCopyOption.ATOMIC_MOVE);
+        }
+        Files.deleteIfExists(request);
     }
 
     private static void force(Path folder) throws IOException {

@@ -24,6 +24,7 @@ import java.util.Map;
  * @param protocol settings of the protocol core, with the default priority
  * @param tick interval between two ticks of the protocol
  * @param executionMax maximum time PostgreSQL may execute a write before all members cancel it
+ * @param comparisonInterval pause between two comparisons of tables; zero for none
  */
 record ComponentSettings(
         FirstRole firstRole,
@@ -32,7 +33,8 @@ record ComponentSettings(
         int snapshotRateKib,
         Settings protocol,
         Duration tick,
-        Duration executionMax) {
+        Duration executionMax,
+        Duration comparisonInterval) {
     private static final long LOG_RETAINED_BYTES_MIN = 1 << 20;
     private static final long LOG_SLACK_ENTRIES = 10_000;
 
@@ -46,7 +48,15 @@ record ComponentSettings(
                 Snapshots.Parts.checkedRate(config.snapshot().rateKib()),
                 protocol(config.timing()),
                 tick(config.timing()),
-                CancellationVote.checkedExecutionMax(config.sql().executionMax()));
+                CancellationVote.checkedExecutionMax(config.sql().executionMax()),
+                comparisonInterval(config.comparison().interval()));
+    }
+
+    private static Duration comparisonInterval(Duration interval) {
+        if (interval.isNegative()) {
+            throw new IllegalArgumentException("omnisql.comparison.interval: " + interval + " is negative");
+        }
+        return interval;
     }
 
     private static TrimPolicy trimPolicy(NodeConfig.Log log) {

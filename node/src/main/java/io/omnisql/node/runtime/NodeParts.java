@@ -176,6 +176,16 @@ public class NodeParts {
         }
 
         @Override
+        public long tablesConfirmedSlot() {
+            return components.comparison().confirmedSlot();
+        }
+
+        @Override
+        public boolean hasKeptDivergedData() {
+            return components.snapshots().hasKeptDivergedData();
+        }
+
+        @Override
         public boolean isSqlPortOpen() {
             return components.sqlServer().isOpen();
         }

@@ -21,6 +21,7 @@ import io.omnisql.node.planning.SimpleWritePlanner;
 import io.omnisql.node.postgres.LoginVerifiers;
 import io.omnisql.node.postgres.PostgresInstance;
 import io.omnisql.node.read.PostgresReader;
+import io.omnisql.node.repair.TableComparison;
 import io.omnisql.node.replica.AppliedIndex;
 import io.omnisql.node.replica.LogActivity;
 import io.omnisql.node.replica.LogTrimmer;
@@ -127,7 +128,8 @@ final class NodeRuntime implements AutoCloseable {
             PgServer sqlServer,
             LogActivity log,
             PeerTraffic traffic,
-            NodeSnapshots snapshots) {}
+            NodeSnapshots snapshots,
+            TableComparison comparison) {}
 
     Belonging identity() {
         return cluster.identity();
@@ -251,7 +253,16 @@ final class NodeRuntime implements AutoCloseable {
                 server,
                 base.log,
                 transport.traffic(),
-                closing(base.snapshots));
+                closing(base.snapshots),
+                closing(new TableComparison(
+                        postgres, base.loop, transport, settings.comparisonInterval(), this::repair)));
+    }
+
+    /** The tables differ from those of the majority: the node leaves service until it has installed a snapshot. */
+    private void repair(long slot) {
+        components().replica().loop().transferLeadership(null);
+        components().sqlServer().drain(true);
+        components().snapshots().replaceOutvotedData(identity().self(), slot);
     }
 
     private TransactionCoordinator transactions(PostgresInstance postgres, CapturedChanges captures) {
@@ -294,8 +305,9 @@ final class NodeRuntime implements AutoCloseable {
                 new NodeSnapshots.Context(self, base.postgres, base.loop, base.applied, transport),
                 cluster.snapshotFetched);
         built.applier.onDifference(new PostgresApplier.Repair(
-                index -> base.snapshots.required(self, index),
-                () -> membership.configuration.followersBefore(base.loop.status())));
+                index -> base.snapshots.replaceDivergedData(self, index),
+                () -> membership.configuration.followersBefore(base.loop.status()),
+                built.comparison::reached));
         built.applier.start();
         built.gateway.start();
         base.loop.start(new ReplicaLoop.Parts(
@@ -308,13 +320,12 @@ final class NodeRuntime implements AutoCloseable {
                 new DeferringExecutor(),
                 settings.tick()));
         closing(base.loop); // Is closed before the log, because it writes to the log.
-        var answers = new PeerRequestRouter(
-                built.gateway, base.snapshots, membership.handOver, membership.progress, built.applier);
+        built.comparison.start();
         transport.start(
                 cluster.settings.directory(membership.configuration.current()),
                 new PeerTransport.Handlers(
                         base.loop,
-                        answers,
+                        new PeerRequestRouter(built),
                         request -> membership.configuration.answerDiscovery(request, membership.progress),
                         built.sqlServer::acceptRelayed));
         if (isInitialLeader(base.log.recovered())) {

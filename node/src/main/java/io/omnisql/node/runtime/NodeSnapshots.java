@@ -2,6 +2,7 @@ package io.omnisql.node.runtime;
 
 import io.omnisql.node.apply.DatabaseBootstrap;
 import io.omnisql.node.gateway.PeerCalls;
+import io.omnisql.node.postgres.DataReplacement;
 import io.omnisql.node.postgres.PostgresInstance;
 import io.omnisql.node.replica.AppliedIndex;
 import io.omnisql.node.replica.ReplicaLoop;
@@ -12,9 +13,11 @@ import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.SnapshotMark;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +25,12 @@ import org.jspecify.annotations.Nullable;
  * of the members no longer holds the entries that this node needs.
  */
 final class NodeSnapshots implements SnapshotNeedListener, AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(NodeSnapshots.class);
+
     private final Path folder;
     private final int rateKib;
     private volatile @Nullable Snapshots snapshots;
+    private volatile boolean hasDiverged;
 
     /**
      * Serves no snapshots before {@link #start}.
@@ -82,7 +88,37 @@ final class NodeSnapshots implements SnapshotNeedListener, AutoCloseable {
                         context.appliedIndex,
                         context.peers,
                         rateKib),
-                fetched);
+                () -> {
+                    keepDivergedData();
+                    fetched.run();
+                });
+    }
+
+    private void keepDivergedData() {
+        try {
+            if (hasDiverged) {
+                DataReplacement.keepAtNextReplacement(postgresFolder());
+            }
+        } catch (IOException e) {
+            LOG.warnf("The diverged data cannot be kept for inspection: cause=%s", e);
+        }
+    }
+
+    /** A change does not fit this node's data. Replaces them, unless the node still reaches the index by itself. */
+    void replaceDivergedData(NodeId self, long minimumIndex) {
+        hasDiverged = true;
+        required(self, minimumIndex);
+    }
+
+    /** The tables differ from those of the majority. Replaces them in any case. */
+    void replaceOutvotedData(NodeId self, long minimumIndex) {
+        Objects.requireNonNull(snapshots).distrustOwnData();
+        replaceDivergedData(self, minimumIndex);
+    }
+
+    /** Whether diverged data of an earlier repair are still on disk. Looks up one file name. */
+    boolean hasKeptDivergedData() {
+        return DataReplacement.hasKeptData(postgresFolder());
     }
 
     @Override

@@ -48,6 +48,9 @@ public interface NodeConfig {
     /** Snapshots for nodes that need entries which the log no longer holds. */
     Snapshot snapshot();
 
+    /** The comparison of tables between the nodes. */
+    Comparison comparison();
+
     /** Timing of the protocol. */
     Timing timing();
 
@@ -226,6 +229,13 @@ public interface NodeConfig {
         /** Maximum rate at which a snapshot is taken and sent, in KiB/s. */
         @WithDefault("102400")
         int rateKib();
+    }
+
+    /** The comparison of tables. */
+    interface Comparison {
+        /** Pause between two comparisons while this node leads; 0 for no comparisons. */
+        @WithDefault("6h")
+        Duration interval();
     }
 
     /** Logging. */

@@ -35,6 +35,7 @@ final class SnapshotFetch implements SnapshotNeedListener, AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Download download;
     private volatile @Nullable Thread thread;
+    private volatile boolean distrustsOwnData;
 
     /**
      * The node that needs the snapshot.
@@ -57,6 +58,14 @@ final class SnapshotFetch implements SnapshotNeedListener, AutoCloseable {
             LOG.infof("A snapshot is needed: minimumIndex=%d sender=%s", minimum, sender);
             thread = Thread.ofVirtual().name("snapshot-fetch").start(this::run);
         }
+    }
+
+    void distrustOwnData() {
+        distrustsOwnData = true;
+    }
+
+    boolean distrustsOwnData() {
+        return distrustsOwnData;
     }
 
     /** Whether this node waits for a snapshot. */
@@ -93,7 +102,8 @@ final class SnapshotFetch implements SnapshotNeedListener, AutoCloseable {
     }
 
     private boolean isNeeded() {
-        return closed.getCount() > 0 && target.appliedIndex().getAsLong() < minimumIndex.get();
+        return closed.getCount() > 0
+                && (distrustsOwnData || target.appliedIndex().getAsLong() < minimumIndex.get());
     }
 
     /** Tries each peer once. Returns the reasons why none provided a snapshot; empty if one did. */

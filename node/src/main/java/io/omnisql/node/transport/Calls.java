@@ -82,6 +82,7 @@ final class Calls {
             case WRITE_AT_LEADER -> 8;
             case CANCEL_WRITE -> 9;
             case REPEAT_WRITE -> 10;
+            case TABLE_CHECKSUMS -> 11;
         };
     }
 
@@ -99,6 +100,7 @@ final class Calls {
             case 8 -> PeerCalls.Kind.WRITE_AT_LEADER;
             case 9 -> PeerCalls.Kind.CANCEL_WRITE;
             case 10 -> PeerCalls.Kind.REPEAT_WRITE;
+            case 11 -> PeerCalls.Kind.TABLE_CHECKSUMS;
             default -> throw new IOException("unknown kind of request: " + code);
         };
     }

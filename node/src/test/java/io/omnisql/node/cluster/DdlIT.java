@@ -219,6 +219,8 @@ class DdlIT {
                 .until(() -> cluster.node(different).logTail().contains("Snapshot installed"));
         cluster.awaitReady();
         cluster.assertEqualDatabases("SELECT * FROM item ORDER BY id");
+        assertThat(cluster.node(different).folder().resolve("postgresql/pgdata.diverged"))
+                .isNotEmptyDirectory();
     }
 
     /** The other nodes execute DDL statements in a new session of the client's role. */

@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -40,9 +41,9 @@ class RandomSqlIT {
     private static final int STATEMENTS_AT_ONCE = 600;
     private static final Duration AT_ONCE_MAX = Duration.ofSeconds(60);
 
-    private static final Pattern REPAIR = Pattern.compile("data differ|Snapshot installed");
+    private static final Pattern REPAIR = Pattern.compile("(data|Tables) differ|Snapshot installed");
     /** Log messages of a repeated entry, which must not appear without a fault. */
-    private static final Pattern RETRY = Pattern.compile("data differ|Snapshot installed|Apply stopped");
+    private static final Pattern RETRY = Pattern.compile(REPAIR.pattern() + "|Apply stopped");
 
     @TempDir
     static Path folder;
@@ -62,7 +63,10 @@ class RandomSqlIT {
     }
 
     private static TestCluster newCluster() throws IOException {
-        return TestCluster.start(Files.createDirectory(folder.resolve("cluster-" + clusters++)), 3);
+        return TestCluster.start(
+                Files.createDirectory(folder.resolve("cluster-" + clusters++)),
+                3,
+                Map.of("OMNISQL_COMPARISON_INTERVAL", "2s"));
     }
 
     @AfterAll

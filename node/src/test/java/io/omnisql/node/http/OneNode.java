@@ -282,6 +282,16 @@ final class OneNode implements AutoCloseable {
         }
 
         @Override
+        public long tablesConfirmedSlot() {
+            return 0;
+        }
+
+        @Override
+        public boolean hasKeptDivergedData() {
+            return false;
+        }
+
+        @Override
         public String postgresVersion() {
             return "test";
         }

@@ -17,6 +17,7 @@ class ComponentSettingsTest {
         "omnisql.postgres.parameters.fsync, off",
         "omnisql.log.retained-bytes, 1",
         "omnisql.snapshot.rate-kib, 1",
+        "omnisql.comparison.interval, PT-1S",
         "omnisql.timing.election-timeout-ticks, 0",
         "omnisql.timing.resend-ticks, -1",
         "omnisql.timing.tick, 0ms",
