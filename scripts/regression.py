@@ -30,23 +30,24 @@ def run(sources, results, url, names):
     settings = {
         "PG_ABS_SRCDIR": str(sources),
         "PG_ABS_BUILDDIR": str(results),
-        "PG_LIBDIR": str(results),
+        "PG_LIBDIR": str(sources),
         "PG_DLSUFFIX": ".so",
+        "PGAPPNAME": "pg_regress",
         "PGTZ": "America/Los_Angeles",
         "PGDATESTYLE": "Postgres, MDY",
         "PGOPTIONS": "-c intervalstyle=postgres_verbose",
     }
-    script = results / "script.sql"
     for name in ["test_setup", *names] if names else schedule(sources):
         text = (sources / "sql" / f"{name}.sql").read_text(errors="replace")
-        script.write_text(LOAD.sub(lambda load: f"\\copy {load[2]} FROM '{sources}{load[1]}'{load[3]}", text))
-        command = ["psql", "-X", "-a", "-q", "-v", "HIDE_TABLEAM=on", "-v", "HIDE_TOAST_COMPRESSION=on", "-f", script.name, url]
+        text = LOAD.sub(lambda load: f"\\copy {load[2]} FROM '{sources}{load[1]}'{load[3]}", text)
+        if name == "test_setup":
+            text = text.replace(" leakproof", "")  # It needs a superuser, and many scripts call these functions.
+        command = ["psql", "-X", "-a", "-q", "-v", "HIDE_TABLEAM=on", "-v", "HIDE_TOAST_COMPRESSION=on", url]
         with open(results / f"{name}.out", "w") as out:
             try:
-                subprocess.run(command, stdout=out, stderr=subprocess.STDOUT, cwd=results, env=os.environ | settings, timeout=SECONDS_MAX)
+                subprocess.run(command, input=text, text=True, stdout=out, stderr=out, cwd=results, env=os.environ | settings, timeout=SECONDS_MAX)
             except subprocess.TimeoutExpired:
                 out.write(f"stopped after {SECONDS_MAX} s\n")
-    script.unlink()
 
 
 def lines(file):

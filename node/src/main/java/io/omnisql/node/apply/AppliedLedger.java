@@ -234,6 +234,10 @@ final class AppliedLedger implements AutoCloseable {
         return CatalogTraits.read(session);
     }
 
+    String rolesDigest() throws IOException {
+        return CatalogTraits.readRolesDigest(session);
+    }
+
     /** Whether the catalog allows a session of this role. */
     boolean admits(String role) throws IOException {
         return "t".equals(session.single("SELECT omnisql.may_log_in($1)", role));

@@ -32,7 +32,8 @@ final class ApplyRun implements AutoCloseable {
     private final TransactionGrouper transactionGrouper;
     private final ApplyPosition position;
 
-    private CatalogTraits traits;
+    private @Nullable CatalogTraits knownTraits;
+    private String rolesDigest;
     private List<DecidedCommand> batch = List.of();
 
     /** The objects that all runs of an applier share. */
@@ -63,7 +64,7 @@ final class ApplyRun implements AutoCloseable {
         this.position = new ApplyPosition(context, limits, ledger, duplicates, generation);
         ledger.restoreSequences();
         transactions.ready();
-        this.traits = ledger.traits();
+        this.rolesDigest = ledger.rolesDigest();
         context.counters.catalogChanged();
         position.publish();
     }
@@ -133,7 +134,7 @@ final class ApplyRun implements AutoCloseable {
         }
     }
 
-    private List<DecidedCommand> group(DecidedCommand first) {
+    private List<DecidedCommand> group(DecidedCommand first) throws IOException {
         long from = first.slot();
         if (context.barrier.demandsAlone(from)) {
             return List.of(first);
@@ -141,7 +142,7 @@ final class ApplyRun implements AutoCloseable {
         List<DecidedCommand> group = grouper.group(
                 batch,
                 next(),
-                new Grouper.CatalogState(traits, position.progress().ddlIndex()));
+                new Grouper.CatalogState(traits(), position.progress().ddlIndex()));
         // The barrier checks the first command again, because its resolution may arrive just now.
         long until = context.barrier.firstCancelled(from + 1, from + group.size());
         return group.subList(0, Math.toIntExact(until - from));
@@ -179,7 +180,7 @@ final class ApplyRun implements AutoCloseable {
     }
 
     private void tooLarge(List<DecidedCommand> group) throws IOException, LocalFailureException, InterruptedException {
-        if (traits.hasSequences()) {
+        if (traits().hasSequences()) {
             ledger.restoreSequences();
         }
         if (group.size() > 1) {
@@ -193,6 +194,7 @@ final class ApplyRun implements AutoCloseable {
     private @Nullable Failure attempt(List<DecidedCommand> group, GroupTransaction transaction)
             throws IOException, LocalFailureException, InterruptedException {
         long[] times = position.times(group);
+        CatalogTraits traits = traits();
         boolean leavesTraces = traits.hasSettingFunctions() || group.getFirst().isAlone();
         Failure failure =
                 transaction.execute(group, new GroupTransaction.Frame(leavesTraces, traits.hasDeferrableConstraints()));
@@ -251,11 +253,20 @@ final class ApplyRun implements AutoCloseable {
         }
     }
 
+    /** Reads them only when a command needs them, not after each DDL statement of a migration. */
+    private CatalogTraits traits() throws IOException {
+        if (knownTraits == null) {
+            knownTraits = ledger.traits();
+        }
+        return knownTraits;
+    }
+
     private void readCatalog() throws IOException {
         transactions.catalogChanged();
-        CatalogTraits before = traits;
-        traits = ledger.traits();
-        if (traits.roles().equals(before.roles())) {
+        knownTraits = null;
+        String before = rolesDigest;
+        rolesDigest = ledger.rolesDigest();
+        if (rolesDigest.equals(before)) {
             sessions.forgetStatements();
         } else {
             sessions.close();
@@ -265,7 +276,7 @@ final class ApplyRun implements AutoCloseable {
     private void failed(List<DecidedCommand> group, Failure failure)
             throws IOException, LocalFailureException, InterruptedException {
         List<StatementResult> before = List.copyOf(outcomes.resultsSoFar());
-        if (traits.hasSequences()) {
+        if (traits().hasSequences()) {
             ledger.restoreSequences();
         }
         boolean isTakenApart = failure.kind() == ApplyError.NODE_LOCAL && group.size() > 1;

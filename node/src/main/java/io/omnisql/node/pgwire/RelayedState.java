@@ -58,7 +58,11 @@ final class RelayedState {
                     session.release();
                 })
                 .onFailure(failure -> {
-                    LOG.warnf("Settings could not be copied from the leader, the session ends: cause=%s", failure);
+                    if (!session.isClosed()) {
+                        LOG.warnf(
+                                "Settings could not be copied from the leader, the session ends: cause=%s",
+                                failure.getMessage());
+                    }
                     session.endWhenFree(SessionEnd.LEADER_LOST);
                     session.release();
                 });

@@ -16,7 +16,8 @@ final class SettingCopy {
             + " pg_catalog.regexp_matches(CASE WHEN p.prosqlbody IS NULL THEN p.prosrc"
             + " ELSE pg_catalog.pg_get_function_sqlbody(p.oid) END,"
             + " '(?:set_config\\s*\\(\\s*''|\\mset\\s+(?:session\\s+)?(?!local\\M))([[:alnum:]_.]+)', 'gi') AS found (name)"
-            + " WHERE n.nspname OPERATOR(pg_catalog.!~) '^(omnisql|pg_catalog|information_schema)$' LIMIT "
+            + " WHERE p.oid OPERATOR(pg_catalog.>=) 16384"
+            + " AND n.nspname OPERATOR(pg_catalog.!~) '^(omnisql|pg_catalog|information_schema)$' LIMIT "
             + ChangedSettings.NAMES_MAX;
 
     private SettingCopy() {}

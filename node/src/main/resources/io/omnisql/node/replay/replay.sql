@@ -97,15 +97,22 @@ RETURNS TABLE (
     known_until bigint, id oid, kind "char", has_other_unique boolean, suspends_checks boolean, runs_as_owner boolean,
     column_name text, type_name text, is_always_identity boolean, equality text)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT (SELECT definition_index FROM omnisql.applied), c.oid, c.relkind,
-        (SELECT count(*) FILTER (WHERE i.indisunique OR i.indisexclusion) > CASE c.relreplident WHEN 'f' THEN 0 ELSE 1 END
-         FROM pg_index i WHERE i.indrelid = c.oid),
-        EXISTS (SELECT FROM pg_constraint k WHERE k.contype = 'c' AND NOT omnisql.is_repeatable(k.conbin::text)
-                AND (k.conrelid = c.oid OR k.contypid IN (SELECT omnisql.types_within(c.oid)))
-                OR k.contype IN ('p', 'u', 'x') AND k.condeferrable AND k.conrelid = c.oid),
-        omnisql.runs_clients_code(c.oid),
-        a.attname, format_type(base.id, -1), a.attidentity = 'a', comparison.operator
-    FROM pg_class c
+    WITH c AS MATERIALIZED ( -- Computed once, not for each column.
+        SELECT r.oid, r.relkind,
+               (SELECT count(*) FILTER (WHERE i.indisunique OR i.indisexclusion) > CASE r.relreplident WHEN 'f' THEN 0 ELSE 1 END
+                FROM pg_index i WHERE i.indrelid = r.oid) AS has_other_unique,
+               EXISTS (SELECT FROM (SELECT * FROM pg_constraint
+                                    WHERE conrelid = r.oid OR contypid = ANY (ARRAY(SELECT omnisql.types_within(r.oid)))
+                                    OFFSET 0) k -- OFFSET: so that the constraints of other tables are not examined.
+                       WHERE k.contype = 'c' AND NOT omnisql.is_repeatable(k.conbin::text)
+                          OR k.contype IN ('p', 'u', 'x') AND k.condeferrable) AS suspends_checks,
+               omnisql.runs_clients_code(r.oid) AS runs_as_owner
+        FROM pg_class r
+        WHERE r.relname = table_name::name AND r.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = schema_name::name)
+          AND r.relkind IN ('r', 'p'))
+    SELECT (SELECT definition_index FROM omnisql.applied), c.*,
+           a.attname, format_type(base.id, -1), a.attidentity = 'a', comparison.operator
+    FROM c
     LEFT JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
     LEFT JOIN LATERAL (
         WITH RECURSIVE bases (id) AS (
@@ -125,8 +132,6 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
         JOIN pg_operator o ON o.oid = e.amopopr JOIN pg_namespace n ON n.oid = o.oprnamespace
         WHERE i.indrelid = c.oid AND i.indisvalid AND key.attnum = a.attnum
         ORDER BY i.indisreplident DESC, i.indisprimary DESC, i.indexrelid LIMIT 1) comparison ON true
-    WHERE c.relname = table_name AND c.relnamespace = (SELECT oid FROM pg_namespace WHERE nspname = schema_name)
-      AND c.relkind IN ('r', 'p')
     ORDER BY a.attnum
 $$;
 
