@@ -222,8 +222,8 @@ def main():
         library = read_package(folder)
         schema = {"provider": {"version": 0, "block": provider_schema(library)}, "resource_schemas": {}, "data_source_schemas": {}}
         for kind, name in used_types():
-            room = "resource_schemas" if kind == "resource" else "data_source_schemas"
-            schema[room][name] = {"version": 0, "block": schema_of(library, kind, name)}
+            section = "resource_schemas" if kind == "resource" else "data_source_schemas"
+            schema[section][name] = {"version": 0, "block": schema_of(library, kind, name)}
     result = {
         "format_version": "1.0",
         "provider_version": PROVIDER_VERSION,

@@ -142,7 +142,7 @@ public class AdminRoutes {
                     byte[] bytes = body(call.body().buffer());
                     Thread.ofVirtual().name("admin-" + path).start(() -> {
                         Answer answer = answer(call, order, bytes);
-                        context.runOnContext(turn -> send(call, answer));
+                        context.runOnContext(ignored -> send(call, answer));
                     });
                 });
     }

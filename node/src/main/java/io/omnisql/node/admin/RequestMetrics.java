@@ -25,7 +25,7 @@ final class RequestMetrics implements RequestListener {
     private final Timer writeLatency;
     private final Map<ReadLevel, ReadMeters> reads = new EnumMap<>(ReadLevel.class);
 
-    private record ReadMeters(Counter here, Counter atLeader, Counter refused, Timer turn) {}
+    private record ReadMeters(Counter here, Counter atLeader, Counter refused, Timer waited) {}
 
     RequestMetrics(MeterRegistry registry) {
         writesDone = writes(registry, "done");
@@ -97,6 +97,6 @@ final class RequestMetrics implements RequestListener {
             case ReadGrant.Refused ignored -> meters.refused;
         };
         counter.increment();
-        meters.turn.record(taken);
+        meters.waited.record(taken);
     }
 }

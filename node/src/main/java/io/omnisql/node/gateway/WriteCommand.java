@@ -2,6 +2,8 @@ package io.omnisql.node.gateway;
 
 import io.omnisql.node.sql.ReplicatedStatement.Parameter;
 import io.omnisql.node.sql.RequestId;
+import io.omnisql.node.sql.SqlStatement;
+import io.omnisql.node.sql.StatementSplitter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,11 +66,34 @@ public record WriteCommand(
                 client, requestId, idempotencyKey, statements, deadlineNanos, session, sessionAtLeader, true);
     }
 
-    /** One statement, its parameters and the result formats that the client asked for (as in the Bind message). */
-    public record WriteStatement(String sql, List<Parameter> parameters, List<Integer> resultFormats) {
+    /**
+     * A text, its parameters and the result formats that the client asked for (as in the Bind message).
+     *
+     * @param parsed the only statement of the text; null if this node has not parsed the text
+     */
+    public record WriteStatement(
+            String sql,
+            List<Parameter> parameters,
+            List<Integer> resultFormats,
+            @Nullable SqlStatement parsed) {
         public WriteStatement {
             parameters = List.copyOf(parameters);
             resultFormats = List.copyOf(resultFormats);
+        }
+
+        /** For a text that is not parsed yet. */
+        public WriteStatement(String sql, List<Parameter> parameters, List<Integer> resultFormats) {
+            this(sql, parameters, resultFormats, null);
+        }
+
+        /** For a statement that is already parsed. */
+        public WriteStatement(SqlStatement parsed, List<Parameter> parameters, List<Integer> resultFormats) {
+            this(parsed.sql(), parameters, resultFormats, parsed);
+        }
+
+        /** The statements of the text. Parses it only if necessary. */
+        public List<SqlStatement> parts() {
+            return parsed == null ? StatementSplitter.split(sql) : List.of(parsed);
         }
     }
 }

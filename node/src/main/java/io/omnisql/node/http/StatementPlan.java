@@ -7,7 +7,6 @@ import io.omnisql.node.sql.Classification;
 import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.SqlStatement;
 import io.omnisql.node.sql.StatementClassifier;
-import io.omnisql.node.sql.StatementSplitter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +34,7 @@ record StatementPlan(List<WriteStatement> statements, boolean writes, Optional<R
                 }
                 writes |= isForLeader || StatementClassifier.isLogged(classification);
                 asked = strictest(asked, part);
-                statements.add(new WriteStatement(part.sql(), statement.parameters(), statement.resultFormats()));
+                statements.add(new WriteStatement(part, statement.parameters(), statement.resultFormats()));
                 if (statements.size() > RequestReader.STATEMENTS_MAX) {
                     throw RequestRefused.malformed(
                             "a request has at most " + RequestReader.STATEMENTS_MAX + " statements");
@@ -46,7 +45,7 @@ record StatementPlan(List<WriteStatement> statements, boolean writes, Optional<R
     }
 
     private static List<SqlStatement> split(WriteStatement statement) throws RequestRefused {
-        List<SqlStatement> parts = StatementSplitter.split(statement.sql());
+        List<SqlStatement> parts = statement.parts();
         if (parts.size() > 1 && !statement.parameters().isEmpty()) {
             throw new RequestRefused(SqlError.withHint(
                     "42601",

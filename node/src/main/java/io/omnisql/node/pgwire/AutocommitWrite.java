@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class AutocommitWrite {
     private static final int ATTEMPTS_MAX = 8;
     private static final Pattern CHANGE = Pattern.compile("\\s*(update|delete)\\b", Pattern.CASE_INSENSITIVE);
-    private static final Pattern DRAWN_NUMBER = Pattern.compile("currval|lastval|nextval", Pattern.CASE_INSENSITIVE);
+    private static final Pattern SEQUENCE_FUNCTION =
+            Pattern.compile("currval|lastval|nextval", Pattern.CASE_INSENSITIVE);
 
     private final PgSession session;
     private final ClientSettings settings;
@@ -85,7 +86,7 @@ final class AutocommitWrite {
     private boolean leavesNoState() {
         return statements.stream()
                 .allMatch(statement -> CHANGE.matcher(statement.sql()).lookingAt()
-                        && !DRAWN_NUMBER.matcher(statement.sql()).find());
+                        && !SEQUENCE_FUNCTION.matcher(statement.sql()).find());
     }
 
     private Future<WriteOutcome> write(ClientFacts facts, ClientSessions.@Nullable Key there) {

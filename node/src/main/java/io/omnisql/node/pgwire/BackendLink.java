@@ -27,8 +27,8 @@ final class BackendLink {
     private static final String PASSING_TYPES = "Dd";
 
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
-    private static final byte[] COPY_FAIL =
-            FrontendEncoder.encode(new FrontendMessage.CopyFail("COPY FROM STDIN does not go through the log yet"));
+    private static final byte[] COPY_FAIL = FrontendEncoder.encode(new FrontendMessage.CopyFail(
+            "COPY FROM STDIN is not possible in this context: send it as a statement of its own"));
     private static final byte[] FLUSH = FrontendEncoder.encode(new FrontendMessage.Flush());
 
     private final NetSocket socket;

@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One statement of a client with its classification. */
-record Classified(SqlStatement statement, Classification kind) {
+/** One statement of a client with its classification, and its effect in a session whose transactions commit through the log. */
+record Classified(SqlStatement statement, Classification kind, StatementEffect effect) {
     /**
      * Texts in queries that only the client's own session or only this node can answer, for example because OIDs can differ.
      * Such queries run on this node, after a wait that is at least as strong as the requested read level.
@@ -59,7 +59,7 @@ record Classified(SqlStatement statement, Classification kind) {
         if (tokens.is(0, "listen") || tokens.find(0, "lastval") >= 0 || tokens.find(0, "currval") >= 0) {
             return true;
         }
-        StatementEffect effect = EffectClassifier.classify(statement);
+
         // On a follower, a SERIALIZABLE transaction that only reads could see what no serial order of the others gives.
         boolean beginsWritable = effect.kind() == StatementEffect.Kind.BEGINS
                 && kind instanceof TransactionControl control
@@ -76,7 +76,7 @@ record Classified(SqlStatement statement, Classification kind) {
     }
 
     /** Whether it creates a temporary table, or executes a block or procedure that may do so. */
-    boolean mayCreateTemporaryTable(StatementEffect effect) {
+    boolean mayCreateTemporaryTable() {
         return kind instanceof Transactional
                 && effect.kind() == StatementEffect.Kind.WRITES
                 && !statement.tokens().isAny(0, "copy", "lock", "notify", "truncate");

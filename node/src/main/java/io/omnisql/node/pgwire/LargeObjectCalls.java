@@ -1,7 +1,6 @@
 package io.omnisql.node.pgwire;
 
 import io.omnisql.node.pgprotocol.Piece;
-import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.StatementEffect;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -30,7 +29,7 @@ final class LargeObjectCalls {
 
     static final Classified STATEMENT = SCRIPT.statements().getFirst();
 
-    static final StatementEffect EFFECT = EffectClassifier.classify(STATEMENT.statement());
+    static final StatementEffect EFFECT = STATEMENT.effect();
 
     private LargeObjectCalls() {}
 

@@ -12,7 +12,6 @@ import io.omnisql.node.pgprotocol.FrontendMessage.Parse;
 import io.omnisql.node.pgprotocol.FrontendMessage.Target;
 import io.omnisql.node.pgprotocol.Piece;
 import io.omnisql.node.pgprotocol.ProtocolViolation;
-import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.StatementEffect;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
@@ -91,7 +90,7 @@ final class LeaderQueries {
         if (statement == null || session.status() == TransactionStatus.FAILED || unit.isSkipping()) {
             return Future.succeededFuture();
         }
-        StatementEffect effect = EffectClassifier.classify(statement.statement());
+        StatementEffect effect = statement.effect();
         if (effect.refusal() != null) {
             return Future.succeededFuture(); // parsed() reports it.
         }

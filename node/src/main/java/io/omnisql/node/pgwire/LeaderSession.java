@@ -234,7 +234,7 @@ final class LeaderSession {
     /** Updates what the node knows of the session's state. Returns an error if a value is invalid. */
     @Nullable
     SqlError noteSetting(Classified statement, StatementEffect effect) {
-        boolean mayCreateTable = statement.mayCreateTemporaryTable(effect);
+        boolean mayCreateTable = statement.mayCreateTemporaryTable();
         if (mayCreateTable) {
             session.state().mayHaveCreatedTemporaryTable();
         }

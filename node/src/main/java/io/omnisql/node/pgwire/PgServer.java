@@ -154,7 +154,7 @@ public final class PgServer implements ClientSessions {
         NetServer server = vertx.createNetServer(options()).connectHandler(this::accept);
         servers.add(server);
         Promise<NetServer> bound = Promise.promise();
-        loop.runOnContext(turn ->
+        loop.runOnContext(ignored ->
                 server.listen(parts.settings().port(), parts.settings().host()).onComplete(bound));
         return bound.future().mapEmpty();
     }

@@ -73,7 +73,7 @@ final class Portal {
         if (prepared == null || prepared.statement() == null) {
             throw new IllegalStateException("The statement's text is unknown, so it cannot be sent to other nodes");
         }
-        return new WriteStatement(prepared.statement().sql(), prepared.parameters(bind), bind.resultFormats());
+        return new WriteStatement(prepared.statement().statement(), prepared.parameters(bind), bind.resultFormats());
     }
 
     /** Approximate size in memory and in the log, in bytes. */

@@ -2,7 +2,6 @@ package io.omnisql.node.pgwire;
 
 import io.omnisql.node.pgprotocol.FrontendMessage.Bind;
 import io.omnisql.node.pgprotocol.FrontendMessage.Parse;
-import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.ReplicatedStatement.Parameter;
 import io.omnisql.node.sql.StatementEffect;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ final class Prepared {
     private boolean isParsed;
     private boolean givesNoRows;
     private boolean isHere = true;
-    private @Nullable StatementEffect effect;
     private @Nullable String preparedText;
 
     Prepared(Script script, Parse parse) {
@@ -98,10 +96,7 @@ final class Prepared {
     @Nullable
     StatementEffect effect() {
         Classified only = script.only();
-        if (effect == null && only != null) {
-            effect = EffectClassifier.classify(only.statement());
-        }
-        return effect;
+        return only == null ? null : only.effect();
     }
 
     /** Sets the text that PostgreSQL has prepared, if it is not the client's own. */

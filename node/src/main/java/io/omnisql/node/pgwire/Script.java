@@ -3,6 +3,7 @@ package io.omnisql.node.pgwire;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.pgprotocol.SqlState;
 import io.omnisql.node.sql.Classification;
+import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.SqlStatement;
 import io.omnisql.node.sql.StatementClassifier;
 import io.omnisql.node.sql.StatementSplitter;
@@ -29,7 +30,8 @@ record Script(String sql, List<Classified> statements) {
             boolean writes = kind instanceof Classification.Read read
                     && read.mayBeLogged()
                     && knownWriters.test(statement.sql());
-            statements.add(new Classified(statement, writes ? new Classification.Write() : kind));
+            statements.add(new Classified(
+                    statement, writes ? new Classification.Write() : kind, EffectClassifier.classify(statement)));
         }
         return new Script(sql, statements);
     }

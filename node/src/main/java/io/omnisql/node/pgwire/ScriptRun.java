@@ -7,7 +7,6 @@ import io.omnisql.node.pgprotocol.BackendMessage.TransactionStatus;
 import io.omnisql.node.pgprotocol.FrontendEncoder;
 import io.omnisql.node.pgprotocol.FrontendMessage.Query;
 import io.omnisql.node.pgprotocol.Piece;
-import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.StatementEffect;
 import io.omnisql.node.sql.StatementEffect.Kind;
 import java.nio.ByteBuffer;
@@ -56,7 +55,7 @@ final class ScriptRun {
     private void start(Script script) {
         isTerminated = script.only() != null && script.sql().stripTrailing().endsWith(";");
         for (Classified statement : script.statements()) {
-            steps.add(new Step(statement, EffectClassifier.classify(statement.statement()), null));
+            steps.add(new Step(statement, statement.effect(), null));
         }
         step();
     }

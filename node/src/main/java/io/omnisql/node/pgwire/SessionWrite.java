@@ -23,7 +23,6 @@ import io.omnisql.node.sql.ReplicatedStatement.Parameter;
 import io.omnisql.node.sql.RequestId;
 import io.omnisql.node.sql.SqlStatement;
 import io.omnisql.node.sql.StatementEffect;
-import io.omnisql.node.sql.StatementSplitter;
 import io.omnisql.node.transaction.TransactionCoordinator;
 import io.omnisql.node.transaction.TransactionRefused;
 import io.vertx.core.Future;
@@ -94,7 +93,7 @@ final class SessionWrite {
     private Future<WriteOutcome> executed(RequestId id, List<WriteStatement> statements) {
         List<Collected> results = new ArrayList<>();
         for (WriteStatement statement : statements) {
-            for (SqlStatement part : StatementSplitter.split(statement.sql())) {
+            for (SqlStatement part : statement.parts()) {
                 send(part, statement, results);
             }
         }

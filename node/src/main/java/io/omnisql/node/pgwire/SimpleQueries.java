@@ -142,7 +142,7 @@ final class SimpleQueries {
 
     private static List<WriteStatement> statements(Script script) {
         return script.statements().stream()
-                .map(statement -> new WriteStatement(statement.sql(), List.of(), List.of()))
+                .map(statement -> new WriteStatement(statement.statement(), List.of(), List.of()))
                 .toList();
     }
 

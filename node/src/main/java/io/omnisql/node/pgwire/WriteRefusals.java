@@ -31,7 +31,7 @@ record WriteRefusals(boolean isReader, boolean hasTransactions) {
                 ? ReadReplica.WRITE_REFUSED
                 : new SqlError(
                         SqlState.FEATURE_NOT_SUPPORTED,
-                        "a transaction block cannot write yet: " + fromPostgres.message(),
+                        "a transaction block cannot write on this server:  " + fromPostgres.message(),
                         "A block reads from this node's PostgreSQL; a write must go through the log.",
                         "Send writes outside BEGIN ... COMMIT. Several writes in one string, or in one pipeline before Sync, "
                                 + "are atomic together.");

@@ -12,7 +12,6 @@ import io.omnisql.node.sql.ReplicatedStatement.Grouping;
 import io.omnisql.node.sql.SearchPath;
 import io.omnisql.node.sql.SimpleWrite;
 import io.omnisql.node.sql.SqlStatement;
-import io.omnisql.node.sql.StatementSplitter;
 import io.omnisql.node.sql.TableFacts;
 import java.io.IOException;
 import java.time.Instant;
@@ -142,7 +141,7 @@ public final class SimpleWritePlanner implements WritePlanner, AutoCloseable {
             return known;
         }
         List<SimpleWrite> writes = new ArrayList<>();
-        for (SqlStatement part : StatementSplitter.split(statement.sql())) {
+        for (SqlStatement part : statement.parts()) {
             SimpleWrite write = SimpleWrite.of(part);
             if (write == null) {
                 writes.clear();

@@ -38,7 +38,7 @@ public final class LoginVerifiers implements AutoCloseable {
     private final PostgresInstance postgres;
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("login-", 0).factory());
-    private final ReentrantLock turn = new ReentrantLock(true);
+    private final ReentrantLock lock = new ReentrantLock(true);
     private @Nullable PostgresSession session;
 
     /** Opens a session at the first query. */
@@ -79,7 +79,7 @@ public final class LoginVerifiers implements AutoCloseable {
 
     private @Nullable String[] row(String role) throws IOException {
         try {
-            if (!turn.tryLock(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!lock.tryLock(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IOException("PostgreSQL did not return a role's verifier in time");
             }
         } catch (InterruptedException e) {
@@ -99,7 +99,7 @@ public final class LoginVerifiers implements AutoCloseable {
             session = fresh;
             return rows(fresh, role).getFirst();
         } finally {
-            turn.unlock();
+            lock.unlock();
         }
     }
 

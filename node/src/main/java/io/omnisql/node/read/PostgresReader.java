@@ -119,7 +119,7 @@ public final class PostgresReader implements SqlReader, AutoCloseable {
         }
         if (!waiting.tryAcquire()) {
             return CompletableFuture.completedFuture(
-                    Refusal.error("53300", "More than " + WAITING_MAX + " reads wait for their turn"));
+                    Refusal.error("53300", "More than " + WAITING_MAX + " reads are waiting"));
         }
         var answer = new CompletableFuture<List<StatementResult>>();
         threads.execute(() -> {

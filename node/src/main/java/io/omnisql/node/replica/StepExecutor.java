@@ -31,13 +31,13 @@ final class StepExecutor implements Runnable {
     private static final int INPUTS_PER_STEP = 1_024;
     private static final int STEPS_PER_CALLER = 8;
     private static final Duration SHORT_SLEEPS_PERIOD = Duration.ofMillis(20);
-    private static final Duration LAST_TURN_MAX = Duration.ofSeconds(5);
+    private static final Duration LAST_STEP_MAX = Duration.ofSeconds(5);
 
     private final ReplicaLoop.Parts parts;
     private final InputQueue inputs;
     private final FatalError fatalError;
     private final Thread thread = Thread.ofPlatform().name("replica").daemon().unstarted(this);
-    private final ReentrantLock turn = new ReentrantLock();
+    private final ReentrantLock lock = new ReentrantLock();
     private volatile boolean stopping;
     private volatile boolean isLogBusy;
     private volatile long tokenSeen;
@@ -98,13 +98,13 @@ final class StepExecutor implements Runnable {
         }
     }
 
-    /** Prevents further steps and waits at most {@link #LAST_TURN_MAX} for the current one. Do not call it in a protocol step. */
+    /** Prevents further steps and waits at most {@link #LAST_STEP_MAX} for the current one. Do not call it in a protocol step. */
     void stop() {
         stopping = true;
         thread.interrupt();
         try {
-            if (turn.tryLock(LAST_TURN_MAX.toSeconds(), TimeUnit.SECONDS)) {
-                turn.unlock();
+            if (lock.tryLock(LAST_STEP_MAX.toSeconds(), TimeUnit.SECONDS)) {
+                lock.unlock();
             } else {
                 LOG.warn("The replica is stopping, but its last protocol step is still running");
             }
@@ -120,7 +120,7 @@ final class StepExecutor implements Runnable {
     private void runSteps() {
         boolean hasMore = false;
         for (int steps = 0; hasMore || inputs.hasMore(tokenSeen); steps++) {
-            if (turn.isHeldByCurrentThread() || stopping || !turn.tryLock()) {
+            if (lock.isHeldByCurrentThread() || stopping || !lock.tryLock()) {
                 return;
             }
             try {
@@ -130,7 +130,7 @@ final class StepExecutor implements Runnable {
                 }
                 hasMore = step();
             } finally {
-                turn.unlock();
+                lock.unlock();
             }
         }
     }
@@ -140,7 +140,7 @@ final class StepExecutor implements Runnable {
         while (!stopping) {
             long restNanos = 0;
             long lastHeldNanosSeen;
-            turn.lock();
+            lock.lock();
             try {
                 boolean hasMore = step();
                 lastHeldNanosSeen = lastHeldNanos;
@@ -148,7 +148,7 @@ final class StepExecutor implements Runnable {
                     restNanos = untilNext(System.nanoTime());
                 }
             } finally {
-                turn.unlock();
+                lock.unlock();
             }
             rest(restNanos, lastHeldNanosSeen);
         }

@@ -10,7 +10,7 @@ final class DeferringExecutor implements Executor {
     public void execute(Runnable task) {
         Context loop = Vertx.currentContext();
         if (loop != null && loop.isEventLoopContext()) {
-            loop.runOnContext(turn -> task.run());
+            loop.runOnContext(ignored -> task.run());
         } else {
             task.run();
         }

@@ -84,5 +84,11 @@ public sealed interface Classification {
         static Refused unsupported(String reason, String hint) {
             return new Refused("0A000", reason, hint);
         }
+
+        static Refused needsLeader(String what) {
+            return unsupported(
+                    what + " needs a transaction on the leader",
+                    "Use a transaction that is not READ ONLY, on a node that is not a read replica.");
+        }
     }
 }

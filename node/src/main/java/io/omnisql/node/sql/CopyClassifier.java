@@ -11,7 +11,7 @@ final class CopyClassifier {
         if (tokens.isSymbol(1, "(")) {
             int close = tokens.closing(1);
             return tokens.isAny(2, "insert", "update", "delete", "merge")
-                    ? Refused.unsupported("COPY of a write is not supported", "Use the statement's RETURNING.")
+                    ? Refused.needsLeader("COPY of a write")
                     : out(tokens, close + 1);
         }
         int depth = 0;
@@ -30,11 +30,7 @@ final class CopyClassifier {
     }
 
     private static Classification in(Tokens tokens, int from) {
-        return tokens.is(from + 1, "stdin")
-                ? Refused.unsupported(
-                        "COPY FROM STDIN does not go through the log yet",
-                        "Use INSERT with many rows of VALUES, or a driver's batches.")
-                : serverFile();
+        return tokens.is(from + 1, "stdin") ? Refused.needsLeader("COPY FROM STDIN") : serverFile();
     }
 
     private static Classification out(Tokens tokens, int to) {

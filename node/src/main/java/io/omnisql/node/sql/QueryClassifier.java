@@ -58,11 +58,10 @@ final class QueryClassifier {
             return setConfig(tokens, i);
         }
         if (name.startsWith("pg_advisory_") || name.startsWith("pg_try_advisory_")) {
-            return Refused.unsupported(
-                    "an advisory lock would apply to this node only", "Lock a row of a table instead.");
+            return Refused.needsLeader("an advisory lock");
         }
         if (isLargeObject(name)) {
-            return Refused.unsupported("large objects are not replicated", "Use a column of type bytea.");
+            return Refused.needsLeader("a change of a large object");
         }
         return NODE_FUNCTIONS.contains(name) || name.startsWith("dblink") || name.startsWith("binary_upgrade_")
                 ? Refused.unsupported(

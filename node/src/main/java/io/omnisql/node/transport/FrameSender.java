@@ -65,7 +65,7 @@ final class FrameSender {
             }
             scheduled = true;
         }
-        context.runOnContext(turn -> onTurn());
+        context.runOnContext(ignored -> onEventLoop());
     }
 
     private boolean add(Outgoing outgoing, boolean leavesNow) {
@@ -83,7 +83,7 @@ final class FrameSender {
         return true;
     }
 
-    private void onTurn() {
+    private void onEventLoop() {
         synchronized (waiting) {
             scheduled = false;
         }

@@ -59,12 +59,12 @@ final class PeerConnection {
     }
 
     void open() {
-        context.runOnContext(turn -> dial());
+        context.runOnContext(ignored -> dial());
     }
 
     void close(String reason) {
         closed = true;
-        context.runOnContext(turn -> {
+        context.runOnContext(ignored -> {
             PeerSocket current = attempt;
             if (current != null) {
                 current.close(reason);

@@ -149,7 +149,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
             context = common;
         }
         Promise<NetServer> bound = Promise.promise();
-        loops.messages().runOnContext(turn -> listening.listen().onComplete(bound));
+        loops.messages().runOnContext(ignored -> listening.listen().onComplete(bound));
         await(bound.future());
         LOG.infof(
                 "Listening for peers: node=%s port=%d members=%s",

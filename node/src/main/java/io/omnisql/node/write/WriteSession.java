@@ -13,7 +13,6 @@ import io.omnisql.node.pgclient.PostgresSession;
 import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.SqlStatement;
 import io.omnisql.node.sql.StatementEffect;
-import io.omnisql.node.sql.StatementSplitter;
 import io.omnisql.node.transaction.DdlAnnouncement;
 import io.omnisql.node.transaction.LedgerStatement;
 import io.omnisql.node.transaction.TransactionSession;
@@ -100,7 +99,7 @@ final class WriteSession implements TransactionSession {
             }
             List<StatementResult> results = new ArrayList<>();
             for (WriteStatement statement : all) {
-                for (SqlStatement part : StatementSplitter.split(statement.sql())) {
+                for (SqlStatement part : statement.parts()) {
                     results.add(execute(part, statement, token, resultBytesMax));
                     if (results.getLast().isError()) {
                         return results;

@@ -15,7 +15,7 @@ ALTER ROLE omnisql_replay SET search_path = pg_catalog, pg_temp;
 ALTER ROLE omnisql_replay SET timezone = 'UTC';
 ALTER ROLE omnisql_replay SET lc_monetary = 'C';
 
--- known_until: behind which DDL statement the node looked at the tables.
+-- known_until: the index after the last DDL statement when the node read the descriptions of the tables.
 CREATE OR REPLACE FUNCTION omnisql.require_token(token bytea, known_until bigint) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -23,7 +23,7 @@ BEGIN
         RAISE EXCEPTION 'permission denied to apply changes' USING ERRCODE = '42501';
     END IF;
     IF known_until <> (SELECT definition_index FROM omnisql.applied) THEN
-        RAISE EXCEPTION 'tables may have changed since the node looked at them' USING ERRCODE = 'OM004';
+        RAISE EXCEPTION 'tables may have changed since the node read their description' USING ERRCODE = 'OM004';
     END IF;
 END $$;
 

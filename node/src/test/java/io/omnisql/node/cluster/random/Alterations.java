@@ -9,10 +9,10 @@ import java.util.List;
 /** Random DDL statements about existing tables. */
 final class Alterations {
     private final Choice choice;
-    private final Definitions definitions;
+    private final Creations definitions;
     private final Structures structures;
 
-    Alterations(Choice choice, Definitions definitions) {
+    Alterations(Choice choice, Creations definitions) {
         this.choice = choice;
         this.definitions = definitions;
         this.structures = new Structures(choice);
@@ -101,9 +101,9 @@ final class Alterations {
         List<Column> columns = table.comparable().stream()
                 .map(each -> new Column(each.name(), each.type(), Source.WRITTEN))
                 .toList();
-        String query = "SELECT " + Definitions.names(columns) + " FROM " + table.name();
+        String query = "SELECT " + Creations.names(columns) + " FROM " + table.name();
         String sql = switch (choice.below(4)) {
-            case 0 -> "SELECT " + Definitions.names(columns) + " INTO " + name + " FROM " + table.name();
+            case 0 -> "SELECT " + Creations.names(columns) + " INTO " + name + " FROM " + table.name();
             case 1 -> "CREATE TABLE " + name + " AS " + query + " WITH NO DATA";
             case 2 -> nested("CREATE TABLE " + name + " AS " + query);
             default -> "CREATE TABLE " + name + " AS " + query;

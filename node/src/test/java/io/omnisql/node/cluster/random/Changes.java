@@ -48,8 +48,7 @@ final class Changes {
         for (int i = choice.of(1, 1, 1, 2, 5); i > 0; i--) {
             rows.add("(" + columns.stream().map(this::valueOrDefault).collect(Collectors.joining(", ")) + ")");
         }
-        return "INSERT INTO " + table.name() + " (" + Definitions.names(columns) + ") VALUES "
-                + String.join(", ", rows);
+        return "INSERT INTO " + table.name() + " (" + Creations.names(columns) + ") VALUES " + String.join(", ", rows);
     }
 
     /** Returns all key columns and some others, in random order. */
@@ -80,12 +79,12 @@ final class Changes {
                     columns.stream().map(each -> from(source, each)).toList();
             // Compares the text, because equal values may have different texts.
             String order = values.stream().map(each -> "(" + each + ")::text").collect(Collectors.joining(", "));
-            return "INSERT INTO " + table.name() + " (" + Definitions.names(columns) + ") SELECT "
+            return "INSERT INTO " + table.name() + " (" + Creations.names(columns) + ") SELECT "
                     + String.join(", ", values) + " FROM " + source.name() + " s ORDER BY " + order + " LIMIT "
                     + ROWS_MAX
                     + conflictOrNothing();
         }
-        return "INSERT INTO " + table.name() + " (" + Definitions.names(columns) + ") SELECT "
+        return "INSERT INTO " + table.name() + " (" + Creations.names(columns) + ") SELECT "
                 + columns.stream()
                         .map(each -> isNumber(each) ? "i" : each.type().typed(choice))
                         .collect(Collectors.joining(", "))
@@ -179,11 +178,11 @@ final class Changes {
                                         .collect(Collectors.joining(", "))
                                 + ")")
                         .collect(Collectors.joining(", "))
-                + ") v (" + Definitions.names(columns) + ") ORDER BY 1, v::text";
+                + ") v (" + Creations.names(columns) + ") ORDER BY 1, v::text";
         Column set = columns.getLast();
         return "MERGE INTO " + table.name() + " t USING (" + rows + ") s ON t." + by.name() + " = s." + by.name()
                 + " WHEN MATCHED THEN " + choice.of("DELETE", "UPDATE SET " + set.name() + " = s." + set.name())
-                + " WHEN NOT MATCHED THEN INSERT (" + Definitions.names(columns) + ") VALUES ("
+                + " WHEN NOT MATCHED THEN INSERT (" + Creations.names(columns) + ") VALUES ("
                 + columns.stream().map(each -> "s." + each.name()).collect(Collectors.joining(", ")) + ")";
     }
 
@@ -207,7 +206,7 @@ final class Changes {
                     .append('\n');
         }
         return new Step(
-                "COPY " + table.name() + " (" + Definitions.names(columns) + ") FROM STDIN",
+                "COPY " + table.name() + " (" + Creations.names(columns) + ") FROM STDIN",
                 lines.toString(),
                 true,
                 schema);
@@ -237,7 +236,7 @@ final class Changes {
         if (table.key().isEmpty() || choice.oneIn(3)) {
             return " ON CONFLICT DO NOTHING";
         }
-        String target = " ON CONFLICT (" + Definitions.names(table.key()) + ") DO ";
+        String target = " ON CONFLICT (" + Creations.names(table.key()) + ") DO ";
         if (table.free().isEmpty()) {
             return target + "NOTHING";
         }
@@ -267,6 +266,6 @@ final class Changes {
     }
 
     private static String list(Table table) {
-        return table.comparable().isEmpty() ? "1" : Definitions.names(table.comparable());
+        return table.comparable().isEmpty() ? "1" : Creations.names(table.comparable());
     }
 }

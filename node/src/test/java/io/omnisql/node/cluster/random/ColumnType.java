@@ -67,7 +67,7 @@ enum ColumnType {
     MONEY("money", true, "1.5::money", "'-$1,234.56'"),
     NAME("name", true, "'a'", "'B'", "''"),
     INTERNAL_CHAR("\"char\"", true, "'a'", "''", "'\\351'"),
-    /** An enum, a domain, a domain over an array, a composite type and its array: {@link Definitions#common} creates them. */
+    /** An enum, a domain, a domain over an array, a composite type and its array: {@link Creations#common} creates them. */
     MOOD("mood", true, "'sad'", "'ok'", "'it''s, \"fine\"'"),
     EVEN("even", true, "0", "2", "-4"),
     TAGS("tags", true, "'{}'", "'{a,b}'"),

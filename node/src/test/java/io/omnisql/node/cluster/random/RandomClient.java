@@ -37,7 +37,7 @@ public final class RandomClient {
      */
     public RandomClient(long seed, int definitionsPerTen) {
         this(seed, definitionsPerTen, null);
-        var definitions = new Definitions(choice);
+        var definitions = new Creations(choice);
         for (int i = 0; i < 4; i++) {
             planned.addAll(definitions.table(
                     planned.isEmpty() ? schema : planned.getLast().after()));
@@ -55,12 +55,12 @@ public final class RandomClient {
         this.definer = definer;
         this.changes = new Changes(choice);
         this.sessions = new SessionStatements(choice, changes);
-        this.alterations = new Alterations(choice, new Definitions(choice));
+        this.alterations = new Alterations(choice, new Creations(choice));
     }
 
     /** Statements that every schema needs before the first client. */
     public static List<String> common() {
-        return Definitions.common();
+        return Creations.common();
     }
 
     /** The next statement. */
@@ -207,7 +207,7 @@ public final class RandomClient {
     public List<String> comparableRows() {
         return committed.tables().stream()
                 .filter(each -> !each.comparable().isEmpty())
-                .map(each -> "SELECT " + Definitions.names(each.comparable()) + " FROM " + each.name())
+                .map(each -> "SELECT " + Creations.names(each.comparable()) + " FROM " + each.name())
                 .toList();
     }
 }

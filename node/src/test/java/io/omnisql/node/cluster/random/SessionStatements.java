@@ -61,7 +61,7 @@ final class SessionStatements {
         }
         return steps(
                 schema,
-                "DECLARE c CURSOR FOR SELECT * FROM " + table.name() + " ORDER BY " + Definitions.names(table.key())
+                "DECLARE c CURSOR FOR SELECT * FROM " + table.name() + " ORDER BY " + Creations.names(table.key())
                         + " FOR UPDATE",
                 "FETCH " + choice.between(1, 4) + " FROM c",
                 choice.of("DELETE FROM ", "DELETE FROM ONLY ") + table.name() + " WHERE CURRENT OF c",
@@ -86,7 +86,7 @@ final class SessionStatements {
                 .map(each -> new Column(each.name(), each.type(), Source.WRITTEN))
                 .toList();
         return Step.of(
-                "CREATE TEMP TABLE " + name + " AS SELECT " + Definitions.names(columns) + " FROM " + table.name(),
+                "CREATE TEMP TABLE " + name + " AS SELECT " + Creations.names(columns) + " FROM " + table.name(),
                 schema.named(1).with(new Table(name, columns, List.of(), true)));
     }
 }

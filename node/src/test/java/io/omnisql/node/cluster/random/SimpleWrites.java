@@ -68,7 +68,7 @@ public final class SimpleWrites {
     /** Queries for all values that do not differ between servers. */
     public List<String> comparableRows() {
         return tables.stream()
-                .map(each -> "SELECT " + Definitions.names(each.columns()) + " FROM " + each.name())
+                .map(each -> "SELECT " + Creations.names(each.columns()) + " FROM " + each.name())
                 .toList();
     }
 
@@ -98,7 +98,7 @@ public final class SimpleWrites {
                     + ")");
         }
         Column changed = choice.of(columns);
-        return "INSERT INTO " + table.name() + " (" + Definitions.names(columns) + ") VALUES " + String.join(", ", rows)
+        return "INSERT INTO " + table.name() + " (" + Creations.names(columns) + ") VALUES " + String.join(", ", rows)
                 + choice.of(
                         "",
                         " ON CONFLICT DO NOTHING",

@@ -34,7 +34,7 @@ final class Structures {
                 steps(
                         schema.named(1),
                         "ALTER TABLE " + table.name() + " ADD PRIMARY KEY ("
-                                + Definitions.names(choice.some(table.columns())) + ")",
+                                + Creations.names(choice.some(table.columns())) + ")",
                         "ALTER TABLE " + table.name() + " ADD COLUMN late" + number + " int, ALTER late" + number
                                 + " SET DEFAULT 7, ADD COLUMN later" + number + " timestamptz DEFAULT now()");
         };

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Random CREATE statements. */
-final class Definitions {
+final class Creations {
     private static final List<String> NAMES = List.of("t%d", "T%d", "\"T %d\"", "\"it's %d\"", "\"ü%d\"", "\"%d\"");
 
     private final Choice choice;
 
-    Definitions(Choice choice) {
+    Creations(Choice choice) {
         this.choice = choice;
     }
 
