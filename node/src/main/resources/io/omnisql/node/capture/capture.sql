@@ -585,21 +585,23 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     OR substring(current_query() FROM '(?i)\musing\M(.*)') ~* '\m(current_(date|time|timestamp|user|role)|localtime|localtimestamp|session_user)\M'
 $$;
 
--- Tables whose rows the present ALTER TABLE rewrites with new values.
+-- Tables whose rows the present ALTER TABLE rewrites.
 CREATE TABLE IF NOT EXISTS omnisql.rewritten (relation oid NOT NULL);
+ALTER TABLE omnisql.rewritten ADD COLUMN IF NOT EXISTS changes_persistence boolean NOT NULL DEFAULT false;
 REVOKE ALL ON omnisql.rewritten FROM PUBLIC;
 
 CREATE OR REPLACE FUNCTION omnisql.before_rewrite() RETURNS event_trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF pg_event_trigger_table_rewrite_reason() & 6 <> 0 AND NOT pg_replication_origin_session_is_setup() THEN
-        INSERT INTO omnisql.rewritten VALUES (pg_event_trigger_table_rewrite_oid());
+    -- The bits of the reason: 1 for SET LOGGED or UNLOGGED, 2 for a default, 4 for a new type.
+    IF pg_event_trigger_table_rewrite_reason() & 7 <> 0 AND NOT pg_replication_origin_session_is_setup() THEN
+        INSERT INTO omnisql.rewritten VALUES (pg_event_trigger_table_rewrite_oid(), pg_event_trigger_table_rewrite_reason() & 1 = 1);
     END IF;
 END $$;
 
 -- ADD COLUMN … DEFAULT gen_random_uuid(), or serial, gives each node other values. Writes the rows once more, so that the leader's values
--- travel as changes. Rows without a primary key are inserted once more, because the other nodes could not find them. As in replay.sql, no client's
--- code runs meanwhile.
+-- travel as changes. Rows without a primary key are inserted once more, because the other nodes could not find them; so are the rows after SET
+-- LOGGED, which the other nodes do not have. As in replay.sql, no client's code runs meanwhile.
 CREATE OR REPLACE FUNCTION omnisql.after_rewrite() RETURNS event_trigger
 LANGUAGE plpgsql SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET event_triggers = off SET session_replication_role = replica AS $$
@@ -608,23 +610,24 @@ DECLARE
 BEGIN
     FOR rewritten IN
         DELETE FROM omnisql.rewritten r USING pg_class c WHERE c.oid = r.relation
-        RETURNING c.oid AS id, c.relpersistence, c.relreplident,
+        RETURNING c.oid AS id, c.relpersistence, c.relreplident, r.changes_persistence,
             (SELECT array_agg(quote_ident(a.attname) ORDER BY a.attnum) FROM pg_attribute a
              WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = '') AS columns
     LOOP
-        CONTINUE WHEN rewritten.relpersistence <> 'p' OR NOT omnisql.has_own_values(rewritten.id);
+        CONTINUE WHEN rewritten.relpersistence <> 'p' OR NOT (rewritten.changes_persistence OR omnisql.has_own_values(rewritten.id));
         IF omnisql.runs_clients_code(rewritten.id) THEN
             RAISE EXCEPTION 'cannot store new values in all rows of this table'
                 USING ERRCODE = '0A000', DETAIL = 'Its indexes or generated columns call functions of its owner.',
-                    HINT = 'Add the column without a default, update the rows, then set the default.';
+                    HINT = CASE WHEN rewritten.changes_persistence THEN 'Create these indexes and columns after SET LOGGED.'
+                                  ELSE 'Add the column without a default, update the rows, then set the default.' END;
         END IF;
         PERFORM omnisql.suspend_checks(rewritten.id);
-        IF rewritten.relreplident = 'f' THEN
+        IF rewritten.relreplident = 'f' OR rewritten.changes_persistence THEN
             EXECUTE format('CREATE TEMPORARY TABLE omnisql_rewritten AS SELECT %s FROM ONLY %s',
                 array_to_string(rewritten.columns, ','), rewritten.id::regclass);
             PERFORM omnisql.truncate_referenced(ARRAY[rewritten.id], format('TRUNCATE ONLY %s', rewritten.id::regclass));
-            EXECUTE format('INSERT INTO %s (%s) OVERRIDING SYSTEM VALUE SELECT * FROM pg_temp.omnisql_rewritten',
-                rewritten.id::regclass, array_to_string(rewritten.columns, ','));
+            EXECUTE format('INSERT INTO %s %s SELECT * FROM pg_temp.omnisql_rewritten', rewritten.id::regclass,
+                           '(' || array_to_string(rewritten.columns, ',') || ') OVERRIDING SYSTEM VALUE');
             DROP TABLE pg_temp.omnisql_rewritten;
         ELSE
             EXECUTE format('UPDATE ONLY %s SET %s = %2$s', rewritten.id::regclass, rewritten.columns[1]);

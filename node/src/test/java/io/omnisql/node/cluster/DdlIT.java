@@ -202,6 +202,32 @@ class DdlIT {
     }
 
     @Test
+    void rowsOfAnUnloggedTableReachAllNodesWhenItBecomesLogged() throws Exception {
+        run(
+                cluster.awaitLeader(),
+                "CREATE UNLOGGED TABLE loaded (id serial PRIMARY KEY, twice int GENERATED ALWAYS AS (2 * id) STORED)",
+                "INSERT INTO loaded SELECT FROM generate_series(1, 3)",
+                "ALTER TABLE loaded SET LOGGED",
+                "CREATE TABLE paused AS SELECT 1 AS n",
+                "ALTER TABLE paused SET UNLOGGED",
+                "UPDATE paused SET n = 2",
+                "ALTER TABLE paused SET LOGGED",
+                "CREATE UNLOGGED TABLE no_columns ()",
+                "INSERT INTO no_columns DEFAULT VALUES",
+                "ALTER TABLE no_columns SET LOGGED");
+
+        cluster.assertEqualDatabases("TABLE loaded ORDER BY id", "TABLE paused");
+        var databases = new DatabaseComparison(cluster);
+        databases.assertEqual();
+        assertThat(databases.dump(2))
+                .contains(
+                        "public.loaded (3,6)",
+                        "public.paused (2)",
+                        "public.no_columns ()",
+                        "sequence public.loaded_id_seq [3|t]");
+    }
+
+    @Test
     void nodeWithDifferentDataInstallsASnapshot() throws Exception {
         int leader = cluster.awaitLeader();
         int different = leader % 3 + 1;
