@@ -33,7 +33,7 @@
     <netty.version>4.1.140.Final</netty.version>
     <vertx.version>4.5.35</vertx.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
-    <postgresql.binaries.version>17.11.0</postgresql.binaries.version>
+    <postgresql.binaries.version>17.12.0</postgresql.binaries.version>
     <jspecify.version>1.0.0</jspecify.version>
     <checker-qual.version>4.3.1</checker-qual.version>
     <errorprone.version>2.52.0</errorprone.version>
