@@ -2,12 +2,12 @@ package io.omnisql.node.repair;
 
 import io.omnisql.node.codec.ByteReader;
 import io.omnisql.node.codec.ByteWriter;
-import java.util.Collection;
+import io.omnisql.omnipaxos.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checksums of one node's tables at one slot of the log.
@@ -39,29 +39,39 @@ record TableChecksums(long slot, Map<String, Long> byTable) {
         return Objects.equals(byTable.get(table), other.byTable.get(table));
     }
 
+    /** Whether nothing differs, and both nodes have read the rows of at least one common table. */
+    boolean confirms(TableChecksums other) {
+        return differences(other).isEmpty()
+                && byTable.keySet().stream()
+                        .anyMatch(table -> !table.equals(TableScan.TABLE_LIST) && hasSame(table, other));
+    }
+
+    /** Members that agree with each other, and a table in which they differ from this node. */
+    record Majority(List<NodeId> members, String table) {}
+
     /**
-     * Returns a table in which this node differs from a majority of the members. The nodes of that majority must also agree on all other
-     * tables: otherwise every node could be outvoted in another table, and all would leave service.
+     * Returns the majority that differs from this node, or null. Its members must also agree on all other tables: otherwise every node
+     * could be outvoted in another table, and all would leave service.
      *
-     * @param peers the checksums of the members that have answered
-     * @param members the number of all members
+     * @param members the number of all members, including those that have not answered
      */
-    Optional<String> outvotedTable(Collection<TableChecksums> peers, int members) {
-        for (TableChecksums reference : peers) {
-            List<TableChecksums> agreeing = peers.stream()
-                    .filter(peer -> peer.differences(reference).isEmpty())
+    @Nullable
+    Majority outvotedBy(Map<NodeId, TableChecksums> answers, int members) {
+        for (TableChecksums reference : answers.values()) {
+            var agreeing = answers.entrySet().stream()
+                    .filter(answer -> answer.getValue().differences(reference).isEmpty())
                     .toList();
             for (String table : differences(reference)) {
-                if (2
-                                * agreeing.stream()
-                                        .filter(peer -> peer.hasSame(table, reference))
-                                        .count()
-                        > members) {
-                    return Optional.of(table);
+                List<NodeId> voters = agreeing.stream()
+                        .filter(answer -> answer.getValue().hasSame(table, reference))
+                        .map(Map.Entry::getKey)
+                        .toList();
+                if (2 * voters.size() > members) {
+                    return new Majority(voters, table);
                 }
             }
         }
-        return Optional.empty();
+        return null;
     }
 
     byte[] encode() {

@@ -14,11 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongConsumer;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +33,7 @@ public final class TableComparison implements AutoCloseable {
     private final ReplicaLoop loop;
     private final PeerCalls peers;
     private final Duration interval;
-    private final LongConsumer repair;
+    private final Repair repair;
     private final SecureRandom proposalIds = new SecureRandom();
     private final Thread thread =
             Thread.ofPlatform().name("table-comparison").daemon().unstarted(this::run);
@@ -48,16 +46,21 @@ public final class TableComparison implements AutoCloseable {
     // Only the comparison's thread uses the fields below.
     private final Map<NodeId, TableChecksums> answers = new HashMap<>();
     private long lastNanos = System.nanoTime();
-    private boolean isOutvoted;
+    private TableChecksums.@Nullable Majority outvotedBy;
+
+    /** Replaces the data of this node. */
+    public interface Repair {
+        /** Called every second after these members have outvoted this node, until the comparison is closed. Must not block. */
+        void proceed(List<NodeId> majority);
+    }
 
     /**
      * Creates a comparison that does nothing before {@link #start}.
      *
      * @param interval the pause between two comparisons while this node leads; zero for no comparisons
-     * @param repair gets the slot at which this node differs from a majority, every second until {@link #close}. Must not block
      */
     public TableComparison(
-            PostgresInstance postgres, ReplicaLoop loop, PeerCalls peers, Duration interval, LongConsumer repair) {
+            PostgresInstance postgres, ReplicaLoop loop, PeerCalls peers, Duration interval, Repair repair) {
         this.postgres = postgres;
         this.loop = loop;
         this.peers = peers;
@@ -113,7 +116,7 @@ public final class TableComparison implements AutoCloseable {
 
     private void step() throws IOException, InterruptedException {
         try (TableScan scan = nextScan.getAndSet(null)) {
-            if (scan != null && !isOutvoted) {
+            if (scan != null && outvotedBy == null) {
                 own = scan.run();
                 answers.clear();
                 lastNanos = System.nanoTime();
@@ -122,8 +125,8 @@ public final class TableComparison implements AutoCloseable {
         Status status = Objects.requireNonNull(loop.status());
         List<NodeId> members = status.configuration().replicas();
         var sinceLast = Duration.ofNanos(System.nanoTime() - lastNanos);
-        if (isOutvoted) {
-            repair.accept(own.slot());
+        if (outvotedBy != null) {
+            repair.proceed(outvotedBy.members());
         } else if (own.slot() >= 0 && sinceLast.compareTo(TableScan.SCAN_MAX) < 0 && collect(members, status.node())) {
             evaluate(members.size());
         } else if (status.isLeading()
@@ -172,15 +175,12 @@ public final class TableComparison implements AutoCloseable {
     }
 
     private void evaluate(int members) {
-        Optional<String> outvoted = own.outvotedTable(answers.values(), members);
-        long equal = answers.values().stream()
-                .filter(answer -> own.differences(answer).isEmpty())
-                .count();
-        if (outvoted.isPresent()) {
-            isOutvoted = true;
+        outvotedBy = own.outvotedBy(answers, members);
+        long equal = answers.values().stream().filter(own::confirms).count();
+        if (outvotedBy != null) {
             LOG.errorf(
                     "This node's data differ from those of the majority and will be replaced by a snapshot: slot=%d table=%s",
-                    own.slot(), outvoted.get());
+                    own.slot(), outvotedBy.table());
         } else if (2 * equal > members && confirmedSlot < own.slot()) {
             confirmedSlot = own.slot();
             LOG.infof(

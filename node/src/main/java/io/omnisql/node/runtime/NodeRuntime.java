@@ -241,6 +241,7 @@ final class NodeRuntime implements AutoCloseable {
                 gateway, cluster.settings.isReader() ? null : transactions, new LeaderSessions(base.loop, transport));
         PgServer server = sqlServer.build(vertx, postgres, closing(new LoginVerifiers(postgres)), gateway, statements);
         writer.prefer(server);
+        var repair = new OutvotedNode(this::components, transactions);
         return new Components(
                 membership,
                 postgres,
@@ -254,15 +255,7 @@ final class NodeRuntime implements AutoCloseable {
                 base.log,
                 transport.traffic(),
                 closing(base.snapshots),
-                closing(new TableComparison(
-                        postgres, base.loop, transport, settings.comparisonInterval(), this::repair)));
-    }
-
-    /** The tables differ from those of the majority: the node leaves service until it has installed a snapshot. */
-    private void repair(long slot) {
-        components().replica().loop().transferLeadership(null);
-        components().sqlServer().drain(true);
-        components().snapshots().replaceOutvotedData(identity().self(), slot);
+                closing(new TableComparison(postgres, base.loop, transport, settings.comparisonInterval(), repair)));
     }
 
     private TransactionCoordinator transactions(PostgresInstance postgres, CapturedChanges captures) {

@@ -13,10 +13,12 @@ import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.SnapshotMark;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,9 @@ final class NodeSnapshots implements SnapshotNeedListener, AutoCloseable {
     private final Path folder;
     private final int rateKib;
     private volatile @Nullable Snapshots snapshots;
-    private volatile boolean hasDiverged;
+
+    /** The data count as diverged until the node has applied this index. */
+    private final AtomicLong divergedUntil = new AtomicLong();
 
     /**
      * Serves no snapshots before {@link #start}.
@@ -89,14 +93,14 @@ final class NodeSnapshots implements SnapshotNeedListener, AutoCloseable {
                         context.peers,
                         rateKib),
                 () -> {
-                    keepDivergedData();
+                    keepDivergedData(context.appliedIndex.get());
                     fetched.run();
                 });
     }
 
-    private void keepDivergedData() {
+    private void keepDivergedData(long appliedIndex) {
         try {
-            if (hasDiverged) {
+            if (appliedIndex < divergedUntil.get()) {
                 DataReplacement.keepAtNextReplacement(postgresFolder());
             }
         } catch (IOException e) {
@@ -106,14 +110,14 @@ final class NodeSnapshots implements SnapshotNeedListener, AutoCloseable {
 
     /** A change does not fit this node's data. Replaces them, unless the node still reaches the index by itself. */
     void replaceDivergedData(NodeId self, long minimumIndex) {
-        hasDiverged = true;
+        divergedUntil.accumulateAndGet(minimumIndex, Math::max);
         required(self, minimumIndex);
     }
 
     /** The tables differ from those of the majority. Replaces them in any case. */
-    void replaceOutvotedData(NodeId self, long minimumIndex) {
-        Objects.requireNonNull(snapshots).distrustOwnData();
-        replaceDivergedData(self, minimumIndex);
+    void replaceOutvotedData(List<NodeId> majority, long minimumIndex) {
+        divergedUntil.set(Long.MAX_VALUE);
+        Objects.requireNonNull(snapshots).fetchFrom(majority, minimumIndex);
     }
 
     /** Whether diverged data of an earlier repair are still on disk. Looks up one file name. */

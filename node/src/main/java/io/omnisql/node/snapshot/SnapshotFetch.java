@@ -35,7 +35,9 @@ final class SnapshotFetch implements SnapshotNeedListener, AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Download download;
     private volatile @Nullable Thread thread;
-    private volatile boolean distrustsOwnData;
+
+    /** Empty unless the data of this node must be replaced in any case. */
+    private volatile List<NodeId> forcedSources = List.of();
 
     /**
      * The node that needs the snapshot.
@@ -60,12 +62,9 @@ final class SnapshotFetch implements SnapshotNeedListener, AutoCloseable {
         }
     }
 
-    void distrustOwnData() {
-        distrustsOwnData = true;
-    }
-
-    boolean distrustsOwnData() {
-        return distrustsOwnData;
+    void force(List<NodeId> sources, long minimum) {
+        forcedSources = List.copyOf(sources);
+        required(target.self(), minimum);
     }
 
     /** Whether this node waits for a snapshot. */
@@ -103,13 +102,13 @@ final class SnapshotFetch implements SnapshotNeedListener, AutoCloseable {
 
     private boolean isNeeded() {
         return closed.getCount() > 0
-                && (distrustsOwnData || target.appliedIndex().getAsLong() < minimumIndex.get());
+                && (!forcedSources.isEmpty() || target.appliedIndex().getAsLong() < minimumIndex.get());
     }
 
     /** Tries each peer once. Returns the reasons why none provided a snapshot; empty if one did. */
     private String tryAll() throws InterruptedException {
         List<String> problems = new ArrayList<>();
-        for (NodeId peer : candidates()) {
+        for (NodeId peer : forcedSources.isEmpty() ? candidates() : forcedSources) {
             try {
                 fetchFrom(peer);
                 return "";
@@ -129,6 +128,9 @@ final class SnapshotFetch implements SnapshotNeedListener, AutoCloseable {
         SnapshotContents contents = current.run();
         if (!isNeeded()) {
             throw new IOException("The node has caught up from the log meanwhile");
+        }
+        if (!forcedSources.isEmpty() && contents.mark().index() < minimumIndex.get()) {
+            throw new IOException("The node needs a later snapshot by now");
         }
         folder.complete(contents);
         LOG.infof(

@@ -9,8 +9,8 @@ import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.SnapshotMark;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Takes and serves snapshots of this node, and fetches one from a peer when this node needs it. */
@@ -93,14 +93,12 @@ public final class Snapshots implements SnapshotNeedListener, PeerCalls.Handler,
 
     @Override
     public CompletionStage<byte[]> handle(NodeId from, PeerCalls.Kind kind, byte[] payload) {
-        return fetch.distrustsOwnData()
-                ? CompletableFuture.failedFuture(new IOException("This node's data have diverged"))
-                : server.handle(from, kind, payload);
+        return server.handle(from, kind, payload);
     }
 
-    /** From now on peers get no snapshot of this node, and a required one is installed even if this node has applied its entries. */
-    public void distrustOwnData() {
-        fetch.distrustOwnData();
+    /** Fetches a snapshot from one of these peers, even if this node has applied its entries itself. */
+    public void fetchFrom(List<NodeId> sources, long minimumIndex) {
+        fetch.force(sources, minimumIndex);
     }
 
     /** Starts to take a snapshot, unless one exists that covers all entries applied so far. */

@@ -61,6 +61,7 @@ class SelfRepairIT {
         try (Connection client = cluster.connect(leader.id(), "leader")) {
             TestCluster.execute(
                     client,
+                    "CREATE TABLE unlocked ()",
                     "CREATE TABLE item (id serial)",
                     "INSERT INTO item DEFAULT VALUES",
                     "BEGIN",

@@ -2,6 +2,7 @@ package io.omnisql.node.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.omnipaxos.NodeId;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,12 @@ class TableChecksumsTest {
                 .map(TableChecksumsTest::received)
                 .toList();
 
-        assertThat(all.getFirst().outvotedTable(all, members).orElse("")).isEqualTo(table);
+        Map<NodeId, TableChecksums> answers = new HashMap<>();
+        all.forEach(answer -> answers.put(new NodeId(answers.size() + 1L), answer));
+
+        TableChecksums.Majority majority = all.getFirst().outvotedBy(answers, members);
+
+        assertThat(majority == null ? "" : majority.table()).isEqualTo(table);
     }
 
     private static TableChecksums received(String word) {
