@@ -52,11 +52,14 @@ record Classified(SqlStatement statement, Classification kind, StatementEffect e
 
     /**
      * Whether it needs a session whose transactions commit through the log. LISTEN also needs one, because all notifications come from
-     * there, and so do questions about earlier transactions.
+     * there, and so do questions about earlier transactions. VACUUM and ANALYZE must reach the leader, which plans most queries.
      */
     boolean needsTransactions() {
         Tokens tokens = statement.tokens();
-        if (tokens.is(0, "listen") || tokens.find(0, "lastval") >= 0 || tokens.find(0, "currval") >= 0) {
+        if (tokens.is(0, "listen")
+                || SessionTraces.updatesStatistics(tokens)
+                || tokens.find(0, "lastval") >= 0
+                || tokens.find(0, "currval") >= 0) {
             return true;
         }
 

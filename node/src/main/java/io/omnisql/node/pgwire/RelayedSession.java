@@ -133,7 +133,6 @@ final class RelayedSession implements BackendLink.Listener {
         }
     }
 
-    /** The connection to the leader. */
     BackendLink link() {
         return leader;
     }
@@ -219,6 +218,7 @@ final class RelayedSession implements BackendLink.Listener {
         if (queries > 1 || (queries == 1 && isUnitOpen)) {
             commits.failedBeforeOthers();
         }
+        state.failed();
         session.reply(error.bytes());
     }
 

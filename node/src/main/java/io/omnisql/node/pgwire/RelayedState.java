@@ -2,12 +2,21 @@ package io.omnisql.node.pgwire;
 
 import io.omnisql.node.sql.Tokens;
 import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
 import org.jboss.logging.Logger;
 
 /** What a client's statements have left in its session on the leader, as far as their texts show. Event loop only. */
 final class RelayedState {
     private static final Logger LOG = Logger.getLogger(RelayedState.class);
+    private static final int MAINTENANCE_MAX = 100;
+    private static final int MAINTENANCE_LENGTH_MAX = 8 << 10;
+
     private final ChangedSettings settings = new ChangedSettings();
+
+    /** VACUUM and ANALYZE statements that this node repeats, because it also plans queries of the client. Autovacuum does the rest. */
+    private final List<String> maintenance = new ArrayList<>();
+
     private boolean isLostWithSession;
     private boolean mayDiffer;
     private boolean hasDroppedStatements;
@@ -19,6 +28,16 @@ final class RelayedState {
         mayDiffer = !forgetsAll && (mayDiffer || tokens.isAny(0, "do", "call")); // They may create temporary tables.
         hasDroppedStatements |= dropsStatements(tokens);
         settings.executed(tokens, before);
+        if (SessionTraces.updatesStatistics(tokens)
+                && maintenance.size() < MAINTENANCE_MAX
+                && tokens.sql().length() <= MAINTENANCE_LENGTH_MAX) {
+            maintenance.add(tokens.sql());
+        }
+    }
+
+    /** A statement failed on the leader, or the client cancelled it. */
+    void failed() {
+        maintenance.clear();
     }
 
     /** Whether it drops all prepared statements. */
@@ -38,7 +57,20 @@ final class RelayedState {
 
     /** Whether the client's session on its own node has not got all changes yet. */
     boolean isAhead() {
-        return hasDroppedStatements || !settings.isEmpty();
+        return hasDroppedStatements || !settings.isEmpty() || !maintenance.isEmpty();
+    }
+
+    /** Ignores errors: the client has its answer, and this node lacks its temporary tables. */
+    private Future<?> repeatMaintenance(PgSession session) {
+        Future<?> done = maintenance.isEmpty()
+                ? Future.succeededFuture()
+                : session.router().catchUp();
+        for (String sql : maintenance) {
+            done = done.compose(
+                    ignored -> HiddenQuery.ask(session.backend(), sql).otherwise(List.of()));
+        }
+        maintenance.clear();
+        return done;
     }
 
     /** Makes the same changes in the client's session on its own node. The client's next message waits. */
@@ -52,6 +84,7 @@ final class RelayedState {
             dropped = HiddenQuery.ask(session.backend(), "DEALLOCATE ALL");
         }
         dropped.compose(ignored -> SettingCopy.copy(leader, session.backend(), settings, false))
+                .compose(ignored -> repeatMaintenance(session))
                 .onSuccess(ignored -> {
                     session.state().copiedFromLeader(settings);
                     settings.clear();

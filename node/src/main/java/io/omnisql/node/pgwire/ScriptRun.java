@@ -82,6 +82,10 @@ final class ScriptRun {
         }
         ClientTransaction open = leader.transaction();
         boolean isFailed = session.status() == TransactionStatus.FAILED;
+        if (open != null && open.isImplicit() && step.effect.endsTransaction()) {
+            releaseCompletion(); // PostgreSQL would warn, but it takes the node's BEGIN for the client's.
+            session.reply(Answers.warning(SqlError.of("25P01", "there is no transaction in progress")));
+        }
         if (open == null && step.effect.needsTransaction()) {
             begin();
         } else if (step.effect.kind() == Kind.COMMITS && open != null && (!isFailed || open.isAborted())) {

@@ -24,6 +24,11 @@ final class SessionTraces {
         return false;
     }
 
+    /** Whether it is ANALYZE, or a VACUUM that does not lock its tables exclusively. Both affect only the node on which they run. */
+    static boolean updatesStatistics(Tokens tokens) {
+        return tokens.isAny(0, "analyze", "analyse", "vacuum") && tokens.find(1, "full") < 0;
+    }
+
     /** Whether it prepares a statement by SQL, or drops one. */
     static boolean prepares(Tokens tokens) {
         return tokens.isAny(0, "prepare", "deallocate") && !tokens.is(1, "transaction");

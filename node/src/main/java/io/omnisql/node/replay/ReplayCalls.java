@@ -29,6 +29,9 @@ final class ReplayCalls {
     /** Follows a client's code at once. That code may have changed settings, such as the encoding in which PostgreSQL reads the next call. */
     private static final String RESET_SETTINGS = "RESET ALL";
 
+    /** An object is in use, a lock is not available, the descriptions of tables are outdated. */
+    private static final List<String> TRANSIENT = List.of("55006", "55P03", "OM004");
+
     private final PostgresSession session;
     private final byte[] token;
     private static final Statements NOTHING = new Statements();
@@ -96,13 +99,13 @@ final class ReplayCalls {
         }
     }
 
-    /** Returns the error if its cause is local to this node. Throws if it is about the data, because that proves a difference. */
+    /** Returns the error if a retry may succeed. Throws otherwise: then only a snapshot gets this node past the transaction. */
     static PostgresError translated(PostgresError error, String object, String slots) throws DivergenceException {
-        boolean isLocal = switch (error.sqlState().substring(0, 2)) {
-            case "08", "25", "26", "40", "53", "54", "55", "57", "58", "72", "F0", "XX" -> true;
-            default -> error.sqlState().equals("42501") || error.sqlState().equals("OM004");
+        boolean isTransient = switch (error.sqlState().substring(0, 2)) {
+            case "08", "26", "40", "53", "57", "58", "72", "F0" -> true;
+            default -> TRANSIENT.contains(error.sqlState());
         };
-        if (isLocal) {
+        if (isTransient) {
             return error;
         }
         throw new DivergenceException(object, slots, error.serverMessage(), error);

@@ -685,6 +685,29 @@ END $$;
 ALTER EVENT TRIGGER omnisql_after_definition ENABLE ALWAYS;
 ALTER EVENT TRIGGER omnisql_after_drop ENABLE ALWAYS;
 
+-- Every node executes the query of a materialized view. If the query wrote rows, the other nodes would also get them as changes.
+CREATE OR REPLACE FUNCTION omnisql.check_view_query() RETURNS event_trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    written text;
+BEGIN
+    SELECT coalesce(sum(pg_stat_get_xact_tuples_inserted(c.oid) + pg_stat_get_xact_tuples_updated(c.oid)
+                        + pg_stat_get_xact_tuples_deleted(c.oid)), 0) INTO written
+    FROM pg_class c WHERE c.oid >= 16384 AND c.relkind = 'r' AND c.relpersistence = 'p' AND c.relnamespace <> 'omnisql'::regnamespace;
+    IF tg_event = 'ddl_command_start' THEN
+        PERFORM set_config('omnisql_capture.rows_written', written, true);
+    ELSIF written::numeric > current_setting('omnisql_capture.rows_written')::numeric THEN
+        RAISE EXCEPTION 'the query of a materialized view cannot change tables'
+        USING ERRCODE = '0A000', HINT = 'Use CREATE TABLE AS, or change the tables in a statement of their own.';
+    END IF;
+END $$;
+DROP EVENT TRIGGER IF EXISTS omnisql_before_view_query;
+CREATE EVENT TRIGGER omnisql_before_view_query ON ddl_command_start WHEN TAG IN ('CREATE MATERIALIZED VIEW', 'REFRESH MATERIALIZED VIEW')
+EXECUTE FUNCTION omnisql.check_view_query();
+DROP EVENT TRIGGER IF EXISTS omnisql_after_view_query;
+CREATE EVENT TRIGGER omnisql_after_view_query ON ddl_command_end WHEN TAG IN ('CREATE MATERIALIZED VIEW', 'REFRESH MATERIALIZED VIEW')
+EXECUTE FUNCTION omnisql.check_view_query();
+
 -- Tables that are older than the event triggers.
 SELECT omnisql.correct_replica_identity(NULL);
 

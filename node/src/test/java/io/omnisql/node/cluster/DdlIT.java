@@ -1,6 +1,7 @@
 package io.omnisql.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.omnisql.node.pgclient.PostgresSession;
@@ -225,6 +226,20 @@ class DdlIT {
                         "public.paused (2)",
                         "public.no_columns ()",
                         "sequence public.loaded_id_seq [3|t]");
+    }
+
+    @Test
+    void materializedViewCannotChangeTables() throws Exception {
+        run(
+                1,
+                "CREATE TABLE audit (n int)",
+                "CREATE FUNCTION note() RETURNS int LANGUAGE sql AS 'INSERT INTO public.audit VALUES (1) RETURNING n'",
+                "CREATE MATERIALIZED VIEW noted AS SELECT note() WITH NO DATA",
+                "BEGIN; SELECT note(); CREATE MATERIALIZED VIEW copied AS TABLE audit; REFRESH MATERIALIZED VIEW copied; COMMIT");
+
+        assertThatThrownBy(() -> run(1, "REFRESH MATERIALIZED VIEW noted"))
+                .hasMessageContaining("cannot change tables");
+        cluster.assertEqualDatabases("TABLE audit", "TABLE copied");
     }
 
     @Test

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A client of a follower uses two sessions of PostgreSQL, which must behave like one. */
 class SessionStateIT {
@@ -54,6 +56,41 @@ class SessionStateIT {
             }
         }
         return seen;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ANALYZE, simple, 1", "VACUUM ANALYZE, extended, 1", "VACUUM ANALYZE, extended, 0"})
+    void statisticsReachTheLeaderAndTheNodeOfTheClient(String command, String protocol, int distance)
+            throws SQLException {
+        int leader = cluster.awaitLeader();
+        int own = (leader - 1 + distance) % 3 + 1;
+        String url = cluster.node(own).jdbcUrl() + "?preferQueryMode=" + protocol;
+        try (Connection client = DriverManager.getConnection(url, "app", TestCluster.PASSWORD)) {
+            TestCluster.execute(
+                    client,
+                    "DROP TABLE IF EXISTS measured",
+                    "CREATE TABLE measured AS SELECT generate_series(1, 7)",
+                    command + " measured",
+                    "SELECT 1");
+        }
+        for (int node : List.of(leader, own)) {
+            try (Connection there = cluster.connect(node, "local")) {
+                assertThat(TestCluster.query(there, "SELECT reltuples::int FROM pg_class WHERE relname = 'measured'"))
+                        .as("node " + node)
+                        .containsExactly("7");
+            }
+        }
+    }
+
+    @Test
+    void commitWithoutBeginGivesAWarning() throws SQLException {
+        String url = cluster.node(2).jdbcUrl() + "?preferQueryMode=simple";
+        try (Connection client = DriverManager.getConnection(url, "app", TestCluster.PASSWORD);
+                Statement statement = client.createStatement()) {
+            statement.execute("DELETE FROM document WHERE false; COMMIT");
+
+            assertThat((Throwable) statement.getWarnings()).hasMessage("there is no transaction in progress");
+        }
     }
 
     /** Rule R4. With backslash escapes, PostgreSQL finds a COMMIT in what is a literal for the node. */
