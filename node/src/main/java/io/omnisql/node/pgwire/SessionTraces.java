@@ -1,5 +1,6 @@
 package io.omnisql.node.pgwire;
 
+import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.Tokens;
 import java.util.Locale;
 
@@ -12,7 +13,10 @@ final class SessionTraces {
         if (tokens.isAny(0, "listen", "prepare") || tokens.find(0, "hold") > 0) {
             return true;
         }
-        if (tokens.is(0, "create") && (tokens.find(1, "temp") > 0 || tokens.find(1, "temporary") > 0)) {
+        if (tokens.is(0, "create")
+                && (tokens.find(1, "temp") > 0
+                        || tokens.find(1, "temporary") > 0
+                        || EffectClassifier.targetsTemporarySchema(tokens))) {
             return true;
         }
         for (int i = 0; i < tokens.size(); i++) {

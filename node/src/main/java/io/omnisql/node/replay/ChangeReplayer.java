@@ -187,6 +187,7 @@ public final class ChangeReplayer {
 
     private void truncate(List<Table> known, Truncate truncate) throws IOException, DivergenceException {
         flush();
+        calls.checkConstraints(slots);
         var names = new ArrayList<String>();
         var ids = new ArrayList<String>();
         for (int number : truncate.tables()) {
@@ -261,6 +262,7 @@ public final class ChangeReplayer {
             others.add("SELECT omnisql.follow_object_id(" + SqlText.literal(lastObjectId) + ")", 1, "object ids");
         }
         flush();
+        calls.checkConstraints(slots); // PostgreSQL refuses to alter a table whose checks are pending.
         descriptions.clear();
         var sql = new StringBuilder("SELECT pg_catalog.set_config('role', $1, true)");
         var values = new ArrayList<>(List.of(ddl.role()));

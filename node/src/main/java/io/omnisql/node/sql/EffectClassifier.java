@@ -13,6 +13,9 @@ public final class EffectClassifier {
 
     private static final Pattern CHAIN = Pattern.compile("\\band\\s+chain\\b", Pattern.CASE_INSENSITIVE);
 
+    /** It fires no event trigger. */
+    private static final Pattern REASSIGN = Pattern.compile("\\breassign\\s+owned\\s+by\\b", Pattern.CASE_INSENSITIVE);
+
     private EffectClassifier() {}
 
     /** Whether a COMMIT or ROLLBACK begins another transaction. */
@@ -48,6 +51,7 @@ public final class EffectClassifier {
             case "show", "discard", "deallocate", "fetch", "move", "close", "listen", "unlisten" ->
                 StatementEffect.of(Kind.SESSION, tokens);
             case "prepare" -> tokens.is(1, "transaction") ? twoPhase(tokens) : StatementEffect.of(Kind.SESSION, tokens);
+            case "do" -> block(tokens);
             case "explain" -> explain(tokens);
             case "copy" -> copy(tokens);
             case "vacuum", "checkpoint", "reindex", "cluster" -> StatementEffect.of(Kind.MAINTAINS, tokens);
@@ -55,7 +59,7 @@ public final class EffectClassifier {
             case "create", "alter", "drop", "comment", "grant", "revoke", "reassign", "refresh", "security", "import" ->
                 ddl(tokens);
             case OversizedMessage.WORD -> StatementEffect.refused(OversizedMessage.refusal(tokens), tokens);
-            // INSERT, LOCK, DO, CALL, EXECUTE, NOTIFY and unknown statements.
+            // INSERT, LOCK, CALL, EXECUTE, NOTIFY and unknown statements.
             default -> StatementEffect.of(Kind.WRITES, tokens);
         };
     }
@@ -191,6 +195,15 @@ public final class EffectClassifier {
 
     // ---- DDL
 
+    private static StatementEffect block(Tokens tokens) {
+        return REASSIGN.matcher(tokens.sql()).find()
+                ? StatementEffect.refused(
+                        Refused.unsupported(
+                                "REASSIGN OWNED in a DO block cannot be replicated", "Execute the statement itself."),
+                        tokens)
+                : StatementEffect.of(Kind.WRITES, tokens);
+    }
+
     private static StatementEffect ddl(Tokens tokens) {
         Refused refused = clusterWide(tokens);
         if (refused != null) {
@@ -245,6 +258,18 @@ public final class EffectClassifier {
                         || (tokens.isAny(what, "local", "global") && tokens.isAny(what + 1, "temp", "temporary")));
         int into = QueryClassifier.selectInto(tokens);
         boolean isSelected = into > 0 && tokens.isAny(into + 1, "temp", "temporary", "local", "global");
-        return isDeclared || isSelected || tokens.find(1, "pg_temp") > 0;
+        return isDeclared || isSelected || targetsTemporarySchema(tokens);
+    }
+
+    /** Whether the object of a DDL statement is in the schema pg_temp. The name also occurs in search paths, queries and expressions. */
+    public static boolean targetsTemporarySchema(Tokens tokens) {
+        for (int i = 1;
+                i < tokens.size() && !tokens.isSymbol(i, "(") && !tokens.isAny(i, "as", "from", "add", "alter");
+                i++) {
+            if (tokens.isSymbol(i + 1, ".")) {
+                return !tokens.is(0, "select") && "pg_temp".equals(tokens.name(i));
+            }
+        }
+        return false;
     }
 }

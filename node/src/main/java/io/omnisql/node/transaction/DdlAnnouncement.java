@@ -14,12 +14,11 @@ public final class DdlAnnouncement {
     /** Object ids of the parameters: the node's token, and the DDL statement's text. */
     public static final List<Integer> TYPES = List.of(BYTEA, TEXT);
 
-    /** Takes the role and the settings from the session in which it is executed. */
+    /** Takes the role and the settings from the session in which it is executed. Defaults count too: ALTER ROLE may have changed them since. */
     public static final String SQL = "SELECT omnisql.announce_definition($1, $2, current_user,"
             + " coalesce(pg_catalog.array_agg(s.name::pg_catalog.text), '{}'),"
             + " coalesce(pg_catalog.array_agg(s.setting), '{}')) FROM pg_catalog.pg_settings s"
-            + " WHERE s.source OPERATOR(pg_catalog.=) ANY"
-            + " ('{client,session,user,database,database user}'::pg_catalog.text[])"
+            + " WHERE s.context OPERATOR(pg_catalog.=) 'user'"
             + " AND pg_catalog.lower(s.name) OPERATOR(pg_catalog.=) ANY ('{"
             + String.join(",", SessionSettings.VALUE_AFFECTING) + "}'::pg_catalog.text[])";
 

@@ -89,7 +89,7 @@ BEGIN
         END;
         SELECT n.nspname, c.relname INTO schema_name, sequence_name
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-        WHERE c.oid = used AND c.relpersistence = 'p'
+        WHERE c.oid = used AND c.relpersistence <> 't'
           AND NOT EXISTS (SELECT FROM omnisql.sequences s WHERE s.sequence = used
                           -- Another transaction may have recorded this one's position. One that looked before may replace it.
                           AND s.version = 0
@@ -108,7 +108,7 @@ DECLARE
     used oid;
 BEGIN
     FOR used IN SELECT c.oid FROM pg_sequence p JOIN pg_class c ON c.oid = p.seqrelid
-                WHERE c.relpersistence = 'p' AND (pids IS NULL OR p.seqrelid IN (SELECT l.relation FROM pg_locks l WHERE l.pid = ANY (pids))) LOOP
+                WHERE c.relpersistence <> 't' AND (pids IS NULL OR p.seqrelid IN (SELECT l.relation FROM pg_locks l WHERE l.pid = ANY (pids))) LOOP
         BEGIN
             PERFORM pg_sequence_last_value(used);
         EXCEPTION WHEN lock_not_available OR internal_error THEN -- The second error means that it was dropped.
@@ -137,7 +137,9 @@ BEGIN
     END IF;
     -- EXPLAIN ANALYZE executes CREATE TABLE AS, but event triggers do not see it.
     IF pg_stat_get_xact_tuples_inserted('pg_class'::regclass) > 0
-       AND NOT EXISTS (SELECT FROM omnisql.object_ids i WHERE omnisql.is_own(i.xmin)) -- Every other DDL statement inserts one.
+       AND NOT EXISTS (SELECT FROM omnisql.object_ids i WHERE omnisql.is_own(i.xmin)) -- Every other DDL statement inserts one,
+        AND NOT EXISTS (SELECT FROM omnisql.definitions d -- except this one.
+                        WHERE d.transaction = pg_current_xact_id() AND omnisql.without_comments(d.sql) ~* '^reassign\M')
        AND EXISTS (SELECT FROM pg_class c JOIN pg_type t ON t.oid = c.reltype -- TRUNCATE changes only the first.
                    WHERE c.relkind = 'r' AND c.relpersistence <> 't' AND omnisql.is_own(c.xmin) AND omnisql.is_own(t.xmin)) THEN
         RAISE EXCEPTION 'EXPLAIN ANALYZE cannot create a table inside a function'
@@ -217,7 +219,11 @@ BEGIN
     END IF;
     IF current_setting('transaction_read_only') = 'off' THEN -- Else PostgreSQL refuses the statement itself.
         PERFORM omnisql.capture_roles(); -- The statement may use a role that a function has created.
-        INSERT INTO omnisql.definitions VALUES (sql, role, setting_names, setting_values);
+        -- Adds the settings of the application that the statement names. PostgreSQL does not know them, so they need no privileges.
+        INSERT INTO omnisql.definitions
+        SELECT sql, role, setting_names || array_agg(m.name[1]), setting_values || array_agg(current_setting(m.name[1]))
+        FROM regexp_matches(sql, 'current_setting\s*\(\s*''((?!omnisql)\w+\.[\w.]+)''', 'gi') AS m (name)
+        WHERE pg_settings_get_flags(m.name[1]) @> '{NO_SHOW_ALL}';
     END IF;
 END $$;
 
@@ -325,7 +331,7 @@ BEGIN
     IF pg_catalog.length(sql) OPERATOR(pg_catalog.>) 0 THEN
         SELECT pg_catalog.array_agg(s.name::pg_catalog.text), pg_catalog.array_agg(s.setting) INTO names, settings
         FROM pg_catalog.pg_settings s
-        WHERE s.source OPERATOR(pg_catalog.=) ANY ('{client,session,user,database,database user}'::pg_catalog.text[])
+        WHERE s.context OPERATOR(pg_catalog.=) 'user'
           AND pg_catalog.lower(s.name) OPERATOR(pg_catalog.=) ANY (omnisql.value_affecting_settings());
         path := pg_catalog.current_setting('search_path');
         PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
@@ -385,14 +391,36 @@ BEGIN
     END LOOP;
 END $$;
 
+-- Whether a statement may contain a literal that PostgreSQL replaces by the current time when it reads the statement.
+CREATE OR REPLACE FUNCTION omnisql.has_clock_literal(statement text) RETURNS boolean
+LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT statement ~* '''\s*(now|today|tomorrow|yesterday)\M'
+$$;
+
+-- Sends the new defaults of date and time columns as this node has stored them. The other nodes need an object id for each, so this node skips one.
+CREATE OR REPLACE FUNCTION omnisql.announce_stored_defaults() RETURNS void
+LANGUAGE sql SET search_path = pg_catalog, pg_temp SET datestyle = 'ISO, MDY' AS $$
+    WITH announced AS (
+        INSERT INTO omnisql.definitions (sql, role, setting_names, setting_values, is_derived)
+        SELECT format('ALTER TABLE %s ALTER %I SET DEFAULT %s', d.adrelid::regclass, a.attname, pg_get_expr(d.adbin, d.adrelid)),
+               current_setting('role'), '{search_path}', '{pg_catalog}', true
+        FROM pg_attrdef d JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.adrelid, d.adnum) JOIN pg_type t ON t.oid = a.atttypid
+        WHERE d.adrelid IN (SELECT objid FROM pg_event_trigger_ddl_commands() WHERE classid = 'pg_class'::regclass)
+          AND t.typcategory = 'D' AND a.attgenerated = '' AND omnisql.is_own(d.xmin) AND NOT pg_replication_origin_session_is_setup()
+        RETURNING true)
+    SELECT omnisql.draw_object_ids(count(*)) FROM announced
+$$;
+
 CREATE OR REPLACE FUNCTION omnisql.settle_command() RETURNS event_trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     context text;
+    statement text;
     is_large_object boolean;
     is_temporary boolean;
 BEGIN
     GET DIAGNOSTICS context = PG_CONTEXT;
+    statement := coalesce(omnisql.nested_definition(context), rtrim(current_query(), ';'));
     SELECT bool_and(coalesce(c.schema_name LIKE 'pg\_temp%' OR c.object_identity LIKE '% on pg\_temp%', false)),
            bool_or(lower(c.object_type) = 'large object')
     INTO is_temporary, is_large_object
@@ -404,15 +432,22 @@ BEGIN
         INSERT INTO omnisql.large_object_notes SELECT m.oid, false FROM pg_largeobject_metadata m WHERE omnisql.is_own(m.xmin);
         is_temporary := true;
     END IF;
+    -- IF NOT EXISTS has found the object. It may be temporary, so the other nodes must not try.
+    IF tg_tag IN ('CREATE TABLE', 'CREATE TABLE AS', 'CREATE INDEX', 'CREATE SEQUENCE')
+        AND NOT EXISTS (SELECT FROM pg_event_trigger_ddl_commands()) AND NOT omnisql.is_in_extension_script(tg_tag, statement) THEN
+        is_temporary := true;
+    END IF;
     IF is_temporary IS NOT NULL THEN
         PERFORM omnisql.settle_definition(context, is_temporary);
     END IF;
     IF NOT is_temporary THEN
-        PERFORM omnisql.check_references(tg_tag, coalesce(omnisql.nested_definition(context), rtrim(current_query(), ';')), c.classid, c.objid)
+        PERFORM omnisql.check_references(tg_tag, statement, c.classid, c.objid)
         FROM pg_event_trigger_ddl_commands() c WHERE NOT c.in_extension;
+        IF tg_tag IN ('CREATE TABLE', 'ALTER TABLE') AND omnisql.has_clock_literal(statement) THEN
+            PERFORM omnisql.announce_stored_defaults();
+        END IF;
     END IF;
-    IF coalesce(omnisql.nested_definition(context), current_query())
-       ~* (CASE tg_tag WHEN 'ALTER TYPE' THEN '\mrename\s+value\M' WHEN 'ALTER SCHEMA' THEN '\mrename\M' END) THEN
+    IF statement ~* (CASE tg_tag WHEN 'ALTER TYPE' THEN '\mrename\s+value\M' WHEN 'ALTER SCHEMA' THEN '\mrename\M' END) THEN
         PERFORM omnisql.lock_tables_that_use(c.classid, c.objid) FROM pg_event_trigger_ddl_commands() c;
     END IF;
 END $$;
@@ -428,7 +463,8 @@ DECLARE
     place int := 0;
     stored text;
 BEGIN
-    IF bounds IS NULL OR regexp_replace(bounds, '(?i)''[^'']*''|\m(from|to|in|with)\s*\(', '', 'g') !~* '\w\s*\(|\m(current_|localtime)' THEN
+    IF bounds IS NULL OR NOT omnisql.has_clock_literal(bounds)
+        AND regexp_replace(bounds, '(?i)''[^'']*''|\m(from|to|in|with)\s*\(', '', 'g') !~* '\w\s*\(|\m(current_|localtime)' THEN
         RETURN NULL;
     END IF;
     SELECT pg_get_expr(c.relpartbound, c.oid) INTO stored
@@ -448,17 +484,21 @@ END $$;
 CREATE OR REPLACE FUNCTION omnisql.check_references(tag text, statement text, class_id oid, object_id oid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    mentions_temporary boolean := EXISTS (
+    names_pg_temp boolean := statement ~* '\mpg_temp"?\s*\.';
+    mentions_temporary boolean := names_pg_temp OR EXISTS (
         SELECT FROM pg_class t WHERE t.relnamespace = pg_my_temp_schema() AND t.relkind IN ('r', 'v', 'S', 'p')
         AND lower(statement) ~ ('(^|\W)' || regexp_replace(lower(t.relname), '(\W)', '\\\1', 'g') || '(\W|$)'));
 BEGIN
     IF tag IN ('CREATE TABLE AS', 'SELECT INTO') THEN
-        IF mentions_temporary OR statement ~ '\$\d' OR statement ~* '\mas\s+execute\M' THEN
+        IF mentions_temporary OR statement ~ '\$\d' OR statement ~* '\mas\s+execute\M'
+            -- In a function any name may be a variable. The text of a statement with many rows cannot be replaced any more.
+            OR (statement <> rtrim(current_query(), ';') AND pg_table_size(object_id) <= 256 * 1024) THEN
             INSERT INTO omnisql.definitions
-            SELECT format('CREATE %s TABLE %I.%I (%s)', CASE c.relpersistence WHEN 'u' THEN 'UNLOGGED' END, n.nspname, c.relname,
+            SELECT format('CREATE %s TABLE %I.%I (%s)%s', CASE c.relpersistence WHEN 'u' THEN 'UNLOGGED' END, n.nspname, c.relname,
                        string_agg(quote_ident(a.attname) || ' ' || format_type(a.atttypid, a.atttypmod)
                            || coalesce(' COLLATE ' || quote_ident(l.collation_schema) || '.' || quote_ident(l.collname), ''),
-                           ', ' ORDER BY a.attnum)),
+                           ', ' ORDER BY a.attnum),
+                          ' WITH (' || array_to_string(c.reloptions, ', ') || ')'),
                    '', '{}', '{}'
             FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
             LEFT JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
@@ -466,7 +506,7 @@ BEGIN
                        FROM pg_collation o JOIN pg_namespace s ON s.oid = o.collnamespace WHERE o.collname <> 'default') l
                 ON l.oid = a.attcollation
             WHERE c.oid = object_id AND c.relkind = 'r'
-            GROUP BY c.relpersistence, n.nspname, c.relname;
+            GROUP BY c.relpersistence, n.nspname, c.relname, c.reloptions;
         END IF;
         RETURN;
     END IF;
@@ -475,6 +515,7 @@ BEGIN
         SELECT b.sql, '', '{}', '{}' FROM omnisql.with_stored_bounds(statement, object_id) AS b (sql) WHERE b.sql IS NOT NULL;
     END IF;
     IF (mentions_temporary AND (tag IN ('GRANT', 'REVOKE') OR (tag = 'CREATE TABLE' AND statement ~* '\mlike\M')))
+        OR (names_pg_temp AND tag = 'ALTER TABLE')
         OR EXISTS (SELECT FROM pg_depend d LEFT JOIN pg_class r ON d.refclassid = 'pg_class'::regclass AND r.oid = d.refobjid
                    LEFT JOIN pg_type t ON d.refclassid = 'pg_type'::regclass AND t.oid = d.refobjid
                    WHERE d.classid = class_id AND d.objid = object_id
@@ -570,8 +611,10 @@ SET lc_monetary = 'C' SET bytea_output = hex SET extra_float_digits = 1 AS $$
     WHERE a.attrelid = ANY (tables) AND a.atthasmissing AND NOT a.attisdropped AND c.relkind = 'r' AND c.relpersistence = 'p'
 $$;
 
+DROP FUNCTION IF EXISTS omnisql.has_own_values(oid); -- An earlier version had one parameter less.
+
 -- Whether an ALTER TABLE may have given the rows values that each node computes differently.
-CREATE OR REPLACE FUNCTION omnisql.has_own_values(relation oid) RETURNS boolean
+CREATE OR REPLACE FUNCTION omnisql.has_own_values(relation oid, statement text) RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT EXISTS (
         SELECT FROM pg_attribute a LEFT JOIN pg_attrdef e ON e.adrelid = a.attrelid AND e.adnum = a.attnum
@@ -580,9 +623,10 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
           AND (a.attidentity <> '' OR NOT omnisql.is_repeatable(coalesce(e.adbin::text, t.typdefaultbin::text))))
     -- ALTER COLUMN … TYPE … USING an expression with such a function
     OR EXISTS (
-        SELECT FROM regexp_matches(substring(current_query() FROM '(?i)\musing\M(.*)'), '(\w+)\s*\(', 'g') AS called (name)
+        SELECT FROM regexp_matches(substring(statement FROM '(?i)\musing\M(.*)'), '(\w+)\s*\(', 'g') AS called (name)
         JOIN pg_proc p ON p.proname = lower(called.name[1]) AND p.provolatile <> 'i')
-    OR substring(current_query() FROM '(?i)\musing\M(.*)') ~* '\m(current_(date|time|timestamp|user|role)|localtime|localtimestamp|session_user)\M'
+    OR substring(statement FROM '(?i)\musing\M(.*)') ~* '\m(current_(date|time|timestamp|user|role)|localtime|localtimestamp|session_user)\M'
+        OR omnisql.has_clock_literal(statement)
 $$;
 
 -- Tables whose rows the present ALTER TABLE rewrites.
@@ -594,27 +638,36 @@ CREATE OR REPLACE FUNCTION omnisql.before_rewrite() RETURNS event_trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- The bits of the reason: 1 for SET LOGGED or UNLOGGED, 2 for a default, 4 for a new type.
-    IF pg_event_trigger_table_rewrite_reason() & 7 <> 0 AND NOT pg_replication_origin_session_is_setup() THEN
+    IF pg_event_trigger_table_rewrite_reason() & 7 <> 0 THEN
         INSERT INTO omnisql.rewritten VALUES (pg_event_trigger_table_rewrite_oid(), pg_event_trigger_table_rewrite_reason() & 1 = 1);
     END IF;
 END $$;
 
--- ADD COLUMN … DEFAULT gen_random_uuid(), or serial, gives each node other values. Writes the rows once more, so that the leader's values
--- travel as changes. Rows without a primary key are inserted once more, because the other nodes could not find them; so are the rows after SET
--- LOGGED, which the other nodes do not have. As in replay.sql, no client's code runs meanwhile.
+-- Logical decoding skips the rewrite of a table. But ADD COLUMN … DEFAULT gen_random_uuid() gives each node other values, and after SET LOGGED
+-- only the leader has the rows. So the leader empties the table and inserts the rows again, which are replicated as changes. After SET UNLOGGED
+-- the other nodes only empty it. As in replay.sql, no client's code runs with superuser rights meanwhile.
 CREATE OR REPLACE FUNCTION omnisql.after_rewrite() RETURNS event_trigger
 LANGUAGE plpgsql SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET event_triggers = off SET session_replication_role = replica AS $$
 DECLARE
     rewritten record;
+    context text;
 BEGIN
+    GET DIAGNOSTICS context = PG_CONTEXT;
     FOR rewritten IN
         DELETE FROM omnisql.rewritten r USING pg_class c WHERE c.oid = r.relation
-        RETURNING c.oid AS id, c.relpersistence, c.relreplident, r.changes_persistence,
+        RETURNING c.oid AS id, c.relpersistence, r.changes_persistence,
             (SELECT array_agg(quote_ident(a.attname) ORDER BY a.attnum) FROM pg_attribute a
              WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = '') AS columns
     LOOP
-        CONTINUE WHEN rewritten.relpersistence <> 'p' OR NOT (rewritten.changes_persistence OR omnisql.has_own_values(rewritten.id));
+        IF pg_replication_origin_session_is_setup() THEN
+            IF rewritten.relpersistence = 'u' THEN
+                PERFORM omnisql.truncate_referenced(ARRAY[rewritten.id], format('TRUNCATE ONLY %s', rewritten.id::regclass));
+            END IF;
+            CONTINUE;
+        END IF;
+        CONTINUE WHEN rewritten.relpersistence <> 'p' OR NOT (rewritten.changes_persistence
+            OR omnisql.has_own_values(rewritten.id, coalesce(omnisql.nested_definition(context), current_query())));
         IF omnisql.runs_clients_code(rewritten.id) THEN
             RAISE EXCEPTION 'cannot store new values in all rows of this table'
                 USING ERRCODE = '0A000', DETAIL = 'Its indexes or generated columns call functions of its owner.',
@@ -622,16 +675,12 @@ BEGIN
                                   ELSE 'Add the column without a default, update the rows, then set the default.' END;
         END IF;
         PERFORM omnisql.suspend_checks(rewritten.id);
-        IF rewritten.relreplident = 'f' OR rewritten.changes_persistence THEN
-            EXECUTE format('CREATE TEMPORARY TABLE omnisql_rewritten AS SELECT %s FROM ONLY %s',
-                array_to_string(rewritten.columns, ','), rewritten.id::regclass);
-            PERFORM omnisql.truncate_referenced(ARRAY[rewritten.id], format('TRUNCATE ONLY %s', rewritten.id::regclass));
-            EXECUTE format('INSERT INTO %s %s SELECT * FROM pg_temp.omnisql_rewritten', rewritten.id::regclass,
-                           '(' || array_to_string(rewritten.columns, ',') || ') OVERRIDING SYSTEM VALUE');
-            DROP TABLE pg_temp.omnisql_rewritten;
-        ELSE
-            EXECUTE format('UPDATE ONLY %s SET %s = %2$s', rewritten.id::regclass, rewritten.columns[1]);
-        END IF;
+        EXECUTE format('CREATE TEMPORARY TABLE omnisql_rewritten AS SELECT %s FROM ONLY %s',
+            array_to_string(rewritten.columns, ','), rewritten.id::regclass);
+        PERFORM omnisql.truncate_referenced(ARRAY[rewritten.id], format('TRUNCATE ONLY %s', rewritten.id::regclass));
+        EXECUTE format('INSERT INTO %s %s SELECT * FROM pg_temp.omnisql_rewritten', rewritten.id::regclass,
+                       '(' || array_to_string(rewritten.columns, ',') || ') OVERRIDING SYSTEM VALUE');
+        DROP TABLE pg_temp.omnisql_rewritten;
         PERFORM omnisql.resume_checks(rewritten.id);
     END LOOP;
 END $$;
@@ -712,7 +761,7 @@ EXECUTE FUNCTION omnisql.check_view_query();
 SELECT omnisql.correct_replica_identity(NULL);
 
 REVOKE ALL ON FUNCTION omnisql.lock_definitions(text, text), omnisql.draw_object_ids(bigint), omnisql.record_object_id(), omnisql.follow_object_id(bigint) FROM PUBLIC;
-REVOKE ALL ON FUNCTION omnisql.with_stored_bounds(text, oid), omnisql.has_own_values(oid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION omnisql.with_stored_bounds(text, oid), omnisql.has_own_values(oid, text), omnisql.announce_stored_defaults() FROM PUBLIC;
 REVOKE ALL ON FUNCTION omnisql.lock_tables_that_use(regclass, oid), omnisql.is_own(xid), omnisql.check_catalog_changes(), omnisql.settle_definition(text, boolean),
     omnisql.check_references(text, text, oid, oid) FROM PUBLIC;
 REVOKE ALL ON FUNCTION omnisql.moved_sequences(), omnisql.record_missing_values(oid[]), omnisql.correct_replica_identity(oid[]) FROM PUBLIC;

@@ -110,7 +110,8 @@ final class DatabaseComparison {
             }
             String relations =
                     "SELECT format('%I.%I', n.nspname, c.relname) FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"
-                            + " WHERE c.relpersistence = 'p' AND n.nspname" + USERS_SCHEMA + "AND c.relkind IN ";
+                            + " WHERE (c.relpersistence = 'p' OR c.relkind = 'S') AND n.nspname" + USERS_SCHEMA
+                            + "AND c.relkind IN ";
             for (String table : TestCluster.query(connection, relations + "('r', 'm') ORDER BY 1")) {
                 lines.addAll(TestCluster.query(
                         connection,

@@ -1,7 +1,6 @@
 package io.omnisql.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.omnisql.node.pgclient.PostgresSession;
@@ -200,46 +199,6 @@ class DdlIT {
             }
         }
         return isWaiting;
-    }
-
-    @Test
-    void rowsOfAnUnloggedTableReachAllNodesWhenItBecomesLogged() throws Exception {
-        run(
-                cluster.awaitLeader(),
-                "CREATE UNLOGGED TABLE loaded (id serial PRIMARY KEY, twice int GENERATED ALWAYS AS (2 * id) STORED)",
-                "INSERT INTO loaded SELECT FROM generate_series(1, 3)",
-                "ALTER TABLE loaded SET LOGGED",
-                "CREATE TABLE paused AS SELECT 1 AS n",
-                "ALTER TABLE paused SET UNLOGGED",
-                "UPDATE paused SET n = 2",
-                "ALTER TABLE paused SET LOGGED",
-                "CREATE UNLOGGED TABLE no_columns ()",
-                "INSERT INTO no_columns DEFAULT VALUES",
-                "ALTER TABLE no_columns SET LOGGED");
-
-        cluster.assertEqualDatabases("TABLE loaded ORDER BY id", "TABLE paused");
-        var databases = new DatabaseComparison(cluster);
-        databases.assertEqual();
-        assertThat(databases.dump(2))
-                .contains(
-                        "public.loaded (3,6)",
-                        "public.paused (2)",
-                        "public.no_columns ()",
-                        "sequence public.loaded_id_seq [3|t]");
-    }
-
-    @Test
-    void materializedViewCannotChangeTables() throws Exception {
-        run(
-                1,
-                "CREATE TABLE audit (n int)",
-                "CREATE FUNCTION note() RETURNS int LANGUAGE sql AS 'INSERT INTO public.audit VALUES (1) RETURNING n'",
-                "CREATE MATERIALIZED VIEW noted AS SELECT note() WITH NO DATA",
-                "BEGIN; SELECT note(); CREATE MATERIALIZED VIEW copied AS TABLE audit; REFRESH MATERIALIZED VIEW copied; COMMIT");
-
-        assertThatThrownBy(() -> run(1, "REFRESH MATERIALIZED VIEW noted"))
-                .hasMessageContaining("cannot change tables");
-        cluster.assertEqualDatabases("TABLE audit", "TABLE copied");
     }
 
     @Test

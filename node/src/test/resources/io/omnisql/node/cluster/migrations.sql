@@ -1,0 +1,95 @@
+-- rows of an unlogged table that becomes logged
+CREATE UNLOGGED TABLE loaded (id serial PRIMARY KEY, twice int GENERATED ALWAYS AS (2 * id) STORED);
+INSERT INTO loaded SELECT FROM generate_series(1, 3);
+ALTER TABLE loaded SET LOGGED;
+CREATE UNLOGGED TABLE no_columns ();
+INSERT INTO no_columns DEFAULT VALUES;
+ALTER TABLE no_columns SET LOGGED;
+DO $$ BEGIN ASSERT (SELECT sum(twice) FROM loaded, no_columns) = 12; END $$;
+
+-- a table that is unlogged for a while
+CREATE TABLE t AS SELECT 1 AS a FROM generate_series(1, 2);
+ALTER TABLE t SET UNLOGGED;
+DELETE FROM t WHERE ctid = '(0,1)';
+ALTER TABLE t ADD PRIMARY KEY (a);
+ALTER TABLE t SET LOGGED;
+
+-- the sequence of an unlogged table
+CREATE UNLOGGED TABLE t (id serial PRIMARY KEY);
+INSERT INTO t DEFAULT VALUES;
+
+-- pg_temp in a search path
+CREATE FUNCTION f() RETURNS int LANGUAGE sql SECURITY DEFINER SET search_path = public, pg_temp AS 'SELECT 1';
+CREATE FUNCTION g() RETURNS int LANGUAGE sql AS 'SELECT 1';
+ALTER FUNCTION g SET search_path = pg_temp;
+
+-- a permanent table from objects in pg_temp
+CREATE TABLE pg_temp.source AS SELECT 1 AS a;
+CREATE FUNCTION pg_temp.two() RETURNS int LANGUAGE sql AS 'SELECT 2';
+SELECT pg_temp.two();
+CREATE TABLE t WITH (fillfactor = 50) AS TABLE pg_temp.source;
+CREATE TABLE u AS SELECT pg_temp.two();
+ALTER TABLE t ALTER a TYPE bigint USING pg_temp.two(); -- refused
+DROP TABLE pg_temp.source;
+
+-- a new primary key and large values from volatile defaults
+CREATE TABLE t AS SELECT 1 AS a;
+ALTER TABLE t ADD id uuid PRIMARY KEY DEFAULT gen_random_uuid();
+CREATE TABLE child (parent uuid REFERENCES t);
+INSERT INTO child SELECT id FROM t;
+ALTER TABLE t ADD large text STORAGE EXTERNAL DEFAULT repeat(random()::text, 300);
+
+-- CREATE TABLE AS with a variable
+DO $$ DECLARE n int := 5; BEGIN CREATE TABLE t AS SELECT n AS a; END $$;
+
+-- IF NOT EXISTS for temporary objects that exist
+CREATE TEMP TABLE t (a int);
+CREATE INDEX IF NOT EXISTS i ON t (a);
+CREATE INDEX IF NOT EXISTS i ON t (a);
+DO $$ BEGIN CREATE TEMP TABLE IF NOT EXISTS t (a int); END $$;
+DROP TABLE t;
+CREATE TABLE t (a int);
+ALTER TABLE t ADD b int;
+
+-- a default of the role that the session does not have yet
+CREATE SCHEMA elsewhere;
+ALTER ROLE CURRENT_USER SET search_path = elsewhere, public;
+CREATE TABLE t (a int);
+ALTER ROLE CURRENT_USER RESET search_path;
+DROP SCHEMA elsewhere CASCADE;
+
+-- the current time as a literal
+CREATE TABLE t (a timestamptz DEFAULT 'now()');
+CREATE TABLE u AS SELECT NULL::timestamp AS a;
+ALTER TABLE u ALTER a TYPE timestamptz USING coalesce(a, 'now');
+ALTER TABLE u ADD b timestamptz DEFAULT 'now';
+
+-- a volatile conversion in a procedure
+CREATE TABLE t AS SELECT 1 AS a;
+CREATE PROCEDURE p() LANGUAGE plpgsql AS $$ BEGIN ALTER TABLE t ALTER a TYPE float8 USING random(); END $$;
+CALL p();
+
+-- a default from a setting of the application
+CREATE TABLE t AS SELECT 1 AS a;
+SET app.tenant = '7';
+ALTER TABLE t ADD tenant int DEFAULT current_setting('app.tenant')::int;
+
+-- DDL after a swap of unique values
+CREATE TABLE t (id int PRIMARY KEY, place int UNIQUE DEFERRABLE);
+INSERT INTO t VALUES (1, 1), (2, 2);
+BEGIN; UPDATE t SET place = 3 - place; ALTER TABLE t ADD b int; COMMIT;
+BEGIN; UPDATE t SET place = 3 - place; TRUNCATE t; COMMIT;
+
+-- REASSIGN OWNED
+CREATE ROLE former_owner ROLE CURRENT_USER;
+GRANT CREATE ON SCHEMA public TO former_owner;
+CREATE TABLE t AS SELECT 1 AS a;
+ALTER TABLE t OWNER TO former_owner;
+DO $$ BEGIN REASSIGN OWNED BY former_owner TO CURRENT_USER; DROP OWNED BY former_owner; END $$; -- refused
+REASSIGN OWNED BY former_owner TO CURRENT_USER;
+
+-- a materialized view that writes
+CREATE TABLE audit (n int);
+CREATE FUNCTION note() RETURNS int LANGUAGE sql AS 'INSERT INTO public.audit VALUES (1) RETURNING n';
+BEGIN; SELECT note(); CREATE MATERIALIZED VIEW copied AS TABLE audit; REFRESH MATERIALIZED VIEW copied; COMMIT;
+CREATE MATERIALIZED VIEW noted AS SELECT note(); -- refused
