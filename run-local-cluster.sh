@@ -171,8 +171,9 @@ build() {
   (cd "$root" && mvn -B -pl node -am package -Dquick) >"$log" 2>&1 &
   local maven=$!
   while kill -0 "$maven" 2>/dev/null; do
-    sleep 2
-    [ ! -t 1 ] || printf '\r  %4d s  %s' $((SECONDS - started)) "$(grep -oE 'Building OmniSQL[^[]*|--- [a-z-]+:[^ ]+' "$log" | tail -n 1 | cut -c1-60)          "
+    sleep 0.5
+    [ ! -t 1 ] || printf '\r  %3d s  %4d files downloaded  %-40s' $((SECONDS - started)) "$(grep -c 'Downloaded from' "$log")" \
+      "$(grep -oE 'Building OmniSQL[ :A-Za-z]*' "$log" | tail -n 1)"
   done
   [ ! -t 1 ] || printf '\n'
   if ! wait "$maven"; then
@@ -249,9 +250,9 @@ is_ready() {
 }
 
 wait_for_leader() {
-  local deadline=$((SECONDS + ready_seconds)) n leader="" open
+  local deadline=$((SECONDS + ready_seconds)) n leader known open
   while [ $SECONDS -lt $deadline ]; do
-    open=0
+    open=0 leader=""
     for n in "$@"; do
       node_pid "$n" >/dev/null || { tail -n 20 "$(node_folder "$n")/node.log" >&2; fail "node $n has stopped; its log is $(node_folder "$n")/node.log"; }
       if is_ready "$n"; then
@@ -259,7 +260,11 @@ wait_for_leader() {
         if is_reader "$n"; then
           leader=${leader:-elsewhere} # A read replica does not know the leader.
         else
-          leader=$(json_field "$(status_of "$n")" leader)
+          known=$(json_field "$(status_of "$n")" leader)
+          case "$leader" in
+            "" | elsewhere | "$known") leader=$known ;;
+            *) leader=null ;; # The nodes do not agree yet.
+          esac
         fi
       fi
     done

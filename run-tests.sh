@@ -16,7 +16,7 @@ WHAT
   simulate     random runs of the simulator of the protocol and of transactions
   cluster      tests with three real nodes
   random-sql   random SQL and faults on three real nodes; results and databases must be equal to those of a plain PostgreSQL
-  tour         the commands in README.md and docs/operations.md
+  tour         the commands in README.md, docs/retries.md and docs/operations.md
   applications [NAME...]
                real applications and libraries, such as Django and Hibernate, on a local cluster
   regression FOLDER [NAME...]

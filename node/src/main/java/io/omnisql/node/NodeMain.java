@@ -87,8 +87,9 @@ public final class NodeMain implements QuarkusApplication {
     @Override
     public int run(String... arguments) throws Exception {
         LOG.infof(
-                "Settings in force:%n%s",
-                EffectiveConfig.print(ConfigProvider.getConfig().unwrap(SmallRyeConfig.class)));
+                "Settings (print-config also shows those of the HTTP servers):%n%s",
+                EffectiveConfig.print(ConfigProvider.getConfig().unwrap(SmallRyeConfig.class))
+                        .replaceAll("(?m)^quarkus\\..*\n", ""));
         try {
             if (arguments.length > 0 && arguments[0].equals(QuorumLossRecovery.COMMAND)) {
                 return recover(arguments.length > 1 ? arguments[1] : null);

@@ -44,6 +44,7 @@ public final class HandOver {
         if (to != null && !led.get().configuration().replicas().contains(to)) {
             return Reply.badRequest("memberId: " + to + " is no member");
         }
+        LOG.infof("Leadership transfer requested: from=%s to=%s", before, to == null ? "any member" : to);
         long deadline = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() - deadline < 0) {
             Status now = loop.status();
@@ -91,7 +92,9 @@ public final class HandOver {
                 && status.isLeading()
                 && status.configuration().replicas().size() > 1;
         if (canLeave && order(null, timeout) instanceof Reply.Refused refused) {
-            LOG.warnf("The leadership was not transferred: cause=%s", refused.message());
+            LOG.warnf(
+                    "The leadership was not transferred, which is normal if the other nodes stop too: cause=%s",
+                    refused.message());
         }
     }
 
