@@ -93,6 +93,14 @@ public final class CapturedChanges implements ChangeCapture, TransactionListener
     }
 
     @Override
+    public void blocksStream(int pid, long xid) {
+        TransactionCoordinator served = coordinator;
+        if (served != null) {
+            served.blocksCapture(pid, xid);
+        }
+    }
+
+    @Override
     public void close() {
         stream.close();
     }

@@ -175,7 +175,7 @@ public final class ChangeStream implements AutoCloseable {
                                     + " LOGICAL 0/0 (proto_version '4', publication_names 'omnisql',"
                                     + " streaming 'on', messages 'true', origin 'none', binary 'false')",
                             limits.changeBytesMax());
-                    WalFlusher flusher = new WalFlusher(flushing, stream, fences);
+                    WalFlusher flusher = new WalFlusher(flushing, stream, fences, session.pid(), listener);
                     var decoder = new ChangeDecoder(new OpenTransactions(limits, folder), fences, listener, marker)) {
                 register(stream);
                 flusher.start();

@@ -1,6 +1,7 @@
 package io.omnisql.node.capture;
 
 import io.omnisql.node.capture.CaptureException.Reason;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,10 +69,13 @@ final class Fences {
         return future;
     }
 
-    /** Waits until a caller needs a flush. Returns the number of the flush. */
-    synchronized long awaitFlush() throws InterruptedException {
+    /** Waits until a caller needs a flush. Returns the number of the flush, or 0 if callers still wait for earlier ones after the timeout. */
+    synchronized long awaitFlush(Duration timeout) throws InterruptedException {
         while (!isFlushWanted) {
-            wait();
+            wait(waiting.isEmpty() ? 0 : timeout.toMillis());
+            if (!isFlushWanted && !waiting.isEmpty()) {
+                return 0;
+            }
         }
         isFlushWanted = false;
         return nextFlush++;

@@ -16,6 +16,14 @@ public interface TransactionListener {
     void lost();
 
     /**
+     * The stream waits for a lock of this transaction, so the transaction can never be captured. The listener must end it unless it is
+     * already proposed. Unlike the other events, this one comes from another thread, and repeatedly.
+     *
+     * @param pid its session; 0 if it is prepared
+     */
+    void blocksStream(int pid, long xid);
+
+    /**
      * The end of a transaction.
      *
      * @param xid PostgreSQL's 32-bit transaction id, unsigned

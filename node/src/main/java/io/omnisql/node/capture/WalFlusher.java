@@ -17,6 +17,17 @@ final class WalFlusher implements AutoCloseable {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
     private static final byte[] STATEMENT = FrontendBuffer.utf8("flush");
     private static final int[] TYPES = {};
+    private static final Duration STALL_MAX = Duration.ofMillis(250);
+
+    /** The transactions that hold or request an exclusive lock of the relation for which the walsender waits. */
+    private static final String BLOCKERS = """
+            WITH locks AS MATERIALIZED (TABLE pg_locks)
+            SELECT coalesce(own.pid, 0), own.transactionid
+            FROM locks awaited
+            JOIN locks held ON held.relation = awaited.relation AND held.mode = 'AccessExclusiveLock'
+            JOIN locks own ON own.virtualtransaction = held.virtualtransaction AND own.locktype = 'transactionid' AND own.granted
+            WHERE awaited.pid = $1::int AND NOT awaited.granted
+            """;
 
     /** Session settings that override the defaults of the database and the role. */
     static final Map<String, String> OPTIONS = Map.of(
@@ -29,14 +40,25 @@ final class WalFlusher implements AutoCloseable {
     private final PostgresSession session;
     private final ReplicationConnection stream;
     private final Fences fences;
+    private final int walsenderPid;
+    private final TransactionListener listener;
     private final Thread thread =
             Thread.ofPlatform().name("change-flush").daemon().unstarted(this::run);
     private volatile long receivedPosition;
+    private long checkedPosition;
+    private long checkedNanos = System.nanoTime();
 
-    WalFlusher(PostgresSession session, ReplicationConnection stream, Fences fences) {
+    WalFlusher(
+            PostgresSession session,
+            ReplicationConnection stream,
+            Fences fences,
+            int walsenderPid,
+            TransactionListener listener) {
         this.session = session;
         this.stream = stream;
         this.fences = fences;
+        this.walsenderPid = walsenderPid;
+        this.listener = listener;
     }
 
     /** Prepares the session, which must be used only for flushing. Fails while the database lacks the publication. */
@@ -77,7 +99,11 @@ final class WalFlusher implements AutoCloseable {
     private void run() {
         try (stream) {
             while (true) {
-                long flush = fences.awaitFlush();
+                long flush = fences.awaitFlush(STALL_MAX);
+                reportBlockers();
+                if (flush == 0) {
+                    continue;
+                }
                 session.out()
                         .bindText(STATEMENT, Long.toString(flush))
                         .execute()
@@ -91,6 +117,23 @@ final class WalFlusher implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("WAL flush failed; the change stream reconnects", e);
         }
+    }
+
+    /**
+     * To print a value of a composite type, the walsender locks the type. A transaction that has created or altered the type holds its lock
+     * and waits for the walsender. PostgreSQL cannot see this deadlock, because it includes the node.
+     */
+    private void reportBlockers() throws IOException {
+        if (System.nanoTime() - checkedNanos < STALL_MAX.toNanos()) {
+            return;
+        }
+        if (receivedPosition == checkedPosition) {
+            for (var row : session.rows(BLOCKERS, Integer.toString(walsenderPid))) {
+                listener.blocksStream(Integer.parseInt(String.valueOf(row[0])), Long.parseLong(String.valueOf(row[1])));
+            }
+        }
+        checkedPosition = receivedPosition;
+        checkedNanos = System.nanoTime();
     }
 
     private static void awaitEnd(PostgresSession session) throws IOException {

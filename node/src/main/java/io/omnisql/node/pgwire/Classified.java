@@ -57,6 +57,7 @@ record Classified(SqlStatement statement, Classification kind, StatementEffect e
     boolean needsTransactions() {
         Tokens tokens = statement.tokens();
         if (tokens.is(0, "listen")
+                || tokens.are(0, "discard", "sequences")
                 || SessionTraces.updatesStatistics(tokens)
                 || tokens.find(0, "lastval") >= 0
                 || tokens.find(0, "currval") >= 0) {

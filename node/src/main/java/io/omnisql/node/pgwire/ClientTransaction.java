@@ -326,7 +326,7 @@ final class ClientTransaction implements TransactionSession {
             }
             Promise<Void> promise = Promise.promise();
             aborting = promise;
-            abortReason = reason;
+            abortReason = abortReason == null ? reason : abortReason;
             if (session.backend().owesNothing()) {
                 fail();
             } else {

@@ -6,6 +6,7 @@ import io.omnisql.node.gateway.WriteCommand;
 import io.omnisql.node.gateway.WriteOutcome;
 import io.omnisql.node.pgprotocol.SqlState;
 import io.omnisql.node.transaction.TransactionCoordinator;
+import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,8 +32,18 @@ final class PeerClientWrite {
 
     /** The result is empty if the session cannot execute the write now. */
     CompletionStage<Optional<WriteOutcome>> run() {
-        session.context().runOnContext(ignored -> begin());
+        session.context().runOnContext(ignored -> awaitOwnQueries());
         return outcome;
+    }
+
+    /** The session reads its settings again after it has answered the client's previous statement. */
+    private void awaitOwnQueries() {
+        Future<?> refresh = session.state().lastRefresh();
+        if (refresh.isComplete()) {
+            begin();
+        } else {
+            refresh.onComplete(answered -> session.context().runOnContext(ignored -> begin()));
+        }
     }
 
     private void begin() {

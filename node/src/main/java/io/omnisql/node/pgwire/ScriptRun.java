@@ -110,6 +110,9 @@ final class ScriptRun {
         if (step.effect.chains() && open != null && open.isImplicit()) {
             return SqlError.of("25P01", step.statement.verb() + " AND CHAIN can only be used in transaction blocks");
         }
+        if (steps.size() > 1 && step.statement.statement().tokens().is(0, "vacuum")) {
+            return SqlError.of("25001", "VACUUM cannot run inside a transaction block");
+        }
         var refused = step.effect.refusal();
         return refused == null || session.status() == TransactionStatus.FAILED
                 ? leader.noteSetting(step.statement, step.effect)

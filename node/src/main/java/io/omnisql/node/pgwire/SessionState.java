@@ -52,6 +52,7 @@ final class SessionState {
     private ClientSettings settings;
     private @Nullable ClientFacts facts;
     private boolean isStale = true;
+    private Future<?> lastRefresh = Future.succeededFuture();
     private boolean mustRestoreReadOnly;
     private boolean startedReadOnly;
     /** The client's choice of the default for its transactions; null if it has made none. */
@@ -229,7 +230,13 @@ final class SessionState {
         mustRestoreReadOnly = false;
         isStale = false;
         String question = restore + keptSettings() + ";" + SessionSettings.CURRENT + ";" + ROLE_READS_ONLY;
-        return ask(backend, question, ATTEMPTS).map(this::learn);
+        Future<ClientFacts> refreshed = ask(backend, question, ATTEMPTS).map(this::learn);
+        lastRefresh = refreshed;
+        return refreshed;
+    }
+
+    Future<?> lastRefresh() {
+        return lastRefresh;
     }
 
     private static Future<List<List<String>>> ask(BackendLink backend, String question, int attempts) {

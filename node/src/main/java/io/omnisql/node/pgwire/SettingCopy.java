@@ -20,6 +20,12 @@ final class SettingCopy {
             + " AND n.nspname OPERATOR(pg_catalog.!~) '^(omnisql|pg_catalog|information_schema)$' LIMIT "
             + ChangedSettings.NAMES_MAX;
 
+    /** A SET that failed may have named any setting. pg_settings lacks the role, custom settings, and those that the client may not read. */
+    private static final String IS_SETTABLE =
+            "'NO_SHOW_ALL' OPERATOR(pg_catalog.=) ANY (pg_catalog.pg_settings_get_flags(n))"
+                    + " OR EXISTS (SELECT FROM pg_catalog.pg_settings s WHERE pg_catalog.lower(s.name) OPERATOR(pg_catalog.=) n"
+                    + " AND s.context OPERATOR(pg_catalog.=) 'user')";
+
     private SettingCopy() {}
 
     /**
@@ -51,10 +57,7 @@ final class SettingCopy {
                 .collect(Collectors.joining(
                         ",",
                         "SELECT n, pg_catalog.current_setting(n, true) FROM pg_catalog.unnest(ARRAY[",
-                        "]::pg_catalog.text[]) AS n WHERE pg_catalog.current_setting(n, true) IS NOT NULL"
-                                + " AND NOT EXISTS (SELECT FROM pg_catalog.pg_settings s"
-                                + " WHERE pg_catalog.lower(s.name) OPERATOR(pg_catalog.=) n"
-                                + " AND s.context OPERATOR(pg_catalog.<>) 'user')"
+                        "]::pg_catalog.text[]) AS n WHERE " + IS_SETTABLE
                                 + " ORDER BY n OPERATOR(pg_catalog.=) 'role'")); // Other settings may need the
         // login role's rights.
     }

@@ -5,9 +5,11 @@ import io.omnisql.node.sql.RequestId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -16,8 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The transactions that may write on this node, and which of them wait for the log. Thread-safe. */
 final class OpenTransactions {
+    private static final SqlError BLOCKS_CAPTURE = SqlError.withHint(
+            "0A000",
+            "the transaction was rolled back: it locks a composite type while rows with values of that type are written",
+            "Commit CREATE TYPE and ALTER TYPE before you write such rows. Try again if another session wrote them.");
+
     private final Map<OpenTransaction, Proposed> all = new LinkedHashMap<>();
     private final Map<RequestId, OpenTransaction> byRequest = new HashMap<>();
+    private final Set<OpenTransaction> blockers = new HashSet<>();
     private boolean isAccepting;
     private long rollbacks;
 
@@ -58,7 +66,7 @@ final class OpenTransactions {
     /** Marks the transaction as proposed: from now on only the log decides on it. Returns false if it may not be proposed any more. */
     synchronized boolean propose(OpenTransaction transaction, RequestId requestId) {
         Proposed known = all.get(transaction);
-        if (!isAccepting || known == null || byRequest.containsKey(requestId)) {
+        if (!isAccepting || known == null || blockers.contains(transaction) || byRequest.containsKey(requestId)) {
             return false; // Not two under one id: the log could not distinguish them.
         }
         all.put(transaction, new Proposed(requestId, known.xid));
@@ -76,6 +84,7 @@ final class OpenTransactions {
     }
 
     synchronized void remove(OpenTransaction transaction) {
+        blockers.remove(transaction);
         Proposed proposed = all.remove(transaction);
         if (proposed != null && proposed.requestId != null) {
             byRequest.remove(proposed.requestId);
@@ -140,6 +149,25 @@ final class OpenTransactions {
                 }
             });
         }
+        abort(ending, reason);
+    }
+
+    /** Aborts the transaction with this session or id unless it is proposed. Its changes may still arrive, but it is never proposed. */
+    void abortBlocker(int pid, long xid) {
+        List<OpenTransaction> ending = new ArrayList<>();
+        synchronized (this) {
+            all.forEach((transaction, proposed) -> {
+                boolean isBlocker =
+                        pid == 0 ? proposed.xid == xid : transaction.session().backendPid() == pid;
+                if (isBlocker && proposed.requestId == null && blockers.add(transaction)) {
+                    ending.add(transaction);
+                }
+            });
+        }
+        abort(ending, BLOCKS_CAPTURE);
+    }
+
+    private void abort(List<OpenTransaction> ending, SqlError reason) {
         for (OpenTransaction transaction : ending) {
             var _ = transaction.session().abort(reason).whenComplete((ended, lost) -> remove(transaction));
         }

@@ -351,6 +351,11 @@ public final class TransactionCoordinator implements AutoCloseable {
         open.abortUnproposed(CAPTURE_LOST);
     }
 
+    /** The stream of changes waits for a lock of the transaction with this session or id. */
+    public void blocksCapture(int pid, long xid) {
+        open.abortBlocker(pid, xid);
+    }
+
     // ---- the applier's side
 
     /** The applier starts in the epoch that the ledger names. */

@@ -537,7 +537,8 @@ BEGIN
     END IF;
     GET DIAGNOSTICS context = PG_CONTEXT;
     SELECT bool_and(d.is_temporary), bool_or(d.is_temporary) INTO all_temporary, any_temporary
-    FROM pg_event_trigger_dropped_objects() d WHERE d.original;
+    FROM (SELECT is_temporary OR object_identity LIKE '% on pg\_temp%' -- The flag is not set for the rules of temporary tables.
+          FROM pg_event_trigger_dropped_objects() WHERE original) AS d (is_temporary);
     IF any_temporary AND NOT all_temporary THEN
         RAISE EXCEPTION 'cannot drop temporary and other objects by one statement'
             USING ERRCODE = '0A000', HINT = 'Use one statement for each kind.';

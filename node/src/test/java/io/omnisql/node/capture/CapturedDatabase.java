@@ -63,6 +63,9 @@ final class CapturedDatabase implements AutoCloseable {
 
     private final class Recorder implements TransactionListener {
         @Override
+        public void blocksStream(int pid, long xid) {}
+
+        @Override
         public void ended(EndedTransaction transaction) {
             record((transaction.isCommitted() ? "committed " : "rolled back ")
                     + transaction.fence()

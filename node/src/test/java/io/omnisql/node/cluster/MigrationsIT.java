@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * DDL statements whose text alone would have another effect on other nodes. Each paragraph of migrations.sql is a case: its name, then one
- * query on each line. Queries that end with "-- refused" must get 0A000.
+ * query on each line. A comment after a query is its expected SQLSTATE.
  */
 class MigrationsIT {
     private static final Path CASES = Path.of("src/test/resources/io/omnisql/node/cluster/migrations.sql");
@@ -54,7 +54,7 @@ class MigrationsIT {
                 Outcome outcome = Outcome.of(client, query);
                 assertThat(outcome.state())
                         .as("%s: %s", query, outcome)
-                        .isEqualTo(query.endsWith("-- refused") ? "0A000" : null);
+                        .isEqualTo(query.contains("; -- ") ? query.substring(query.length() - 5) : null);
             }
         }
         cluster.awaitReady();

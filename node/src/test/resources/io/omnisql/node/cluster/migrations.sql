@@ -29,7 +29,7 @@ CREATE FUNCTION pg_temp.two() RETURNS int LANGUAGE sql AS 'SELECT 2';
 SELECT pg_temp.two();
 CREATE TABLE t WITH (fillfactor = 50) AS TABLE pg_temp.source;
 CREATE TABLE u AS SELECT pg_temp.two();
-ALTER TABLE t ALTER a TYPE bigint USING pg_temp.two(); -- refused
+ALTER TABLE t ALTER a TYPE bigint USING pg_temp.two(); -- 0A000
 DROP TABLE pg_temp.source;
 
 -- a new primary key and large values from volatile defaults
@@ -85,11 +85,35 @@ CREATE ROLE former_owner ROLE CURRENT_USER;
 GRANT CREATE ON SCHEMA public TO former_owner;
 CREATE TABLE t AS SELECT 1 AS a;
 ALTER TABLE t OWNER TO former_owner;
-DO $$ BEGIN REASSIGN OWNED BY former_owner TO CURRENT_USER; DROP OWNED BY former_owner; END $$; -- refused
+DO $$ BEGIN REASSIGN OWNED BY former_owner TO CURRENT_USER; DROP OWNED BY former_owner; END $$; -- 0A000
 REASSIGN OWNED BY former_owner TO CURRENT_USER;
 
 -- a materialized view that writes
 CREATE TABLE audit (n int);
 CREATE FUNCTION note() RETURNS int LANGUAGE sql AS 'INSERT INTO public.audit VALUES (1) RETURNING n';
 BEGIN; SELECT note(); CREATE MATERIALIZED VIEW copied AS TABLE audit; REFRESH MATERIALIZED VIEW copied; COMMIT;
-CREATE MATERIALIZED VIEW noted AS SELECT note(); -- refused
+CREATE MATERIALIZED VIEW noted AS SELECT note(); -- 0A000
+
+-- a composite type and its values in one transaction
+BEGIN; CREATE TYPE pair AS (a int); CREATE TABLE t AS SELECT ROW(1)::pair AS p; SAVEPOINT s;
+COMMIT; -- 0A000
+CREATE TYPE pair AS (a int);
+CREATE TABLE t (p pair);
+BEGIN ISOLATION LEVEL SERIALIZABLE; ALTER TYPE pair ADD ATTRIBUTE b int; INSERT INTO t VALUES (ROW(1, 2));
+COMMIT; -- 40001
+INSERT INTO t VALUES (ROW(1));
+
+-- a rule and a trigger of a temporary table
+CREATE TEMP TABLE t (a int);
+CREATE RULE r AS ON INSERT TO t DO INSTEAD NOTHING;
+CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
+DROP RULE r ON t;
+DROP TRIGGER g ON t;
+
+-- statements after a SET that failed
+SET data_directory = ''; -- 55P02
+CREATE SEQUENCE s;
+SELECT nextval('s');
+SELECT currval('s');
+DISCARD SEQUENCES;
+SELECT currval('s'); -- 55000
