@@ -131,7 +131,7 @@ planted terraform/modules/backup-bucket '/public_access_prevention/d; s/location
 step "security scan"
 wait "$installation" || fail "the Python programs cannot be installed"
 export PATH=$python_checks/bin:$PATH
-checkov_in "$work/copy/terraform" || { cat "$work/checkov.log"; fail "the scan has findings that are neither mended nor explained by a checkov:skip comment"; }
+checkov_in "$work/copy/terraform" || { cat "$work/checkov.log"; fail "the scan reports violations: fix them, or explain each in a checkov:skip comment"; }
 grep -m 1 'Passed checks' "$work/checkov.log"
 rm -rf "$work/planted" && copy_to "$work/planted"
 sed -i '/public_access_prevention/d' "$work/planted"/terraform/modules/backup-bucket/main.tf

@@ -34,7 +34,7 @@ public final class CertificateWork {
             case CertificateStep.Lack lack -> null;
             case CertificateStep.Keep keep -> current == null ? null : material(observation.authority(), current);
             case CertificateStep.Begin begin -> begin(cluster, observation, now);
-            case CertificateStep.IssueAuthority draw -> {
+            case CertificateStep.IssueAuthority issue -> {
                 var authority = authority(cluster, now);
                 yield material(authority, trusting(existing(current), List.of(authority.certificate()), now));
             }

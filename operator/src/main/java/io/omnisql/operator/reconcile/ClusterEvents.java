@@ -76,7 +76,7 @@ public final class ClusterEvents {
             case CertificateStep.Keep keep -> {}
             case CertificateStep.Lack lack -> {} // The condition reports it.
             case CertificateStep.Begin begin -> normal(cluster, "CertificateIssued", step.why());
-            case CertificateStep.IssueAuthority draw -> normal(cluster, "AuthorityRenewed", step.why());
+            case CertificateStep.IssueAuthority issue -> normal(cluster, "AuthorityRenewed", step.why());
             case CertificateStep.Trust trust -> normal(cluster, "AuthorityTrusted", step.why());
             case CertificateStep.ChangeCertificate change -> normal(cluster, "CertificateRenewed", step.why());
             case CertificateStep.Distrust distrust -> normal(cluster, "AuthorityDistrusted", step.why());
