@@ -124,7 +124,9 @@ public final class SessionSettings {
                 && List.of("on", "true", "yes", "1", "default", "t", "y").contains(value.toLowerCase(Locale.ROOT));
     }
 
+    /** The driver asyncpg sends the name with quotes, and PgBouncer repeats it in a SET statement. */
     private static boolean isUtf8(@Nullable String value) {
-        return value != null && List.of("utf8", "utf-8", "unicode", "default").contains(value.toLowerCase(Locale.ROOT));
+        return value != null
+                && List.of("utf8", "utf-8", "'utf-8'", "unicode", "default").contains(value.toLowerCase(Locale.ROOT));
     }
 }
