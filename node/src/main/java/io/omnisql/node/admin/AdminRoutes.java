@@ -10,6 +10,7 @@ import io.omnisql.node.membership.Json;
 import io.omnisql.node.membership.MembershipAdmin;
 import io.omnisql.node.membership.Reply;
 import io.omnisql.node.membership.RoleRequest;
+import io.omnisql.node.membership.SchemaRequest;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -132,6 +133,12 @@ public class AdminRoutes {
                 HttpMethod.POST,
                 "roles",
                 (membership, body) -> membership.changeRole(Json.read(body, RoleRequest.class)));
+        route(
+                router,
+                vertx,
+                HttpMethod.POST,
+                "schemas",
+                (membership, body) -> membership.changeSchema(Json.read(body, SchemaRequest.class)));
     }
 
     private void route(Router router, Vertx vertx, HttpMethod method, String path, Order order) {

@@ -56,6 +56,9 @@ public interface MembershipAdmin {
     /** Creates, changes or drops a database role, with the rights of the cluster's first role. */
     Reply changeRole(RoleRequest wanted);
 
+    /** Creates a schema, changes its owner or drops it if it is empty, with the rights of the cluster's first role. */
+    Reply changeSchema(SchemaRequest wanted);
+
     /**
      * The cluster to join.
      *

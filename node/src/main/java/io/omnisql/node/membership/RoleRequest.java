@@ -40,12 +40,12 @@ public record RoleRequest(
         check(connectionLimit == null || connectionLimit >= -1, "connectionLimit: it must be at least -1");
     }
 
-    private static void checkName(String field, String name) {
+    static void checkName(String field, String name) {
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         boolean isPlain = name.chars().noneMatch(Character::isISOControl);
         check(
                 bytes >= 1 && bytes <= NAME_BYTES_MAX && isPlain,
-                field + ": the name of a role has 1 to " + NAME_BYTES_MAX + " bytes and no control characters");
+                field + ": a name has 1 to " + NAME_BYTES_MAX + " bytes and no control characters");
     }
 
     private static void check(boolean holds, String message) {

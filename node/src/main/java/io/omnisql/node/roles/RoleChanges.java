@@ -12,6 +12,7 @@ import io.omnisql.node.gateway.WriteCommand.WriteStatement;
 import io.omnisql.node.gateway.WriteOutcome;
 import io.omnisql.node.membership.Reply;
 import io.omnisql.node.membership.RoleRequest;
+import io.omnisql.node.membership.SchemaRequest;
 import io.omnisql.node.pgprotocol.BackendDecoder;
 import io.omnisql.node.pgprotocol.BackendMessage;
 import io.omnisql.node.pgprotocol.ErrorFields;
@@ -23,7 +24,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -33,8 +33,8 @@ import java.util.concurrent.TimeoutException;
 import org.jboss.logging.Logger;
 
 /**
- * Gives database roles their wanted state. The statements go through the log like those of a client, with the rights of the cluster's
- * first role and never with those of a superuser. PostgreSQL therefore decides which roles can be changed.
+ * Gives database roles, and the schemas that they own, their wanted state. The statements go through the log like those of a client, with
+ * the rights of the cluster's first role and never with those of a superuser. PostgreSQL therefore decides what can be changed.
  *
  * @param firstRole name of the cluster's first role, without quotes
  */
@@ -48,7 +48,12 @@ public record RoleChanges(Gateway gateway, PostgresInstance postgres, String fir
     private static final List<String> PASSING = List.of("40", "53", "57", "58", "XX");
 
     private static final String UNAVAILABLE = "no_majority";
-    private static final String REFUSED = "role_refused";
+
+    /** Compares the wanted state with this node's database, and returns the statements that are missing. */
+    @FunctionalInterface
+    private interface Comparison {
+        List<String> statements() throws IOException;
+    }
 
     /**
      * Creates, changes or drops the role if its state differs. All statements for a role are one atomic write.
@@ -56,22 +61,39 @@ public record RoleChanges(Gateway gateway, PostgresInstance postgres, String fir
      * @throws IOException if this node's PostgreSQL or the cluster does not answer in time
      */
     public Reply apply(RoleRequest wanted) throws IOException, InterruptedException {
+        return apply(
+                "role",
+                wanted.name(),
+                () -> RoleStatements.of(wanted, StoredRole.read(postgres, wanted.name(), firstRole)));
+    }
+
+    /**
+     * Creates the schema, changes its owner or drops it if its state differs. A schema that contains objects is not dropped.
+     *
+     * @throws IOException if this node's PostgreSQL or the cluster does not answer in time
+     */
+    public Reply apply(SchemaRequest wanted, String database) throws IOException, InterruptedException {
+        return apply("schema", wanted.name(), () -> SchemaStatements.of(wanted, postgres, database, firstRole));
+    }
+
+    private Reply apply(String kind, String name, Comparison comparison) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         // This node may not have applied the last change yet.
         var current = new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, deadline, true);
         if (within(gateway.awaitRead(current)) instanceof ReadGrant.Refused(SqlError error)) {
             return Reply.unavailable(UNAVAILABLE, error.message());
         }
-        Optional<StoredRole> stored = StoredRole.read(postgres, wanted.name(), firstRole);
-        if (stored.isEmpty() && StoredRole.read(postgres, firstRole, firstRole).isEmpty()) {
-            return Reply.unavailable("not_initialized", "the first role of the cluster does not exist yet");
-        }
-        List<String> statements = RoleStatements.of(wanted, stored);
+        List<String> statements = comparison.statements();
         if (statements.isEmpty()) {
             return changed(false);
         }
+        if (StoredRole.read(postgres, firstRole, firstRole).isEmpty()) {
+            return Reply.unavailable("not_initialized", "the first role of the cluster does not exist yet");
+        }
+
         return switch (within(gateway.write(command(statements, deadline)))) {
-            case WriteOutcome.Applied applied -> reply(wanted, applied.result().results());
+            case WriteOutcome.Applied applied ->
+                reply(kind, name, applied.result().results());
             case WriteOutcome.NotDone(SqlError error) -> Reply.unavailable(UNAVAILABLE, error.message());
             case WriteOutcome.Unknown(SqlError error) -> Reply.unavailable(UNAVAILABLE, error.message());
         };
@@ -89,11 +111,11 @@ public record RoleChanges(Gateway gateway, PostgresInstance postgres, String fir
                 deadline);
     }
 
-    private static Reply reply(RoleRequest wanted, List<StatementResult> results) {
+    private static Reply reply(String kind, String name, List<StatementResult> results) {
         if (!results.isEmpty() && results.getLast().isError()) {
-            return refused(error(results.getLast()));
+            return refused(kind, error(results.getLast()));
         }
-        LOG.infof("Role changed: role=%s", wanted.name());
+        LOG.infof("Database object changed: %s=%s", kind, name);
         return changed(true);
     }
 
@@ -101,12 +123,12 @@ public record RoleChanges(Gateway gateway, PostgresInstance postgres, String fir
         return new Reply.Done(Map.of("changed", changed));
     }
 
-    private static Reply refused(ErrorFields error) {
+    private static Reply refused(String kind, ErrorFields error) {
         String detail = error.detail();
         String message = detail == null ? error.message() : error.message() + ": " + detail;
         return PASSING.stream().anyMatch(error.sqlState()::startsWith)
                 ? Reply.unavailable("failed", message)
-                : Reply.conflict(REFUSED, message, null);
+                : Reply.conflict(kind + "_refused", message, null);
     }
 
     private static ErrorFields error(StatementResult failed) {

@@ -59,7 +59,7 @@ final class RoleStatements {
         return options.toString();
     }
 
-    private static String identifier(String name) {
+    static String identifier(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }
 }

@@ -1,5 +1,6 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.node.apply.DatabaseBootstrap;
 import io.omnisql.node.apply.SlowCommand;
 import io.omnisql.node.membership.Change;
 import io.omnisql.node.membership.ClusterMembership;
@@ -15,6 +16,7 @@ import io.omnisql.node.membership.NodeIdentity;
 import io.omnisql.node.membership.ReaderId;
 import io.omnisql.node.membership.Reply;
 import io.omnisql.node.membership.RoleRequest;
+import io.omnisql.node.membership.SchemaRequest;
 import io.omnisql.node.membership.SurvivorCheck;
 import io.omnisql.node.recovery.QuorumLossRecovery;
 import io.omnisql.node.roles.RoleChanges;
@@ -358,6 +360,16 @@ final class NodeMembership implements MembershipAdmin {
         }
         return withComponents(components -> guarded(
                 () -> new RoleChanges(components.gateway(), components.postgres(), firstRole.name()).apply(wanted)));
+    }
+
+    @Override
+    public Reply changeSchema(SchemaRequest wanted) {
+        if (settings.isReader()) {
+            return reads(ASK_A_MEMBER);
+        }
+        return withComponents(components ->
+                guarded(() -> new RoleChanges(components.gateway(), components.postgres(), firstRole.name())
+                        .apply(wanted, DatabaseBootstrap.DATABASE)));
     }
 
     private Reply withComponents(Function<NodeRuntime.Components, Reply> order) {

@@ -12,6 +12,7 @@ import io.omnisql.node.membership.MembershipAdmin;
 import io.omnisql.node.membership.MembershipView;
 import io.omnisql.node.membership.Reply;
 import io.omnisql.node.membership.RoleRequest;
+import io.omnisql.node.membership.SchemaRequest;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -288,6 +289,11 @@ class AdminApiTest {
 
         @Override
         public Reply changeRole(RoleRequest wanted) {
+            return record(wanted);
+        }
+
+        @Override
+        public Reply changeSchema(SchemaRequest wanted) {
             return record(wanted);
         }
 

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The admin API creates, changes and drops roles on all nodes with the privileges of the first role. */
+/** The admin API creates, changes and drops roles and schemas on all nodes with the privileges of the first role. */
 class RolesIT {
     private static final String FIRST = "Tr0ub4dor & three";
     private static final String SECOND = "it's \"quoted\" \\ €";
@@ -31,6 +31,8 @@ class RolesIT {
             changesARole(cluster);
             changesThePasswordOfTheFirstRole(cluster);
             refusesChangesBeyondThePrivilegesOfTheFirstRole(cluster);
+            createsChangesAndDropsASchema(cluster);
+            refusesSchemasBeyondThePrivilegesOfTheFirstRole(cluster);
             dropsARoleWithoutObjects(cluster);
             assertNoFileContains(FIRST);
             assertNoFileContains(SECOND);
@@ -122,6 +124,48 @@ class RolesIT {
         assertThat(change(cluster, 1, "{\"name\":\"\"}")).startsWith("400");
         assertThat(change(cluster, 1, "{\"name\":\"shop\",\"password\":\"\"}")).startsWith("400");
         assertPassword(cluster, "shop", SECOND, FIRST);
+    }
+
+    private static String schema(TestCluster cluster, int node, String name, String attribute) {
+        var answer = cluster.node(node).order("/admin/v1/schemas", "{\"name\":" + json(name) + "," + attribute + "}");
+        return answer.statusCode() + " " + answer.body();
+    }
+
+    private static void createsChangesAndDropsASchema(TestCluster cluster) throws SQLException {
+        String name = "a\"; b";
+        String table = "\"a\"\"; b\".item";
+        assertThat(schema(cluster, 2, name, "\"owner\":\"readers\"")).isEqualTo("200 {\"changed\":true}");
+        assertThat(schema(cluster, 3, name, "\"owner\":\"readers\"")).isEqualTo("200 {\"changed\":false}");
+        try (Connection shop = login(cluster, 3, "shop", SECOND);
+                Statement statement = shop.createStatement()) {
+            assertThatThrownBy(() -> statement.execute("CREATE TABLE " + table + " ()"))
+                    .hasMessageContaining("permission denied");
+
+            assertThat(schema(cluster, 1, name, "\"owner\":\"shop\"")).isEqualTo("200 {\"changed\":true}");
+            statement.execute("CREATE TABLE " + table + " ()");
+            cluster.assertEqualDatabases("SELECT nspname, nspowner::regrole FROM pg_namespace WHERE nspname LIKE 'a%'");
+
+            assertThat(schema(cluster, 2, name, "\"present\":false"))
+                    .startsWith("409")
+                    .contains("other objects depend on it");
+            statement.execute("DROP TABLE " + table);
+        }
+        assertThat(schema(cluster, 2, name, "\"present\":false")).isEqualTo("200 {\"changed\":true}");
+        assertThat(schema(cluster, 3, name, "\"present\":false")).isEqualTo("200 {\"changed\":false}");
+    }
+
+    private static void refusesSchemasBeyondThePrivilegesOfTheFirstRole(TestCluster cluster) {
+        for (String name : List.of("omnisql", "pg_catalog", "pg_mine")) {
+            assertThat(schema(cluster, 1, name, "\"owner\":\"shop\""))
+                    .as(name)
+                    .startsWith("409")
+                    .contains("schema_refused");
+        }
+        assertThat(schema(cluster, 1, "mine", "\"owner\":\"omnisql_system\"")).startsWith("409");
+        assertThat(schema(cluster, 1, "mine", "\"owner\":\"nobody\""))
+                .startsWith("409")
+                .contains("nobody");
+        assertThat(schema(cluster, 1, "x".repeat(64), "\"owner\":\"shop\"")).startsWith("400");
     }
 
     private static void dropsARoleWithoutObjects(TestCluster cluster) throws SQLException {
