@@ -12,7 +12,8 @@ usage() {
   cat <<'TEXT'
 Usage: images/build.sh [--tag TAG] [--prefix PREFIX] [IMAGE...]
 
-Builds container images with Docker. IMAGE is node, postgres or operator (default: all three).
+Builds container images with Docker. IMAGE is node, postgres or operator (default: all three). The image postgres gets the version of
+PostgreSQL as a second tag, for spec.postgresql.version.
 
   --tag TAG          tag of the images (default: dev)
   --prefix PREFIX    first part of their names (default: omnisql), for example registry.example/team/omnisql
@@ -77,11 +78,15 @@ for image in "${images[@]}"; do
       application operator "$context"
       runtime "$context"
       ;;
-    postgres) cp "$root/images/postgres/omnisql-postgres" "$context/" ;;
+    postgres) cp "$root"/images/postgres/omnisql-* "$context/" ;;
   esac
   # Readable for every user, whatever this one's umask.
   chmod -R a+rX "$context"
   [ -z "$contexts" ] || continue
   docker build -t "$prefix/$image:$tag" "$context"
+  if [ "$image" = postgres ]; then
+    version=$(docker run --rm --network none --entrypoint /usr/lib/postgresql/17/bin/postgres "$prefix/postgres:$tag" --version | cut -d ' ' -f 3)
+    docker tag "$prefix/postgres:$tag" "$prefix/postgres:$version"
+  fi
 done
 [ -n "$contexts" ] || docker images --format '{{.Repository}}:{{.Tag}}  {{.Size}}' | grep -F ":$tag" | grep -F "$prefix/"
