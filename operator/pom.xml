@@ -12,9 +12,8 @@
   <description>OmniSqlCluster resources become Kubernetes objects and steps of membership.</description>
 
   <properties>
-    <!-- The tests share one API server, and need the optimising compiler to generate keys. -->
+    <!-- The tests share one API server. -->
     <forkCount>1</forkCount>
-    <test.jvmArguments>-XX:+UseSerialGC</test.jvmArguments>
     <!-- The operator SDK before the lost events of its 5.3 line was made for this one: docs/dependencies.md. -->
     <quarkus.platform.version>3.30.7</quarkus.platform.version>
   </properties>

@@ -48,7 +48,11 @@ final class AuditLog implements AutoCloseable {
 
     /** Returns the API server's flags for this audit log. */
     List<String> flags() {
-        return List.of("--audit-policy-file=" + policy, "--audit-log-path=" + log, "--audit-log-mode=blocking");
+        return List.of(
+                "--audit-policy-file=" + policy,
+                "--audit-log-path=" + log,
+                "--audit-log-mode=blocking",
+                "--audit-log-maxsize=10000");
     }
 
     /** Returns the user's write requests in the namespace, including those that changed nothing. */
@@ -62,8 +66,10 @@ final class AuditLog implements AutoCloseable {
     }
 
     private List<String> requests(String user, String namespace, boolean reads) {
+        String quoted = '"' + namespace + '"';
         try (var lines = Files.lines(log)) {
-            return lines.map(this::parse)
+            return lines.filter(line -> line.contains(quoted))
+                    .map(this::parse)
                     .filter(entry ->
                             entry.at("/impersonatedUser/username").asText().equals(user))
                     .filter(entry -> entry.at("/objectRef/namespace").asText().equals(namespace))

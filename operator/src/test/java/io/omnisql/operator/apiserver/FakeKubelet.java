@@ -6,6 +6,9 @@ import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.Informable;
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.omnisql.operator.certificate.InvalidCertificateException;
 import io.omnisql.operator.certificate.KeyedCertificate;
 import io.omnisql.operator.dependent.NodeStatefulSet;
@@ -18,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Simulates the StatefulSet controller and the kubelets, which an API server alone does not have. */
@@ -33,6 +37,9 @@ final class FakeKubelet implements AutoCloseable {
     private final FakeReaders readers;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
 
+    private final AtomicBoolean due = new AtomicBoolean(true);
+    private final List<SharedIndexInformer<?>> informers;
+    private List<Integer> voters = List.of();
     private @Nullable String mounted;
 
     FakeKubelet(KubernetesClient client, String namespace, FakeNodes nodes) {
@@ -41,10 +48,40 @@ final class FakeKubelet implements AutoCloseable {
         this.nodes = nodes;
         this.made = new FakePods(client, namespace);
         this.readers = new FakeReaders(client, namespace, made);
+        informers = List.of(
+                watch(client.apps().statefulSets().inNamespace(namespace)),
+                watch(client.pods().inNamespace(namespace)),
+                watch(client.persistentVolumeClaims().inNamespace(namespace)),
+                watch(client.secrets().inNamespace(namespace)));
         var _ = scheduler.scheduleWithFixedDelay(this::step, 0, 200, TimeUnit.MILLISECONDS);
     }
 
+    private <T> SharedIndexInformer<T> watch(Informable<T> objects) {
+        return objects.inform(new ResourceEventHandler<T>() {
+            @Override
+            public void onAdd(T object) {
+                due.set(true);
+            }
+
+            @Override
+            public void onUpdate(T before, T after) {
+                due.set(true);
+            }
+
+            @Override
+            public void onDelete(T object, boolean finalStateUnknown) {
+                due.set(true);
+            }
+        });
+    }
+
+    /** Sends requests only after an object or a node has changed, or after a failure. */
     private void step() {
+        var before = voters;
+        voters = nodes.voters();
+        if (!due.getAndSet(false) && voters.equals(before)) {
+            return;
+        }
         try {
             client.apps()
                     .statefulSets()
@@ -53,6 +90,7 @@ final class FakeKubelet implements AutoCloseable {
                     .getItems()
                     .forEach(this::reconcile);
         } catch (RuntimeException e) {
+            due.set(true);
             System.err.println("fake kubelet: " + e);
         }
     }
@@ -193,6 +231,7 @@ final class FakeKubelet implements AutoCloseable {
 
     @Override
     public void close() {
-        scheduler.shutdownNow();
+        scheduler.close();
+        informers.forEach(SharedIndexInformer::close);
     }
 }

@@ -146,6 +146,11 @@ final class FakeNodes implements AutoCloseable {
         return disk != null && !disk.silent && !disk.draining && disk.state.equals("Voting");
     }
 
+    /** Returns the ordinals of the nodes that vote. */
+    synchronized List<Integer> voters() {
+        return running.keySet().stream().filter(this::votes).toList();
+    }
+
     /** Makes the node unreachable. */
     synchronized void silence(int ordinal) {
         Objects.requireNonNull(running.get(ordinal)).silent = true;

@@ -7,12 +7,14 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.omnisql.operator.api.Condition;
 import java.io.IOException;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /** Reconciling an idle cluster writes nothing. The resource versions and the API server's audit log show it. */
 @WithApiServer
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class IdleClusterTest {
     /** Each reconciliation reads the StatefulSet once. */
     private static final String READ_OF_EACH_RECONCILIATION = "statefulsets/db";
@@ -27,7 +29,7 @@ class IdleClusterTest {
         operator = new RunningOperator(client);
     }
 
-    @BeforeEach
+    @BeforeAll
     void createCluster() {
         operator.apply("{replicas: 3, storage: {size: 1Gi}, readers: {replicas: 2}}");
         operator.awaitReady(3);
@@ -35,7 +37,7 @@ class IdleClusterTest {
         awaitReconciliations(1); // The reconciliation after the bootstrap may still write.
     }
 
-    @AfterEach
+    @AfterAll
     void stop() {
         operator.close();
     }
@@ -49,7 +51,7 @@ class IdleClusterTest {
     private void awaitReconciliations(int more) {
         long before = reconciliations();
         await().atMost(RunningOperator.TIMEOUT)
-                .pollInterval(Duration.ofMillis(200))
+                .pollInterval(Duration.ofSeconds(1))
                 .until(() -> reconciliations() >= before + more);
     }
 

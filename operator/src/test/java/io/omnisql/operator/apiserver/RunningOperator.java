@@ -197,6 +197,7 @@ final class RunningOperator implements AutoCloseable {
 
     OmniSqlClusterStatus awaitStatus(Predicate<OmniSqlClusterStatus> wanted) {
         return await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(250))
                 .until(
                         () -> Optional.ofNullable(cluster().get()).map(OmniSqlCluster::getStatus),
                         status -> status.filter(wanted).isPresent())

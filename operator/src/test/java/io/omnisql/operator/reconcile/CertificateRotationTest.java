@@ -19,7 +19,9 @@ import io.omnisql.operator.plan.CertificatesView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,7 @@ class CertificateRotationTest {
             """);
     private final CertificateWork work = new CertificateWork();
     private final List<Era> eras = new ArrayList<>();
+    private final Map<TlsMaterial.Keyed, KeyedCertificate> parsed = new HashMap<>();
     private @Nullable TlsMaterial material;
 
     /** The content of the Secret since that time. */
@@ -47,7 +50,7 @@ class CertificateRotationTest {
     private CertificateStep pass(Instant now) throws InvalidCertificateException {
         var before = material;
         var keyed = before == null ? null : before.authority();
-        var authority = keyed == null ? null : KeyedCertificate.of(keyed.certificate(), keyed.key());
+        var authority = keyed == null ? null : parse(keyed);
         var current = before == null ? null : current(before);
         AuthorityView known = authority == null ? null : CertificateReader.view(authority.certificate());
         var view = new CertificatesView(
@@ -62,11 +65,19 @@ class CertificateRotationTest {
         return step;
     }
 
-    private static CurrentCertificate current(TlsMaterial material) throws InvalidCertificateException {
+    /** Parses each pair once, because the check of its key is slow. */
+    private KeyedCertificate parse(TlsMaterial.Keyed keyed) throws InvalidCertificateException {
+        var certificate = parsed.get(keyed);
+        if (certificate == null) {
+            certificate = KeyedCertificate.of(keyed.certificate(), keyed.key());
+            parsed.put(keyed, certificate);
+        }
+        return certificate;
+    }
+
+    private CurrentCertificate current(TlsMaterial material) throws InvalidCertificateException {
         return new CurrentCertificate(
-                KeyedCertificate.of(
-                        material.certificate().certificate(),
-                        material.certificate().key()),
+                parse(material.certificate()),
                 Pem.certificates(material.authorities()),
                 material.trustedSince(),
                 material.certificateSince());
