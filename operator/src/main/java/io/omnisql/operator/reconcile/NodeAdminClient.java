@@ -13,6 +13,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ public final class NodeAdminClient {
     /** Maximum length of the reason for a refusal in logs and events, in characters. */
     private static final int REASON_LENGTH_MAX = 300;
 
-    private final NodeConnections connections = new NodeConnections();
+    private final NodeConnections connections = new NodeConnections(Clock.systemUTC());
     private final ObjectMapper json = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();

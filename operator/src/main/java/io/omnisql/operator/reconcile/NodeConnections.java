@@ -2,8 +2,10 @@ package io.omnisql.operator.reconcile;
 
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +18,21 @@ final class NodeConnections {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final int CLIENTS_MAX = 256;
 
+    /** Each client has a thread. A cluster that still has nodes is reconciled more often than this. */
+    private static final Duration UNUSED_MAX = Duration.ofMinutes(1);
+
     /** All clients share one executor; otherwise each would have its own threads. */
     private final Executor executor = Executors.newVirtualThreadPerTaskExecutor();
 
     private final HttpClient clear = builder().build();
-    private final Map<NodeTrust, HttpClient> encrypted = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<NodeTrust, LastUse> encrypted = new LinkedHashMap<>();
+    private final InstantSource clock;
+
+    private record LastUse(HttpClient client, Instant time) {}
+
+    NodeConnections(InstantSource clock) {
+        this.clock = clock;
+    }
 
     private HttpClient.Builder builder() {
         return HttpClient.newBuilder()
@@ -34,12 +46,13 @@ final class NodeConnections {
         if (trust == null) {
             return clear;
         }
-        var client = encrypted.computeIfAbsent(
-                trust, missing -> builder().sslContext(missing.context()).build());
-        if (encrypted.size() > CLIENTS_MAX) {
-            var eldest = encrypted.entrySet().iterator().next();
-            encrypted.remove(eldest.getKey());
-            eldest.getValue().shutdown(); // Requests in progress still complete.
+        Instant now = clock.instant();
+        var before = encrypted.get(trust);
+        var client = before == null ? builder().sslContext(trust.context()).build() : before.client();
+        encrypted.putLast(trust, new LastUse(client, now));
+        while (encrypted.size() > CLIENTS_MAX
+                || encrypted.firstEntry().getValue().time().plus(UNUSED_MAX).isBefore(now)) {
+            encrypted.pollFirstEntry().getValue().client().shutdown(); // Requests in progress still complete.
         }
         return client;
     }

@@ -83,7 +83,7 @@ class OperatorMemoryIT {
                 .serverSideApply();
     }
 
-    private static boolean isReady(OmniSqlCluster cluster) {
+    static boolean isReady(OmniSqlCluster cluster) {
         var status = cluster.getStatus();
         return status != null
                 && Objects.equals(
@@ -103,7 +103,7 @@ class OperatorMemoryIT {
         });
     }
 
-    private static int freePort() throws IOException {
+    static int freePort() throws IOException {
         try (var socket = new ServerSocket(0, 1, InetAddress.getByName("127.7.0.10"))) {
             return socket.getLocalPort();
         }
@@ -136,8 +136,7 @@ class OperatorMemoryIT {
             apply(cluster, "{}");
         }
 
-        try (var operator =
-                new OperatorProcess(OperatorImage.javaOptions(), limit, server.getKubeConfigYaml(), port, folder)) {
+        try (var operator = new OperatorProcess(limit, server.getKubeConfigYaml(), port, "DEBUG", folder)) {
             // when
             awaitAllReady(operator);
             for (int cluster = 0; cluster < CLUSTERS; cluster++) {

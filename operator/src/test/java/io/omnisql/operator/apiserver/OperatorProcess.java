@@ -1,5 +1,6 @@
 package io.omnisql.operator.apiserver;
 
+import io.omnisql.operator.OperatorImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,13 +16,13 @@ final class OperatorProcess implements AutoCloseable {
     private final Process process;
     private final Path log;
 
-    /** Starts the operator with that kubeconfig. Its debug log is written to the folder. */
-    OperatorProcess(List<String> javaOptions, long memoryBytes, String kubeconfig, int adminPort, Path folder)
+    /** Starts the operator with that kubeconfig. Its log is written to the folder. */
+    OperatorProcess(long memoryBytes, String kubeconfig, int adminPort, String logLevel, Path folder)
             throws IOException {
         log = folder.resolve("operator.log");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(javaOptions);
+        command.addAll(OperatorImage.javaOptions());
         command.add("-XX:MaxRAM=" + memoryBytes); // In a container the JVM reads this from the memory limit.
         command.addAll(List.of("-jar", PROGRAM.toString()));
         var builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
@@ -33,7 +34,8 @@ final class OperatorProcess implements AutoCloseable {
                 Files.writeString(folder.resolve("kubeconfig"), kubeconfig).toString());
         environment.put("QUARKUS_HTTP_HOST", "127.0.0.1");
         environment.put("QUARKUS_HTTP_PORT", "0");
-        environment.put("QUARKUS_LOG_LEVEL", "DEBUG");
+        environment.put("QUARKUS_LOG_LEVEL", logLevel);
+        environment.put("MALLOC_ARENA_MAX", "2"); // As in the image.
         environment.put("OMNISQL_OPERATOR_LEADER_ELECTION", "false");
         environment.put("OMNISQL_OPERATOR_ADMIN_PORT", Integer.toString(adminPort));
         process = builder.start();
