@@ -84,6 +84,13 @@ spec:
                     - message: "electionTimeoutMs must be a multiple of 50"
                       rule: "self % 50 == 0"
                 type: "object"
+              fencedOrdinal:
+                description: "Stops node and PostgreSQL in the pod with this ordinal,\
+                  \ so that you can inspect its files. Meanwhile the operator does\
+                  \ not scale, update or repair the members."
+                maximum: 8.0
+                minimum: 0.0
+                type: "integer"
               hibernate:
                 default: false
                 description: "Stops all pods. The volumes of the members stay."
@@ -130,7 +137,7 @@ spec:
                 type: "object"
               monitoring:
                 default: {}
-                description: "Objects for the Prometheus operator."
+                description: "Objects for the Prometheus operator, and your own metrics."
                 properties:
                   podMonitor:
                     default: {}
@@ -168,6 +175,46 @@ spec:
                           \ object."
                         type: "object"
                     type: "object"
+                  queries:
+                    default: []
+                    description: "Your own metrics. Each node runs these queries as\
+                      \ the role omnisql_metrics."
+                    items:
+                      properties:
+                        labels:
+                          default: []
+                          description: "Columns that become labels. Values of rows\
+                            \ with equal labels are added."
+                          items:
+                            maxLength: 63
+                            pattern: "^[a-z][a-z0-9_]*$"
+                            type: "string"
+                            x-kubernetes-validations:
+                            - message: "a label must not have the name value or server"
+                              rule: "!(self in ['value', 'server'])"
+                          maxItems: 5
+                          type: "array"
+                          x-kubernetes-list-type: "set"
+                        name:
+                          description: "The metric has the name omnisql_query_NAME_value."
+                          maxLength: 63
+                          pattern: "^[a-z][a-z0-9_]*$"
+                          type: "string"
+                        sql:
+                          description: "One query that returns a number in the column\
+                            \ value, and a column for each label."
+                          maxLength: 4000
+                          minLength: 1
+                          type: "string"
+                      required:
+                      - "name"
+                      - "sql"
+                      type: "object"
+                    maxItems: 20
+                    type: "array"
+                    x-kubernetes-list-map-keys:
+                    - "name"
+                    x-kubernetes-list-type: "map"
                 type: "object"
                 x-kubernetes-validations:
                 - message: "prometheusRule needs podMonitor: the alerts use labels\
@@ -219,6 +266,31 @@ spec:
                       \ eviction at a time. A single node has none."
                     type: "boolean"
                 type: "object"
+              pooler:
+                default: {}
+                description: "Connection pooling. After a change the pods are replaced\
+                  \ one at a time."
+                properties:
+                  enabled:
+                    default: false
+                    description: "Whether the Services have the port 6432, which leads\
+                      \ to PgBouncer in transaction mode."
+                    type: "boolean"
+                  maxClientConnections:
+                    default: 1000
+                    description: "Maximum number of client connections to the PgBouncer\
+                      \ of each node."
+                    maximum: 10000.0
+                    minimum: 1.0
+                    type: "integer"
+                  poolSize:
+                    default: 20
+                    description: "Maximum number of sessions that PgBouncer opens\
+                      \ for one role on each node."
+                    maximum: 200.0
+                    minimum: 1.0
+                    type: "integer"
+                type: "object"
               postgresql:
                 default: {}
                 description: "PostgreSQL on each node."
@@ -234,7 +306,8 @@ spec:
                       rule: "self == oldSelf"
                     - message: "owner must not be a name that OmniSQL or PostgreSQL\
                         \ reserves"
-                      rule: "self != 'omnisql' && self != 'omnisql_system' && !self.startsWith('pg_')"
+                      rule: "self != 'omnisql' && self != 'omnisql_system' && self\
+                        \ != 'omnisql_metrics' && !self.startsWith('pg_')"
                   parameters:
                     additionalProperties:
                       maxLength: 200
@@ -511,6 +584,16 @@ spec:
                         \ {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB': 1024.0,\
                         \ 'TB': 1073741824.0, 'kB': 1.0}[self['work_mem'].find('[A-Za-z]+$')]\
                         \ <= 2147483647.0)"
+                  version:
+                    description: "Version of PostgreSQL. It replaces the tag of the\
+                      \ operator's PostgreSQL image. If missing: the version of the\
+                      \ operator's release."
+                    maxLength: 8
+                    type: "string"
+                    x-kubernetes-validations:
+                    - message: "version must be a minor version of PostgreSQL 17,\
+                        \ such as '17.6'"
+                      rule: "self.matches('^17[.][0-9]{1,3}$')"
                 type: "object"
               readers:
                 default: {}
@@ -717,7 +800,7 @@ spec:
                       - message: "the name of a role must not be one of OmniSQL's\
                           \ or PostgreSQL's own roles"
                         rule: "!(self in ['omnisql', 'omnisql_system', 'omnisql_replay',\
-                          \ 'public', 'none']) && !self.startsWith('pg_')"
+                          \ 'omnisql_metrics', 'public', 'none']) && !self.startsWith('pg_')"
                     passwordSecretName:
                       description: "Name of the Secret with the role's password in\
                         \ the key password. The key username is optional and must\
@@ -794,6 +877,43 @@ spec:
                     pattern: "^[-A-Za-z0-9._/]{1,317}$"
                     type: "string"
                 type: "object"
+              schemas:
+                default: []
+                description: "Schemas and their owners. Schemas that are not in this\
+                  \ list stay as they are."
+                items:
+                  properties:
+                    ensure:
+                      default: "present"
+                      description: "present: the schema is created if necessary. absent:\
+                        \ it is dropped if it is empty."
+                      enum:
+                      - "absent"
+                      - "present"
+                      type: "string"
+                    name:
+                      maxLength: 63
+                      pattern: "^[a-z_][a-z0-9_]*$"
+                      type: "string"
+                      x-kubernetes-validations:
+                      - message: "the name of a schema must not be information_schema\
+                          \ or begin with pg_ or omnisql"
+                        rule: "!self.startsWith('pg_') && !self.startsWith('omnisql')\
+                          \ && self != 'information_schema'"
+                    owner:
+                      description: "Role that owns the schema. If missing: the first\
+                        \ role."
+                      maxLength: 63
+                      pattern: "^[a-z_][a-z0-9_]*$"
+                      type: "string"
+                  required:
+                  - "name"
+                  type: "object"
+                maxItems: 50
+                type: "array"
+                x-kubernetes-list-map-keys:
+                - "name"
+                x-kubernetes-list-type: "map"
               services:
                 default: {}
                 description: "Services for clients."
@@ -941,6 +1061,14 @@ spec:
             - message: "roles must not name postgresql.owner: the Secret NAME-app\
                 \ has its password"
               rule: "self.roles.all(r, r.name != self.postgresql.owner)"
+            - message: "pooler and monitoring.queries cannot be used with tls.clientAuth\
+                \ Required: they have no client certificate"
+              rule: "self.tls.clientAuth == 'None' || (!self.pooler.enabled && size(self.monitoring.queries)\
+                \ == 0)"
+            - message: "fencedOrdinal must be less than replicas"
+              rule: "!has(self.fencedOrdinal) || self.fencedOrdinal < self.replicas"
+            - message: "set either postgresql.version or images.postgres"
+              rule: "!has(self.postgresql.version) || !has(self.images.postgres)"
             - message: "postgresql.parameters.shared_buffers must be at most half\
                 \ of resources.postgres.memory, also of that in readers: PostgreSQL\
                 \ needs the rest for its sessions"

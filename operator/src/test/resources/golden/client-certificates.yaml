@@ -543,6 +543,33 @@ spec:
           readOnly: true
       enableServiceLinks: false
       initContainers:
+      - command:
+        - "bash"
+        - "-c"
+        - "trap 'exit 1' TERM; while grep -qsxF \"$HOSTNAME\" /etc/omnisql/fenced-pod;\
+          \ do sleep 1; done"
+        image: "omnisql/postgres:dev"
+        imagePullPolicy: "IfNotPresent"
+        name: "fence"
+        resources:
+          limits:
+            memory: "640Mi"
+          requests:
+            cpu: "100m"
+            memory: "640Mi"
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - "ALL"
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - mountPath: "/var/lib/omnisql"
+          name: "data"
+          readOnly: true
+        - mountPath: "/etc/omnisql"
+          name: "settings"
+          readOnly: true
       - env:
         - name: "PGHOST"
           value: "/run/omnisql/socket"

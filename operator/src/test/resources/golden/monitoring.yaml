@@ -35,6 +35,31 @@ spec:
           key: "ca.crt"
           name: "orders-app"
       serverName: "orders.demo.svc"
+  - basicAuth:
+      password:
+        key: "scrape-password"
+        name: "orders-queries"
+      username:
+        key: "scrape-username"
+        name: "orders-queries"
+    interval: "30s"
+    path: "/metrics"
+    port: "queries"
+    relabelings:
+    - action: "replace"
+      sourceLabels:
+      - "__meta_kubernetes_pod_name"
+      targetLabel: "instance"
+    - action: "replace"
+      replacement: "omnisql-queries"
+      targetLabel: "job"
+    scheme: "https"
+    tlsConfig:
+      ca:
+        secret:
+          key: "ca.crt"
+          name: "orders-app"
+      serverName: "orders.demo.svc"
   podTargetLabels:
   - "app.kubernetes.io/instance"
   selector:
@@ -160,6 +185,8 @@ spec:
           app.kubernetes.io/name: "prometheus"
     ports:
     - port: 9000
+      protocol: "TCP"
+    - port: 9187
       protocol: "TCP"
   podSelector:
     matchLabels:

@@ -56,6 +56,9 @@ public record Condition(
      */
     public static final String ROLES_READY = "RolesReady";
 
+    /** The schemas are as the spec wants them. The condition is present only if the spec names schemas. */
+    public static final String SCHEMAS_READY = "SchemasReady";
+
     /** The condition holds. */
     public static final String TRUE = "True";
 

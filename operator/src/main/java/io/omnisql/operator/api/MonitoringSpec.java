@@ -2,15 +2,22 @@ package io.omnisql.operator.api;
 
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Size;
+import java.util.List;
 import java.util.Map;
 
-/** Objects for the Prometheus operator, if it is installed. */
+/** Objects for the Prometheus operator, if it is installed, and metrics from SQL queries. */
 public record MonitoringSpec(
         @Default("{}") @JsonPropertyDescription("PodMonitor: Prometheus collects the metrics of the nodes.")
         Item podMonitor,
 
         @Default("{}") @JsonPropertyDescription("PrometheusRule: alerts for this cluster. Requires podMonitor.")
-        Item prometheusRule) {
+        Item prometheusRule,
+
+        @Default("[]")
+        @Size(max = 20)
+        @JsonPropertyDescription("Your own metrics. Each node runs these queries as the role omnisql_metrics.")
+        List<QuerySpec> queries) {
 
     /** One object. */
     public record Item(

@@ -39,6 +39,16 @@ import org.jspecify.annotations.Nullable;
 @ValidationRule(
         value = "self.roles.all(r, r.name != self.postgresql.owner)",
         message = "roles must not name postgresql.owner: the Secret NAME-app has its password")
+@ValidationRule(
+        value = "self.tls.clientAuth == 'None' || (!self.pooler.enabled && size(self.monitoring.queries) == 0)",
+        message =
+                "pooler and monitoring.queries cannot be used with tls.clientAuth Required: they have no client certificate")
+@ValidationRule(
+        value = "!has(self.fencedOrdinal) || self.fencedOrdinal < self.replicas",
+        message = "fencedOrdinal must be less than replicas")
+@ValidationRule(
+        value = "!has(self.postgresql.version) || !has(self.images.postgres)",
+        message = "set either postgresql.version or images.postgres")
 public record OmniSqlClusterSpec(
         @SpecReplicas
         @Default("3")
@@ -62,6 +72,13 @@ public record OmniSqlClusterSpec(
         @Default("false") @JsonPropertyDescription("Stops all pods. The volumes of the members stay.")
         boolean hibernate,
 
+        @Min(0)
+        @Max(8)
+        @JsonPropertyDescription(
+                "Stops node and PostgreSQL in the pod with this ordinal, so that you can inspect its files. Meanwhile the operator does not scale, update or repair the members.")
+        @Nullable
+        Integer fencedOrdinal,
+
         @Required @JsonPropertyDescription("Volumes of the nodes.")
         StorageSpec storage,
 
@@ -73,6 +90,15 @@ public record OmniSqlClusterSpec(
         @JsonPropertyDescription(
                 "Database roles in addition to the first one. Roles that are not in this list stay as they are.")
         List<RoleSpec> roles,
+
+        @Default("[]")
+        @Size(max = 50)
+        @JsonPropertyDescription("Schemas and their owners. Schemas that are not in this list stay as they are.")
+        List<SchemaSpec> schemas,
+
+        @Default("{}")
+        @JsonPropertyDescription("Connection pooling. After a change the pods are replaced one at a time.")
+        PoolerSpec pooler,
 
         @Default("{}") @JsonPropertyDescription("Replication protocol and default read level.")
         Consensus consensus,
@@ -114,7 +140,7 @@ public record OmniSqlClusterSpec(
                 value =
                         "!has(self.prometheusRule) || !self.prometheusRule.enabled || (has(self.podMonitor) && self.podMonitor.enabled)",
                 message = "prometheusRule needs podMonitor: the alerts use labels that the PodMonitor sets")
-        @JsonPropertyDescription("Objects for the Prometheus operator.")
+        @JsonPropertyDescription("Objects for the Prometheus operator, and your own metrics.")
         MonitoringSpec monitoring) {
 
     /** Container images. */
@@ -147,10 +173,20 @@ public record OmniSqlClusterSpec(
             @Pattern("^[a-z_][a-z0-9_]{0,62}$")
             @ValidationRule(value = "self == oldSelf", message = "owner cannot be changed after creation")
             @ValidationRule(
-                    value = "self != 'omnisql' && self != 'omnisql_system' && !self.startsWith('pg_')",
+                    value =
+                            "self != 'omnisql' && self != 'omnisql_system' && self != 'omnisql_metrics' && !self.startsWith('pg_')",
                     message = "owner must not be a name that OmniSQL or PostgreSQL reserves")
             @JsonPropertyDescription("First database role. Its password is in the Secret NAME-app.")
             String owner,
+
+            @Size(max = 8)
+            @ValidationRule(
+                    value = "self.matches('^17[.][0-9]{1,3}$')",
+                    message = "version must be a minor version of PostgreSQL 17, such as '17.6'")
+            @JsonPropertyDescription(
+                    "Version of PostgreSQL. It replaces the tag of the operator's PostgreSQL image. If missing: the version of the operator's release.")
+            @Nullable
+            String version,
 
             @Default("{}")
             @ValidationRule(

@@ -19,7 +19,7 @@ public record RoleSpec(
         @Pattern("^[a-z_][a-z0-9_]*$")
         @ValidationRule(
                 value =
-                        "!(self in ['omnisql', 'omnisql_system', 'omnisql_replay', 'public', 'none']) && !self.startsWith('pg_')",
+                        "!(self in ['omnisql', 'omnisql_system', 'omnisql_replay', 'omnisql_metrics', 'public', 'none']) && !self.startsWith('pg_')",
                 message = "the name of a role must not be one of OmniSQL's or PostgreSQL's own roles")
         String name,
 
@@ -47,7 +47,7 @@ public record RoleSpec(
                 "All roles that this role is a member of. They must come earlier in the list. If missing: memberships stay as they are.")
         @Nullable
         List<String> memberOf) {
-    /** Whether a role must exist; the names are those of CloudNativePG. */
+    /** Whether a role or schema must exist; the names are those of CloudNativePG. */
     public enum Ensure {
         /** It is created if it does not exist. */
         present,

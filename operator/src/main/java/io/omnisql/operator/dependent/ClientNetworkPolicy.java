@@ -5,11 +5,12 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.omnisql.operator.api.NetworkAccess.Client;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The NetworkPolicy that admits clients to the SQL port, and to the HTTP port unless client certificates are required. */
+/** The NetworkPolicy that admits clients to the SQL ports, and to the HTTP port unless client certificates are required. */
 final class ClientNetworkPolicy {
     private ClientNetworkPolicy() {}
 
@@ -27,8 +28,14 @@ final class ClientNetworkPolicy {
     }
 
     private static List<NetworkPolicyPort> ports(DesiredState desired) {
-        var sql = NetworkRules.tcp(Ports.SQL);
-        return desired.spec().tls().asksClients() ? List.of(sql) : List.of(sql, NetworkRules.tcp(Ports.HTTP));
+        var ports = new ArrayList<>(List.of(NetworkRules.tcp(Ports.SQL)));
+        if (!desired.spec().tls().asksClients()) {
+            ports.add(NetworkRules.tcp(Ports.HTTP));
+        }
+        if (desired.pooled()) {
+            ports.add(NetworkRules.tcp(Ports.POOLER));
+        }
+        return ports;
     }
 
     private static NetworkPolicyPeer peer(Client client) {

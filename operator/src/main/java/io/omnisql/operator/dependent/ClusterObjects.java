@@ -16,6 +16,7 @@ public final class ClusterObjects {
                         Optional.of(ConnectionSecret.desired(desired)),
                         Optional.of(AdminTokenSecret.desired(desired)),
                         PeerSecret.desired(desired),
+                        QueryExporter.secret(desired),
                         AuthoritySecret.desired(desired),
                         CertificateSecret.desired(desired),
                         Optional.of(NodeConfigMap.desired(desired)),

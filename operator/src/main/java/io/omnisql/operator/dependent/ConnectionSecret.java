@@ -69,12 +69,16 @@ public final class ConnectionSecret {
         data.put("username", user);
         data.put(PASSWORD, password);
         var access = new Access(escaped(user), escaped(password), desired.encrypted() ? List.of(VERIFIED) : List.of());
-        data.put("uri", access.uri(names.host(names.cluster()), List.of()));
-        data.put("jdbc-uri", access.jdbcUri(names.host(names.cluster()), List.of()));
+        data.put("uri", access.uri(names.host(names.cluster()), Ports.SQL, List.of()));
+        data.put("jdbc-uri", access.jdbcUri(names.host(names.cluster()), Ports.SQL, List.of()));
         if (desired.spec().services().readOnly().enabled()) {
             var level = List.of(READ_LEVEL + desired.spec().readers().readLevel());
-            data.put("ro-uri", access.uri(names.host(names.readOnly()), level));
-            data.put("ro-jdbc-uri", access.jdbcUri(names.host(names.readOnly()), level));
+            data.put("ro-uri", access.uri(names.host(names.readOnly()), Ports.SQL, level));
+            data.put("ro-jdbc-uri", access.jdbcUri(names.host(names.readOnly()), Ports.SQL, level));
+        }
+        if (desired.pooled()) {
+            data.put("pooler-uri", access.uri(names.host(names.cluster()), Ports.POOLER, List.of()));
+            data.put("pooler-jdbc-uri", access.jdbcUri(names.host(names.cluster()), Ports.POOLER, List.of()));
         }
         if (desired.tls() != null) {
             data.put(CertificateSecret.AUTHORITIES, desired.tls().authorities());
@@ -89,14 +93,14 @@ public final class ConnectionSecret {
 
     /** The parts that all URIs share, escaped. libpq and JDBC use the same parameter names. */
     private record Access(String user, String password, List<String> always) {
-        String uri(String host, List<String> more) {
+        String uri(String host, int port, List<String> more) {
             return "postgresql://%s:%s@%s:%d/%s%s"
-                    .formatted(user, password, host, Ports.SQL, DATABASE, parameters(List.of(), more));
+                    .formatted(user, password, host, port, DATABASE, parameters(List.of(), more));
         }
 
-        String jdbcUri(String host, List<String> more) {
+        String jdbcUri(String host, int port, List<String> more) {
             var credentials = List.of("user=" + user, "password=" + password);
-            return "jdbc:postgresql://%s:%d/%s%s".formatted(host, Ports.SQL, DATABASE, parameters(credentials, more));
+            return "jdbc:postgresql://%s:%d/%s%s".formatted(host, port, DATABASE, parameters(credentials, more));
         }
 
         private String parameters(List<String> first, List<String> more) {

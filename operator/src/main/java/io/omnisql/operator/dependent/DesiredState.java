@@ -59,6 +59,22 @@ public record DesiredState(
         return cluster.getSpec();
     }
 
+    boolean pooled() {
+        return spec().pooler().enabled();
+    }
+
+    boolean hasQueries() {
+        return !spec().monitoring().queries().isEmpty();
+    }
+
+    /** The image in the spec, or else that of the release. A version in the spec replaces its tag and digest. */
+    String postgresImage() {
+        String version = spec().postgresql().version();
+        return version == null
+                ? Objects.requireNonNullElse(spec().images().postgres(), images.postgres())
+                : images.postgres().replaceFirst("[:@][^/]*$", "") + ":" + version;
+    }
+
     boolean encrypted() {
         return spec().tls().encrypted();
     }

@@ -21,6 +21,8 @@ final class MetricsNetworkPolicy {
                 desired,
                 "metrics",
                 List.of(NetworkRules.podsAnywhere(Map.of(Names.SOFTWARE, "prometheus"))),
-                List.of(NetworkRules.tcp(Ports.ADMIN))));
+                desired.hasQueries()
+                        ? List.of(NetworkRules.tcp(Ports.ADMIN), NetworkRules.tcp(Ports.QUERIES))
+                        : List.of(NetworkRules.tcp(Ports.ADMIN))));
     }
 }

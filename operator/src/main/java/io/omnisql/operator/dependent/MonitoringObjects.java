@@ -58,11 +58,31 @@ public final class MonitoringObjects {
             endpoint.put("tlsConfig", tlsOf(desired.names()));
         }
         var spec = sorted(Map.of(
-                "selector", Map.of("matchLabels", desired.names().everyNode()),
-                "jobLabel", Names.SOFTWARE,
-                "podTargetLabels", List.of(Names.INSTANCE),
-                "podMetricsEndpoints", List.of(endpoint)));
+                "selector",
+                Map.of("matchLabels", desired.names().everyNode()),
+                "jobLabel",
+                Names.SOFTWARE,
+                "podTargetLabels",
+                List.of(Names.INSTANCE),
+                "podMetricsEndpoints",
+                desired.hasQueries()
+                        ? List.of(endpoint, queries(desired.names(), endpoint, instance))
+                        : List.of(endpoint)));
         return resource(desired, POD_MONITOR, desired.spec().monitoring().podMonitor(), spec);
+    }
+
+    /** The endpoint for metrics from queries. It has its own job, so that a slow query raises no alert about a node. */
+    private static Map<String, Object> queries(Names names, Map<String, Object> node, Map<String, Object> instance) {
+        var job = sorted(Map.of("targetLabel", "job", "replacement", "omnisql-queries", "action", "replace"));
+        var username = sorted(Map.of("name", names.queries(), "key", QueryExporter.SCRAPE_USERNAME));
+        var password = sorted(Map.of("name", names.queries(), "key", QueryExporter.SCRAPE_PASSWORD));
+        var endpoint = sorted(node);
+        endpoint.put("port", QueryExporter.NAME);
+        endpoint.put("path", "/metrics");
+        endpoint.put("interval", "30s");
+        endpoint.put("relabelings", List.of(instance, job));
+        endpoint.put("basicAuth", sorted(Map.of("username", username, "password", password)));
+        return endpoint;
     }
 
     /** Prometheus connects to pod addresses, so {@code serverName} sets the host name that the certificate must contain. */

@@ -84,6 +84,11 @@ public record Names(String namespace, String cluster) {
         return cluster + "-peer-secret";
     }
 
+    /** The Secret with the settings and passwords for metrics from queries. */
+    public String queries() {
+        return cluster + "-queries";
+    }
+
     /** The objects for the Prometheus operator. */
     public String monitoring() {
         return cluster + "-nodes";

@@ -29,9 +29,14 @@ public final class NodeConfigMap {
         if (!desired.initialized()) {
             all.putAll(bootstrap(desired));
         }
+        var files = new TreeMap<>(Map.of(FILE, text(all)));
+        Integer fenced = desired.spec().fencedOrdinal();
+        if (fenced != null) {
+            files.put(FenceContainer.KEY, desired.names().pod(fenced));
+        }
         return new ConfigMapBuilder()
                 .withMetadata(desired.owned(desired.names().settings()))
-                .withData(Map.of(FILE, text(all)))
+                .withData(files)
                 .build();
     }
 

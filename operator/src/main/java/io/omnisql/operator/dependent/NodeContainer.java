@@ -99,7 +99,7 @@ final class NodeContainer {
         return new EnvVarBuilder().withName(name).withValue(value).build();
     }
 
-    private static ContainerPort port(String name, int port) {
+    static ContainerPort port(String name, int port) {
         return new ContainerPortBuilder()
                 .withName(name)
                 .withContainerPort(port)

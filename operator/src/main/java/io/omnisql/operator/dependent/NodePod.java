@@ -1,5 +1,6 @@
 package io.omnisql.operator.dependent;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -30,7 +31,7 @@ final class NodePod {
     /** Name of the volume with the authorities that issue client certificates. */
     static final String CLIENT_AUTHORITIES = "client-authorities";
 
-    /** User and group of both containers, and group of the volume: the containers share the data directory. */
+    /** User and group of all containers, and group of the volume: the containers share the data directory. */
     private static final long USER = 10_001L;
 
     private static final long GRACE_SECONDS = 120L;
@@ -82,10 +83,25 @@ final class NodePod {
                 .withType("RuntimeDefault")
                 .endSeccompProfile()
                 .endSecurityContext()
-                .withInitContainers(PostgresContainer.desired(desired, role))
+                .withInitContainers(initContainers(desired, role))
                 .withContainers(NodeContainer.desired(desired, role))
                 .withVolumes(volumes(desired, role))
                 .build();
+    }
+
+    private static List<Container> initContainers(DesiredState desired, Role role) {
+        List<Container> containers = new ArrayList<>();
+        if (role == Role.MEMBER) {
+            containers.add(FenceContainer.desired(desired));
+        }
+        containers.add(PostgresContainer.desired(desired, role));
+        if (desired.pooled()) {
+            containers.addAll(PoolerContainers.desired(desired));
+        }
+        if (desired.hasQueries()) {
+            containers.add(QueryExporter.container(desired));
+        }
+        return containers;
     }
 
     private static TopologySpreadConstraint spread(DesiredState desired, Role role) {
@@ -127,6 +143,12 @@ final class NodePod {
         var clients = desired.spec().tls().clientAuthoritySecretName();
         if (clients != null) {
             volumes.add(secret(CLIENT_AUTHORITIES, clients, CertificateSecret.AUTHORITIES));
+        }
+        if (desired.pooled()) {
+            volumes.add(folder(PoolerContainers.NAME, "Memory", "16Mi"));
+        }
+        if (desired.hasQueries()) {
+            volumes.add(QueryExporter.volume(desired));
         }
         return volumes;
     }

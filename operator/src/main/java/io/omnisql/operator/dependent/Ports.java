@@ -14,5 +14,11 @@ public final class Ports {
     /** Membership, health and metrics. */
     public static final int ADMIN = 9000;
 
+    /** SQL through PgBouncer. */
+    public static final int POOLER = 6432;
+
+    /** Metrics from the queries of the spec. */
+    public static final int QUERIES = 9187;
+
     private Ports() {}
 }

@@ -10,19 +10,13 @@ import io.fabric8.kubernetes.api.model.SecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.omnisql.operator.api.OmniSqlClusterSpec.Resources;
-import java.util.Objects;
 
 /** The PostgreSQL container. It is a native sidecar (an init container that keeps running), so it stops after the node. */
 final class PostgresContainer {
     private PostgresContainer() {}
 
     static Container desired(DesiredState desired, Role role) {
-        var images = desired.spec().images();
-        return new ContainerBuilder()
-                .withName("postgres")
-                .withImage(Objects.requireNonNullElse(
-                        images.postgres(), desired.images().postgres()))
-                .withImagePullPolicy(images.pullPolicy().name())
+        return ofImage(desired, "postgres")
                 .withRestartPolicy("Always")
                 // For people who run psql here: a change past the node would make this node's data differ from the
                 // others'.
@@ -39,7 +33,6 @@ final class PostgresContainer {
                 .withFailureThreshold(300)
                 .endStartupProbe()
                 .withResources(resources(desired.resources(role).postgres()))
-                .withSecurityContext(restricted())
                 .withVolumeMounts(
                         mount(Names.VOLUME, "/var/lib/omnisql"),
                         mount("run", "/run/omnisql"),
@@ -57,6 +50,23 @@ final class PostgresContainer {
                 .addToRequests("memory", new Quantity(wanted.memory()))
                 .addToLimits("memory", new Quantity(wanted.memory()))
                 .build();
+    }
+
+    /** A container without privileges that runs a program of the PostgreSQL image. */
+    static ContainerBuilder ofImage(DesiredState desired, String name) {
+        return new ContainerBuilder()
+                .withName(name)
+                .withImage(desired.postgresImage())
+                .withImagePullPolicy(desired.spec().images().pullPolicy().name())
+                .withSecurityContext(restricted());
+    }
+
+    /** A native sidecar that runs the script {@code omnisql-NAME} of the PostgreSQL image. */
+    static ContainerBuilder sidecar(DesiredState desired, String name, int memoryMib) {
+        return ofImage(desired, name)
+                .withCommand("/usr/local/bin/omnisql-" + name)
+                .withRestartPolicy("Always")
+                .withResources(resources(new Resources.Container("10m", memoryMib + "Mi")));
     }
 
     static SecurityContext restricted() {

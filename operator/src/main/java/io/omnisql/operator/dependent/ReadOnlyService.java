@@ -23,6 +23,7 @@ final class ReadOnlyService {
                 .withTrafficDistribution("PreferClose")
                 .withSelector(desired.readsAtReaders() ? names.readerSelector() : names.selector())
                 .withPorts(PeerService.port("sql", Ports.SQL))
+                .addAllToPorts(PoolerContainers.servicePorts(desired))
                 .endSpec()
                 .build());
     }

@@ -25,6 +25,7 @@ final class ReadWriteService {
                 .withType("ClusterIP")
                 .withSelector(selector)
                 .withPorts(PeerService.port("sql", Ports.SQL))
+                .addAllToPorts(PoolerContainers.servicePorts(desired))
                 .endSpec()
                 .build();
     }

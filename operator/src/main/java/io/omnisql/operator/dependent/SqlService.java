@@ -24,6 +24,7 @@ final class SqlService {
                 .withType(client.type().name())
                 .withSelector(desired.names().selector())
                 .withPorts(ports(desired))
+                .addAllToPorts(PoolerContainers.servicePorts(desired))
                 .endSpec()
                 .build();
     }

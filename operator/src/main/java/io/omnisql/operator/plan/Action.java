@@ -25,6 +25,8 @@ public sealed interface Action {
         PODS,
         /** New members are catching up. */
         CATCHING_UP,
+        /** A member is fenced. */
+        FENCE,
         /** Too few voters are healthy or agree. */
         QUORUM
     }

@@ -14,6 +14,9 @@ final class Conditions {
     /** Reason of the conditions about a rollout that stopped. */
     static final String ROLLOUT_STUCK = "RolloutStuck";
 
+    /** Phase, and reason of conditions, while a member is fenced. */
+    static final String FENCED = "Fenced";
+
     private static final String STARTING = "Starting";
 
     private Conditions() {}
@@ -24,7 +27,7 @@ final class Conditions {
                 available(view, context),
                 quorumSafe(view, context),
                 progressing(view, action, context),
-                degraded(view, context),
+                degraded(view, action, context),
                 certificatesValid(view.certificates(), context),
                 dated(context, Condition.RECONCILED, TRUE, "Reconciled", "the last reconciliation succeeded"),
                 ready(view, action, context));
@@ -63,7 +66,14 @@ final class Conditions {
                 : dated(context, Condition.QUORUM_SAFE, FALSE, "NoSpareVoter", "no voter may be stopped now");
     }
 
+    static boolean isFenced(Action action) {
+        return action instanceof Action.Await await && await.subject() == Action.Subject.FENCE;
+    }
+
     private static Condition progressing(ClusterView view, Action action, StatusContext context) {
+        if (isFenced(action)) {
+            return dated(context, Condition.PROGRESSING, FALSE, FENCED, action.why());
+        }
         var stuck = stuckPod(view);
         if (stuck.isPresent()) {
             return dated(context, Condition.PROGRESSING, FALSE, ROLLOUT_STUCK, stuck.get());
@@ -81,12 +91,16 @@ final class Conditions {
                     case BOOTSTRAP -> "AwaitingBootstrap";
                     case PODS -> "AwaitingPods";
                     case CATCHING_UP -> "CatchingUp";
+                    case FENCE -> FENCED;
                     case QUORUM -> "AwaitingQuorum";
                 }
                 : action.getClass().getSimpleName();
     }
 
-    private static Condition degraded(ClusterView view, StatusContext context) {
+    private static Condition degraded(ClusterView view, Action action, StatusContext context) {
+        if (isFenced(action)) {
+            return dated(context, Condition.DEGRADED, TRUE, FENCED, action.why());
+        }
         var stuck = stuckPod(view);
         if (stuck.isPresent()) {
             return dated(context, Condition.DEGRADED, TRUE, ROLLOUT_STUCK, stuck.get());
@@ -156,7 +170,7 @@ final class Conditions {
             return dated(context, Condition.READY, FALSE, "Hibernating", "no node runs");
         }
         String reason = !all ? "MembersNotReady" : upToDate ? "StepUnderWay" : "RollingOut";
-        return dated(context, Condition.READY, FALSE, reason, action.why());
+        return dated(context, Condition.READY, FALSE, isFenced(action) ? FENCED : reason, action.why());
     }
 
     static Condition dated(StatusContext context, String type, String status, String reason, String message) {

@@ -6,34 +6,42 @@ import java.util.function.Function;
 
 /** Selects the next action. The rules are ordered by importance: the first rule that returns an action decides. */
 public final class NextStep {
-    private static final List<Function<ClusterView, Optional<Action>>> RULES = List.of(
-            NextStep::certificate,
-            PodCountPlan::podSetExists,
-            StoragePlan::storageClass,
-            PodCountPlan::hibernation,
-            RecoveryPlan::next,
-            BootstrapPlan::next,
-            RepairPlan::severalClusters,
-            PodCountPlan::everyVoterHasAPod,
-            MembershipPlan::undrainStayingMembers,
-            RepairPlan::pods,
-            RepairPlan::volumes,
-            RepairPlan::replacement,
-            RolloutPlan::next,
-            MembershipPlan::next,
-            PodCountPlan::surplus,
-            StoragePlan::growth,
-            StoragePlan::surplus,
-            RepairPlan::unhealthyVoter);
-
     private NextStep() {}
 
-    /** The next action. */
+    private static List<Function<ClusterView, Optional<Action>>> rules(FenceView fence) {
+        return List.of(
+                NextStep::certificate,
+                PodCountPlan::podSetExists,
+                StoragePlan::storageClass,
+                PodCountPlan::hibernation,
+                view -> FencePlan.next(view, fence),
+                RecoveryPlan::next,
+                BootstrapPlan::next,
+                RepairPlan::severalClusters,
+                PodCountPlan::everyVoterHasAPod,
+                MembershipPlan::undrainStayingMembers,
+                RepairPlan::pods,
+                RepairPlan::volumes,
+                RepairPlan::replacement,
+                RolloutPlan::next,
+                MembershipPlan::next,
+                PodCountPlan::surplus,
+                StoragePlan::growth,
+                StoragePlan::surplus,
+                RepairPlan::unhealthyVoter);
+    }
+
+    /** The next action for a cluster without a fenced member. */
     public static Action of(ClusterView view) {
+        return of(view, FenceView.NONE);
+    }
+
+    /** The next action. */
+    public static Action of(ClusterView view, FenceView fence) {
         if (view.wanted().paused()) {
             return new Action.Idle("paused by the spec");
         }
-        return RULES.stream()
+        return rules(fence).stream()
                 .flatMap(rule -> rule.apply(view).stream())
                 .findFirst()
                 .orElseGet(() ->

@@ -45,7 +45,7 @@ final class RepairPlan {
      * Whether no quorum needs the node now. A node that follows no leader is not part of a quorum: its PostgreSQL does
      * not run, or too few voters run. A single voter has no other voters that could replace it.
      */
-    private static boolean isNotNeededForQuorum(ClusterView view, PodView pod) {
+    static boolean isNotNeededForQuorum(ClusterView view, PodView pod) {
         var answer = pod.answer();
         if (answer == null || answer.leader() == null) {
             return true;

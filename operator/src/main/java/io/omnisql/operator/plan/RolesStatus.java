@@ -5,39 +5,51 @@ import io.omnisql.operator.api.OmniSqlClusterStatus;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Adds the condition RolesReady to the status, if the spec names roles or the password of the first role cannot be set. */
-public final class RolesStatus {
+/** The conditions about database roles and their schemas. Each exists only if the spec names such objects, or if a change was refused. */
+public enum RolesStatus {
+    /** The condition RolesReady. */
+    ROLES(Condition.ROLES_READY, "RoleRefused", "all roles match the spec"),
+    /** The condition SchemasReady. */
+    SCHEMAS(Condition.SCHEMAS_READY, "SchemaRefused", "all schemas match the spec");
+
     private static final int MESSAGE_LENGTH_MAX = 1000;
 
-    private RolesStatus() {}
+    private final String type;
+    private final String refusedReason;
+    private final String readyMessage;
+
+    RolesStatus(String type, String refusedReason, String readyMessage) {
+        this.type = type;
+        this.refusedReason = refusedReason;
+        this.readyMessage = readyMessage;
+    }
 
     /**
      * The status with the condition added.
      *
-     * @param named number of roles in the spec
+     * @param named number of such objects in the spec
      */
-    public static OmniSqlClusterStatus in(
-            OmniSqlClusterStatus status, int named, RolesReport report, StatusContext context) {
+    public OmniSqlClusterStatus in(OmniSqlClusterStatus status, int named, RolesReport report, StatusContext context) {
         return status.withConditions(
                 Stream.concat(status.conditionsOrNone().stream(), condition(named, report, context).stream())
                         .toList());
     }
 
-    private static Optional<Condition> condition(int named, RolesReport report, StatusContext context) {
+    private Optional<Condition> condition(int named, RolesReport report, StatusContext context) {
         return switch (report) {
             case RolesReport.Compared(var problems)
             when !problems.isEmpty() ->
-                Optional.of(dated(context, Condition.FALSE, "RoleRefused", String.join("; ", problems)));
+                Optional.of(dated(context, Condition.FALSE, refusedReason, String.join("; ", problems)));
             case RolesReport.Compared _
-            when named > 0 -> Optional.of(dated(context, Condition.TRUE, "AllRolesReady", "all roles match the spec"));
+            when named > 0 -> Optional.of(dated(context, Condition.TRUE, "All" + type, readyMessage));
             case RolesReport.Unknown(var why)
             when named > 0 -> Optional.of(dated(context, Condition.UNKNOWN, "NotCompared", why));
             case RolesReport _ -> Optional.empty();
         };
     }
 
-    private static Condition dated(StatusContext context, String status, String reason, String message) {
+    private Condition dated(StatusContext context, String status, String reason, String message) {
         String text = message.length() <= MESSAGE_LENGTH_MAX ? message : message.substring(0, MESSAGE_LENGTH_MAX);
-        return Conditions.dated(context, Condition.ROLES_READY, status, reason, text);
+        return Conditions.dated(context, type, status, reason, text);
     }
 }

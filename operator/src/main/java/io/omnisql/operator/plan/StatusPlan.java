@@ -106,6 +106,9 @@ public final class StatusPlan {
         if (action instanceof Await await && await.subject() == Action.Subject.NAMES) {
             return "Blocked";
         }
+        if (Conditions.isFenced(action)) {
+            return Conditions.FENCED;
+        }
         if (view.voters().isEmpty()) {
             return view.initialized() ? "Unavailable" : "Bootstrapping";
         }
@@ -137,6 +140,7 @@ public final class StatusPlan {
             case BOOTSTRAP -> "Bootstrapping";
             case PODS -> view.pods().stream().anyMatch(view::isOutdated) ? "RollingOut" : "Scaling";
             case CATCHING_UP -> "Scaling";
+            case FENCE -> Conditions.FENCED;
             case QUORUM -> "Degraded";
         };
     }

@@ -99,6 +99,8 @@ public final class ClusterEvents {
                 .ifPresent(condition -> warning(cluster, condition.reason(), condition.message()));
         Optional.ofNullable(change.isNewlyFalse(Condition.ROLES_READY))
                 .ifPresent(condition -> warning(cluster, condition.reason(), condition.message()));
+        Optional.ofNullable(change.isNewlyFalse(Condition.SCHEMAS_READY))
+                .ifPresent(condition -> warning(cluster, condition.reason(), condition.message()));
         Optional.ofNullable(change.becameTrue(Condition.NEW_CLUSTER_FORCED))
                 .ifPresent(condition -> normal(cluster, "NewClusterForced", condition.message()));
         Optional.ofNullable(change.isFalseForAnotherReason(Condition.NEW_CLUSTER_FORCED))

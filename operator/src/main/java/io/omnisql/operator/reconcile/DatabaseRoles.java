@@ -3,19 +3,22 @@ package io.omnisql.operator.reconcile;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.RoleSpec;
+import io.omnisql.operator.api.SchemaSpec;
 import io.omnisql.operator.dependent.ConnectionSecret;
 import io.omnisql.operator.dependent.Names;
+import io.omnisql.operator.dependent.QueryExporter;
 import io.omnisql.operator.plan.RolesReport;
 import io.omnisql.operator.reconcile.NodeAdminClient.Access;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Gives the roles of the spec, and the password of the first role, their wanted state in the database. The leader compares and changes
- * them. The operator keeps no record of earlier passwords, so a repeated request is harmless.
+ * Gives the roles and schemas of the spec, and the password of the first role, their wanted state in the database. The leader compares and
+ * changes them. The operator keeps no record of earlier passwords, so a repeated request is harmless.
  */
 public final class DatabaseRoles {
     private static final String USERNAME = "username";
@@ -42,11 +45,7 @@ public final class DatabaseRoles {
      * the reconciliation waits only once.
      */
     RolesReport follow(OmniSqlCluster cluster, Observation observation) {
-        Optional<Access> leader = observation
-                .view()
-                .voters()
-                .flatMap(voters -> voters.leader().flatMap(voters::podOf))
-                .flatMap(observation::access);
+        Optional<Access> leader = leader(observation);
         if (leader.isEmpty()) {
             return new RolesReport.Unknown("the operator compares roles while the cluster has a leader");
         }
@@ -57,6 +56,11 @@ public final class DatabaseRoles {
             String password = observation.credentials().ownerPassword();
             change(leader.get(), owner, () -> Map.of("password", usable(secret, password)))
                     .ifPresent(problems::add);
+            if (!cluster.getSpec().monitoring().queries().isEmpty()) {
+                String generated = QueryExporter.rolePassword(observation.credentials());
+                change(leader.get(), QueryExporter.ROLE, () -> Map.of("login", true, "password", generated))
+                        .ifPresent(problems::add);
+            }
             for (RoleSpec role : cluster.getSpec().roles()) {
                 change(leader.get(), role.name(), () -> attributes(cluster, role))
                         .ifPresent(problems::add);
@@ -65,6 +69,35 @@ public final class DatabaseRoles {
             return new RolesReport.Unknown(String.valueOf(refusal.getMessage()));
         }
         return new RolesReport.Compared(problems);
+    }
+
+    /** Changes the schemas that differ. Call it after {@link #follow}, which creates their owners. */
+    RolesReport followSchemas(OmniSqlCluster cluster, Observation observation) {
+        Optional<Access> leader = leader(observation);
+        if (leader.isEmpty()) {
+            return new RolesReport.Unknown("the operator compares schemas while the cluster has a leader");
+        }
+        List<String> problems = new ArrayList<>();
+        try {
+            for (SchemaSpec schema : cluster.getSpec().schemas()) {
+                String owner = Objects.requireNonNullElse(
+                        schema.owner(), cluster.getSpec().postgresql().owner());
+                boolean present = schema.ensure() == RoleSpec.Ensure.present;
+                admin.change(leader.get(), "schemas", Map.of("name", schema.name(), "owner", owner, "present", present))
+                        .ifPresent(reason -> problems.add("schema %s: %s".formatted(schema.name(), reason)));
+            }
+        } catch (NodeRefusal refusal) {
+            return new RolesReport.Unknown(String.valueOf(refusal.getMessage()));
+        }
+        return new RolesReport.Compared(problems);
+    }
+
+    private static Optional<Access> leader(Observation observation) {
+        return observation
+                .view()
+                .voters()
+                .flatMap(voters -> voters.leader().flatMap(voters::podOf))
+                .flatMap(observation::access);
     }
 
     /** The wanted attributes of a role, by their names in the admin API. */
@@ -78,7 +111,7 @@ public final class DatabaseRoles {
         try {
             var request = new TreeMap<>(wanted.get());
             request.put("name", role);
-            return admin.changeRole(leader, request).map(reason -> "role %s: %s".formatted(role, reason));
+            return admin.change(leader, "roles", request).map(reason -> "role %s: %s".formatted(role, reason));
         } catch (UnusableSecret unusable) {
             return Optional.of("role %s: %s".formatted(role, unusable.getMessage()));
         }

@@ -135,17 +135,18 @@ public final class NodeAdminClient {
     }
 
     /**
-     * Creates, changes or drops a database role if its state differs.
+     * Creates, changes or drops a database role or a schema if its state differs.
      *
-     * @param role name and wanted attributes, by their names in the admin API
-     * @return why the role cannot have this state; empty if it has it now
+     * @param kind {@code roles} or {@code schemas}
+     * @param wanted name and attributes, by their names in the admin API
+     * @return why the object cannot have this state; empty if it has it now
      */
-    Optional<String> changeRole(Access access, Map<String, Object> role) throws NodeRefusal {
-        var response = send(access, "roles", role, ROLE_TIMEOUT);
+    Optional<String> change(Access access, String kind, Map<String, Object> wanted) throws NodeRefusal {
+        var response = send(access, kind, wanted, ROLE_TIMEOUT);
         return switch (response.statusCode()) {
             case OK -> Optional.empty();
             case BAD_REQUEST, CONFLICT -> Optional.of(message(response.body()));
-            default -> throw refusal(access, "roles", response);
+            default -> throw refusal(access, kind, response);
         };
     }
 

@@ -82,13 +82,12 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         OutdatedDefinition.check(cluster.getSpec());
         parts.deletion().releaseFinalizer(cluster);
         var observation = parts.observer().observe(cluster, parts.actions().handOverRefusedAt(cluster));
-        var step = NextStep.of(observation.view());
+        var fence = FenceObserver.observe(
+                cluster, observation.pods(), context.getSecondaryResourcesAsStream(ConfigMap.class));
+        var step = NextStep.of(observation.view(), fence);
         var outcome = cluster.getSpec().paused()
-                ? new Outcome(
-                        step,
-                        new Monitoring.NotWanted(),
-                        new RolesReport.Unknown("the cluster is paused"),
-                        renewCertificates(cluster, observation, step, context))
+                ? Outcome.unchanged(
+                        step, "the cluster is paused", renewCertificates(cluster, observation, step, context))
                 : change(cluster, observation, step, context);
         var statusContext = statusContext(cluster);
         var status = StatusPlan.of(observation.view(), outcome.action(), statusContext);
@@ -96,8 +95,10 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         var withObstacles = parts.obstacles().in(withReaders, cluster, observation);
         var withMonitoring = MonitoringStatus.in(withObstacles, outcome.monitoring(), statusContext);
         var withRoles =
-                RolesStatus.in(withMonitoring, cluster.getSpec().roles().size(), outcome.roles(), statusContext);
-        return report(cluster, NameConflict.in(withRoles, outcome.foreign(), statusContext))
+                RolesStatus.ROLES.in(withMonitoring, cluster.getSpec().roles().size(), outcome.roles(), statusContext);
+        var withSchemas =
+                RolesStatus.SCHEMAS.in(withRoles, cluster.getSpec().schemas().size(), outcome.schemas(), statusContext);
+        return report(cluster, NameConflict.in(withSchemas, outcome.foreign(), statusContext))
                 .rescheduleAfter(outcome.action() instanceof Action.Idle ? LATER : SOON);
     }
 
@@ -107,7 +108,13 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
      * @param action the action that the status reports
      * @param foreign kinds and names of foreign objects that have names the cluster needs
      */
-    private record Outcome(Action action, Monitoring monitoring, RolesReport roles, List<String> foreign) {}
+    private record Outcome(
+            Action action, Monitoring monitoring, RolesReport roles, RolesReport schemas, List<String> foreign) {
+        static Outcome unchanged(Action action, String why, List<String> foreign) {
+            var unknown = new RolesReport.Unknown(why);
+            return new Outcome(action, new Monitoring.NotWanted(), unknown, unknown, foreign);
+        }
+    }
 
     private Outcome change(
             OmniSqlCluster cluster, Observation observation, Action step, Context<OmniSqlCluster> context)
@@ -120,8 +127,7 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
             var wait = applied.foreign().isEmpty()
                     ? new Action.Await(Action.Subject.PODS, "Kubernetes still deletes a former cluster of this name")
                     : new Action.Await(Action.Subject.NAMES, NameConflict.message(applied.foreign()));
-            return new Outcome(
-                    wait, new Monitoring.NotWanted(), new RolesReport.Unknown(wait.why()), applied.foreign());
+            return Outcome.unchanged(wait, wait.why(), applied.foreign());
         }
         parts.deletion().follow(cluster, context);
         parts.events().certificates(cluster, observation.certificates().step());
@@ -129,6 +135,7 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         parts.actions().execute(cluster, observation, step);
         publishEvents(cluster, observation, step);
         var roles = parts.roles().follow(cluster, observation); // After the Secret with a generated password is stored.
+        var schemas = roles instanceof RolesReport.Compared ? parts.roles().followSchemas(cluster, observation) : roles;
         if (applied.foreign().isEmpty()) {
             parts.readerVolumes().follow(cluster, observation);
         }
@@ -136,7 +143,7 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         var action = applied.changed() && step instanceof Action.Idle
                 ? new Action.Await(Action.Subject.PODS, "objects were changed")
                 : step;
-        return new Outcome(action, monitoring, roles, applied.foreign());
+        return new Outcome(action, monitoring, roles, schemas, applied.foreign());
     }
 
     /**

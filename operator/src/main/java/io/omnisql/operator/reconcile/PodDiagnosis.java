@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.omnisql.operator.dependent.FenceContainer;
 import io.omnisql.operator.plan.Obstacle;
 import io.omnisql.operator.plan.Obstacle.Reason;
 import java.time.Duration;
@@ -61,6 +62,7 @@ final class PodDiagnosis {
     /** Whether the pod is not ready, but should become so. */
     private static boolean isExpected(Pod pod) {
         return pod.getMetadata().getDeletionTimestamp() == null
+                && !FenceObserver.waits(pod)
                 && condition(pod, "Ready")
                         .filter(ready -> ready.getStatus().equals("True"))
                         .isEmpty();
@@ -89,7 +91,7 @@ final class PodDiagnosis {
         if (IMAGE.contains(reason)) {
             return Optional.of(new Obstacle(
                     Reason.ImageNotPulled,
-                    "%s: the image %s cannot be pulled. Correct its name in spec.images or the Secret in images.pullSecret, or load the image onto the machines"
+                    "%s: the image %s cannot be pulled. Correct its name in spec.images, postgresql.version or the Secret in images.pullSecret, or load the image onto the machines"
                             .formatted(pod.getMetadata().getName(), container.getImage())));
         }
         if (waiting != null && CONTAINER.contains(reason)) {
@@ -106,7 +108,11 @@ final class PodDiagnosis {
                 .findFirst();
         boolean again = reason.equals("CrashLoopBackOff")
                 || Objects.requireNonNullElse(container.getRestartCount(), 0) >= RESTARTS_MIN;
-        return ended.filter(end -> again || isOutOfMemory(end)).map(end -> crash(pod, container, end));
+        // The fence container ends normally at each start of its pod.
+        return ended.filter(
+                        end -> end.getExitCode() != 0 || !container.getName().equals(FenceContainer.NAME))
+                .filter(end -> again || isOutOfMemory(end))
+                .map(end -> crash(pod, container, end));
     }
 
     private static boolean isOutOfMemory(ContainerStateTerminated end) {
@@ -116,10 +122,16 @@ final class PodDiagnosis {
     private static Obstacle crash(Pod pod, ContainerStatus container, ContainerStateTerminated end) {
         String name = pod.getMetadata().getName();
         if (isOutOfMemory(end)) {
+            String advice = switch (container.getName()) {
+                case "pooler" -> "Raise spec.pooler.maxClientConnections, from which the limit is computed";
+                case "queries" -> "Remove some of spec.monitoring.queries";
+                case "node", "postgres" -> "Raise spec.resources.%s.memory".formatted(container.getName());
+                default -> "Kubernetes restarts it";
+            };
             return new Obstacle(
                     Reason.OutOfMemory,
-                    "%s: the container %s needed more than its memory limit and was killed. Raise spec.resources.%s.memory"
-                            .formatted(name, container.getName(), container.getName()));
+                    "%s: the container %s needed more than its memory limit and was killed. %s"
+                            .formatted(name, container.getName(), advice));
         }
         String cause = end.getExitCode() == WRONG_SETTINGS
                 ? "refuses its settings"

@@ -6,6 +6,7 @@ import io.fabric8.crdv2.generator.CRDGenerator;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceColumnDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRuleBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,6 +27,8 @@ public final class ClusterDefinition {
     private static final List<String> COLUMNS =
             List.of("Ready", "Leader", "Config", "Version", "Phase", "Storage", "Age");
 
+    private static final String JSON = Serialization.asJson(generate());
+
     private ClusterDefinition() {}
 
     /** As YAML. */
@@ -34,8 +37,12 @@ public final class ClusterDefinition {
                 + Serialization.asYaml(definition()).replaceFirst("^---\n", "");
     }
 
-    /** As an object. */
+    /** As an object that the caller may change. */
     public static CustomResourceDefinition definition() {
+        return Serialization.unmarshal(JSON, CustomResourceDefinition.class);
+    }
+
+    private static CustomResourceDefinition generate() {
         var output = new MemoryOutput();
         new CRDGenerator()
                 .customResourceClasses(OmniSqlCluster.class)
@@ -84,6 +91,7 @@ public final class ClusterDefinition {
         var role = at(schema, "spec", "roles").getItems().getSchema();
         simplify(role);
         at(role, "memberOf").getItems().getSchema().setMaxLength(63L);
+        completeSchemasAndQueries(at(schema, "spec"));
         at(schema, "spec", "storage", "storageClassName").setMaxLength(253L);
         at(schema, "spec", "scheduling", "tolerations").setMaxItems(32L);
         at(schema, "spec", "networkPolicy", "clients").setMaxItems(32L);
@@ -104,6 +112,23 @@ public final class ClusterDefinition {
             schema.setDefault(JsonNodeFactory.instance.objectNode());
         }
         schema.getProperties().values().forEach(ClusterDefinition::simplify);
+    }
+
+    private static void completeSchemasAndQueries(JSONSchemaProps spec) {
+        var queries = at(spec, "monitoring", "queries");
+        for (var list : List.of(at(spec, "schemas"), queries)) {
+            keyed(list, "name");
+            simplify(list.getItems().getSchema());
+        }
+        var labels = at(queries.getItems().getSchema(), "labels");
+        labels.setXKubernetesListType("set");
+        var label = labels.getItems().getSchema();
+        label.setMaxLength(63L);
+        label.setPattern("^[a-z][a-z0-9_]*$");
+        label.setXKubernetesValidations(List.of(new ValidationRuleBuilder()
+                .withRule("!(self in ['value', 'server'])")
+                .withMessage("a label must not have the name value or server")
+                .build()));
     }
 
     private static void keyed(JSONSchemaProps list, String key) {

@@ -137,6 +137,18 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, tls: {clientAuth: Sometimes}}                                 | Unsupported value
             {storage: {size: 1Gi}, tls: {certificateDays: 0}}                                    | greater than or equal to 1
             {storage: {size: 1Gi}, tls: {certificateDays: 90, authorityDays: 269}}               | at least three times
+            {storage: {size: 1Gi}, schemas: [{name: pg_mine}]}                                   | the name of a schema must not
+            {storage: {size: 1Gi}, schemas: [{name: omnisql}]}                                   | the name of a schema must not
+            {storage: {size: 1Gi}, schemas: [{name: shop, owner: 'a b'}]}                        | should match
+            {storage: {size: 1Gi}, roles: [{name: omnisql_metrics}]}                             | must not be one of OmniSQL's
+            {storage: {size: 1Gi}, pooler: {poolSize: 201}}                                      | less than or equal to 200
+            {storage: {size: 1Gi}, pooler: {enabled: true}, tls: {clientAuth: Required, clientAuthoritySecretName: c}} | no client certificate
+            {storage: {size: 1Gi}, fencedOrdinal: 3}                                             | must be less than replicas
+            {storage: {size: 1Gi}, postgresql: {version: '18.1'}}                                | minor version of PostgreSQL 17
+            {storage: {size: 1Gi}, postgresql: {version: '17.6'}, images: {postgres: mine}}      | set either
+            {storage: {size: 1Gi}, monitoring: {queries: [{name: a}]}}                           | Required value
+            {storage: {size: 1Gi}, monitoring: {queries: [{name: a, sql: b, labels: [value]}]}}  | a label must not
+            {storage: {size: 1Gi}, monitoring: {queries: [{name: a, sql: b, labels: ['c d']}]}}  | should match
             """)
     void refusesInvalidSpecsWithAReason(String spec, String message) {
         assertThatThrownBy(() -> apply("refused", spec)).hasMessageContaining(message);

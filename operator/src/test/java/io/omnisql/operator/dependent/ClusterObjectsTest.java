@@ -85,7 +85,8 @@ class ClusterObjectsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"one-node", "three-nodes", "five-nodes", "read-replicas", "client-certificates"})
+    @ValueSource(
+            strings = {"one-node", "three-nodes", "five-nodes", "read-replicas", "client-certificates", "application"})
     void createsTheExpectedObjectsOfTheSamples(String sample) {
         var objects = ClusterObjects.of(desired(SampleCluster.of(sample + ".yaml"), false));
 
@@ -318,5 +319,35 @@ class ClusterObjectsTest {
         var desired = desired(SampleCluster.of("one-node.yaml"), true);
 
         assertThat(desired.credentials().toString()).doesNotContain("owners-password", "admins-token", "peers-secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ":dev", "@sha256:0a", ":dev@sha256:0a"})
+    void versionOfPostgresReplacesTagAndDigestOfTheImage(String ending) {
+        var cluster = SampleCluster.ofYaml("""
+                apiVersion: omnisql.io/v1alpha1
+                kind: OmniSqlCluster
+                metadata: {name: orders}
+                spec: {storage: {size: 2Gi}, postgresql: {version: '17.6'}}
+                """);
+        var images = new ReleaseImages("node", "localhost:5000/postgres" + ending);
+        var desired =
+                new DesiredState(cluster, images, 3, "2Gi", 3, true, new Credentials("a", "b", "c"), null, null, null);
+
+        assertThat(NodePod.template(desired).getSpec().getInitContainers())
+                .extracting(container -> container.getImage())
+                .containsOnly("localhost:5000/postgres:17.6");
+    }
+
+    @Test
+    void sidecarsWithAPortCannotReachSocketOrFilesOfPostgres() {
+        var pod = NodePod.template(desired(SampleCluster.of("application.yaml"), true))
+                .getSpec();
+
+        assertThat(pod.getInitContainers().stream()
+                        .filter(container -> !container.getPorts().isEmpty())
+                        .flatMap(container -> container.getVolumeMounts().stream())
+                        .map(mount -> mount.getName()))
+                .containsOnly("pooler", "queries", "certificate");
     }
 }

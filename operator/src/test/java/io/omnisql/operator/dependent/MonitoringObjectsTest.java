@@ -52,7 +52,8 @@ class MonitoringObjectsTest {
     @Test
     void createsPodMonitorAndAlertRules() {
         var desired = desired(
-                "monitoring: {podMonitor: {enabled: true, labels: {release: prometheus}}, prometheusRule: {enabled: true}}");
+                "monitoring: {podMonitor: {enabled: true, labels: {release: prometheus}}, prometheusRule: {enabled: true},"
+                        + " queries: [{name: one, sql: SELECT 1 AS value}]}");
 
         String yaml = MonitoringObjects.of(desired).stream()
                 .map(Serialization::asYaml)

@@ -1,0 +1,832 @@
+---
+apiVersion: "v1"
+kind: "ServiceAccount"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+automountServiceAccountToken: false
+---
+apiVersion: "v1"
+kind: "Secret"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-app"
+  namespace: "demo"
+data:
+  ca.crt: "YXV0aG9yaXRpZXM="
+  dbname: "b21uaXNxbA=="
+  host: "b3JkZXJzLmRlbW8uc3Zj"
+  jdbc-uri: "amRiYzpwb3N0Z3Jlc3FsOi8vb3JkZXJzLmRlbW8uc3ZjOjU0MzIvb21uaXNxbD91c2VyPWFwcCZwYXNzd29yZD1vd25lcnMtcGFzc3dvcmQmc3NsbW9kZT12ZXJpZnktZnVsbCZzc2xyb290Y2VydD0vZXRjL29tbmlzcWwvY2EuY3J0"
+  password: "b3duZXJzLXBhc3N3b3Jk"
+  pooler-jdbc-uri: "amRiYzpwb3N0Z3Jlc3FsOi8vb3JkZXJzLmRlbW8uc3ZjOjY0MzIvb21uaXNxbD91c2VyPWFwcCZwYXNzd29yZD1vd25lcnMtcGFzc3dvcmQmc3NsbW9kZT12ZXJpZnktZnVsbCZzc2xyb290Y2VydD0vZXRjL29tbmlzcWwvY2EuY3J0"
+  pooler-uri: "cG9zdGdyZXNxbDovL2FwcDpvd25lcnMtcGFzc3dvcmRAb3JkZXJzLmRlbW8uc3ZjOjY0MzIvb21uaXNxbD9zc2xtb2RlPXZlcmlmeS1mdWxsJnNzbHJvb3RjZXJ0PS9ldGMvb21uaXNxbC9jYS5jcnQ="
+  port: "NTQzMg=="
+  ro-jdbc-uri: "amRiYzpwb3N0Z3Jlc3FsOi8vb3JkZXJzLXJvLmRlbW8uc3ZjOjU0MzIvb21uaXNxbD91c2VyPWFwcCZwYXNzd29yZD1vd25lcnMtcGFzc3dvcmQmc3NsbW9kZT12ZXJpZnktZnVsbCZzc2xyb290Y2VydD0vZXRjL29tbmlzcWwvY2EuY3J0Jm9wdGlvbnM9LWMlMjBvbW5pc3FsLnJlYWRfbGV2ZWwlM0Rsb2NhbA=="
+  ro-uri: "cG9zdGdyZXNxbDovL2FwcDpvd25lcnMtcGFzc3dvcmRAb3JkZXJzLXJvLmRlbW8uc3ZjOjU0MzIvb21uaXNxbD9zc2xtb2RlPXZlcmlmeS1mdWxsJnNzbHJvb3RjZXJ0PS9ldGMvb21uaXNxbC9jYS5jcnQmb3B0aW9ucz0tYyUyMG9tbmlzcWwucmVhZF9sZXZlbCUzRGxvY2Fs"
+  uri: "cG9zdGdyZXNxbDovL2FwcDpvd25lcnMtcGFzc3dvcmRAb3JkZXJzLmRlbW8uc3ZjOjU0MzIvb21uaXNxbD9zc2xtb2RlPXZlcmlmeS1mdWxsJnNzbHJvb3RjZXJ0PS9ldGMvb21uaXNxbC9jYS5jcnQ="
+  username: "YXBw"
+type: "Opaque"
+---
+apiVersion: "v1"
+kind: "Secret"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-admin-token"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+data:
+  token: "YWRtaW5zLXRva2Vu"
+type: "Opaque"
+---
+apiVersion: "v1"
+kind: "Secret"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-queries"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+data:
+  queries.yaml: "eyJvbW5pc3FsX3F1ZXJ5X2ludm9pY2VzIjp7InF1ZXJ5IjoiU0VMRUNUIGNvYWxlc2NlKGxlZnQocS5cInN0YXRlXCI6OnRleHQsIDEwMCksICcnKSBBUyBcInN0YXRlXCIsIHN1bShxLnZhbHVlOjpmbG9hdDgpIEFTIHZhbHVlIEZST00gKFNFTEVDVCBzdGF0ZSwgY291bnQoKikgQVMgdmFsdWUgRlJPTSBzYWxlcy5pbnZvaWNlIEdST1VQIEJZIHN0YXRlXG4pIEFTIHEgR1JPVVAgQlkgMSBPUkRFUiBCWSAxIExJTUlUIDIwMCIsIm1ldHJpY3MiOlt7InN0YXRlIjp7InVzYWdlIjoiTEFCRUwifX0seyJ2YWx1ZSI6eyJ1c2FnZSI6IkdBVUdFIiwiZGVzY3JpcHRpb24iOiJSZXN1bHQgb2YgdGhlIHF1ZXJ5IGludm9pY2VzIn19XX19"
+  role-password: "MTM3OWZjY2Y3ZGQxZGJkMzljMWU4NDFiZTRjNTZmNjljZGE2ZjZkYjAzNDU0YzFlZmEwYmExMzY2YWI1YjliZA=="
+  scrape-password: "NTdmYWIyZWVjN2Q2YTg1NjgwOTI4ZGFlNDExN2I3MWMyNmNkZWRhMjRjZGRhZmM5Mjg4YWJlNzQ3NjcyZTViYg=="
+  scrape-username: "cHJvbWV0aGV1cw=="
+  web.yaml: "eyJiYXNpY19hdXRoX3VzZXJzIjp7InByb21ldGhldXMiOiIkMnkkMDQkUDNELmQuaFN3UmhHZE0xUFQ4em01T293aG1BTUZEZVg2bUE5ODRJMDZUcm1KbDVySnRtZFMifSwidGxzX3NlcnZlcl9jb25maWciOnsiY2VydF9maWxlIjoiL2V0Yy9vbW5pc3FsLXNlY3JldHMvdGxzL3Rscy5jcnQiLCJrZXlfZmlsZSI6Ii9ldGMvb21uaXNxbC1zZWNyZXRzL3Rscy90bHMua2V5In19"
+type: "Opaque"
+---
+apiVersion: "v1"
+kind: "Secret"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-ca"
+  namespace: "demo"
+data:
+  tls.crt: "YXV0aG9yaXR5"
+  tls.key: "YXV0aG9yaXR5cy1rZXk="
+type: "kubernetes.io/tls"
+---
+apiVersion: "v1"
+kind: "Secret"
+metadata:
+  annotations:
+    omnisql.io/trusted-since: "2026-01-01T00:00:00Z"
+    omnisql.io/certificate-since: "2026-01-01T00:00:00Z"
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-tls"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+data:
+  ca.crt: "YXV0aG9yaXRpZXM="
+  tls.crt: "Y2VydGlmaWNhdGU="
+  tls.key: "Y2VydGlmaWNhdGVzLWtleQ=="
+type: "kubernetes.io/tls"
+---
+apiVersion: "v1"
+kind: "ConfigMap"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-settings"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+data:
+  node.properties: |
+    omnisql.bootstrap.members=orders-0.orders-peers.demo.svc:7000,orders-1.orders-peers.demo.svc:7000,orders-2.orders-peers.demo.svc:7000
+    omnisql.bootstrap.nonce=6f1c2a5e-0000-4000-8000-000000000001/3
+    omnisql.bootstrap.role=app
+    omnisql.peer.tls-configuration-name=cluster
+    omnisql.sql.default-read-level=leader
+    omnisql.sql.tls-configuration-name=cluster
+    omnisql.sql.tls-required=true
+    omnisql.timing.election-timeout-ticks=10
+    quarkus.http.insecure-requests=disabled
+    quarkus.http.ssl-port=8080
+    quarkus.http.tls-configuration-name=cluster
+    quarkus.management.tls-configuration-name=cluster
+    quarkus.tls.cluster.key-store.pem.0.cert=/etc/omnisql-secrets/tls/tls.crt
+    quarkus.tls.cluster.key-store.pem.0.key=/etc/omnisql-secrets/tls/tls.key
+    quarkus.tls.cluster.reload-period=30s
+    quarkus.tls.cluster.trust-store.pem.certs=/etc/omnisql-secrets/tls/ca.crt
+---
+apiVersion: "v1"
+kind: "Service"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-peers"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+spec:
+  clusterIP: "None"
+  ports:
+  - name: "peer"
+    port: 7000
+    protocol: "TCP"
+    targetPort: "peer"
+  - name: "admin"
+    port: 9000
+    protocol: "TCP"
+    targetPort: "admin"
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/name: "omnisql"
+  type: "ClusterIP"
+---
+apiVersion: "v1"
+kind: "Service"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+spec:
+  ports:
+  - name: "sql"
+    port: 5432
+    protocol: "TCP"
+    targetPort: "sql"
+  - name: "http"
+    port: 8080
+    protocol: "TCP"
+    targetPort: "http"
+  - name: "pooler"
+    port: 6432
+    protocol: "TCP"
+    targetPort: "pooler"
+  selector:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/name: "omnisql"
+  type: "ClusterIP"
+---
+apiVersion: "v1"
+kind: "Service"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-rw"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+spec:
+  ports:
+  - name: "sql"
+    port: 5432
+    protocol: "TCP"
+    targetPort: "sql"
+  - name: "pooler"
+    port: 6432
+    protocol: "TCP"
+    targetPort: "pooler"
+  selector:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/name: "omnisql"
+  type: "ClusterIP"
+---
+apiVersion: "v1"
+kind: "Service"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-ro"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+spec:
+  ports:
+  - name: "sql"
+    port: 5432
+    protocol: "TCP"
+    targetPort: "sql"
+  - name: "pooler"
+    port: 6432
+    protocol: "TCP"
+    targetPort: "pooler"
+  selector:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/name: "omnisql"
+  trafficDistribution: "PreferClose"
+  type: "ClusterIP"
+---
+apiVersion: "policy/v1"
+kind: "PodDisruptionBudget"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: "node"
+      app.kubernetes.io/instance: "orders"
+      app.kubernetes.io/name: "omnisql"
+  unhealthyPodEvictionPolicy: "AlwaysAllow"
+---
+apiVersion: "networking.k8s.io/v1"
+kind: "NetworkPolicy"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-nodes"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+spec:
+  egress:
+  - ports:
+    - port: 7000
+      protocol: "TCP"
+    to:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/instance: "orders"
+          app.kubernetes.io/name: "omnisql"
+  - ports:
+    - port: 53
+      protocol: "UDP"
+    - port: 53
+      protocol: "TCP"
+  ingress:
+  - from:
+    - podSelector:
+        matchLabels:
+          app.kubernetes.io/instance: "orders"
+          app.kubernetes.io/name: "omnisql"
+    ports:
+    - port: 7000
+      protocol: "TCP"
+  - from:
+    - namespaceSelector: {}
+      podSelector:
+        matchLabels:
+          app.kubernetes.io/name: "omnisql-operator"
+    ports:
+    - port: 9000
+      protocol: "TCP"
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/instance: "orders"
+      app.kubernetes.io/name: "omnisql"
+  policyTypes:
+  - "Ingress"
+  - "Egress"
+---
+apiVersion: "networking.k8s.io/v1"
+kind: "NetworkPolicy"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders-clients"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+spec:
+  ingress:
+  - from:
+    - podSelector: {}
+    ports:
+    - port: 5432
+      protocol: "TCP"
+    - port: 8080
+      protocol: "TCP"
+    - port: 6432
+      protocol: "TCP"
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/instance: "orders"
+      app.kubernetes.io/name: "omnisql"
+  policyTypes:
+  - "Ingress"
+---
+apiVersion: "apps/v1"
+kind: "StatefulSet"
+metadata:
+  labels:
+    app.kubernetes.io/component: "node"
+    app.kubernetes.io/instance: "orders"
+    app.kubernetes.io/managed-by: "omnisql-operator"
+    app.kubernetes.io/name: "omnisql"
+  name: "orders"
+  namespace: "demo"
+  ownerReferences:
+  - apiVersion: "omnisql.io/v1alpha1"
+    kind: "OmniSqlCluster"
+    blockOwnerDeletion: true
+    controller: true
+    name: "orders"
+    uid: "6f1c2a5e-0000-4000-8000-000000000001"
+spec:
+  persistentVolumeClaimRetentionPolicy:
+    whenDeleted: "Retain"
+    whenScaled: "Retain"
+  podManagementPolicy: "Parallel"
+  replicas: 3
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: "node"
+      app.kubernetes.io/instance: "orders"
+      app.kubernetes.io/name: "omnisql"
+  serviceName: "orders-peers"
+  template:
+    metadata:
+      annotations:
+        omnisql.io/settings: "20ec64f768d9cbdb"
+        omnisql.io/founders: "3"
+      labels:
+        app.kubernetes.io/component: "node"
+        app.kubernetes.io/instance: "orders"
+        app.kubernetes.io/managed-by: "omnisql-operator"
+        app.kubernetes.io/name: "omnisql"
+    spec:
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app.kubernetes.io/component: "node"
+                  app.kubernetes.io/instance: "orders"
+                  app.kubernetes.io/name: "omnisql"
+              topologyKey: "kubernetes.io/hostname"
+            weight: 100
+      automountServiceAccountToken: false
+      containers:
+      - env:
+        - name: "POD_NAME"
+          valueFrom:
+            fieldRef:
+              apiVersion: "v1"
+              fieldPath: "metadata.name"
+        - name: "SMALLRYE_CONFIG_LOCATIONS"
+          value: "/etc/omnisql/node.properties"
+        - name: "OMNISQL_PEER_ADDRESS"
+          value: "$(POD_NAME).orders-peers.demo.svc:7000"
+        - name: "OMNISQL_INSECURE"
+          value: "false"
+        - name: "OMNISQL_SQL_HOST"
+          value: "0.0.0.0"
+        - name: "OMNISQL_HTTP_HOST"
+          value: "0.0.0.0"
+        - name: "OMNISQL_PEER_HOST"
+          value: "0.0.0.0"
+        - name: "OMNISQL_ADMIN_HOST"
+          value: "0.0.0.0"
+        - name: "OMNISQL_ADMIN_PORT"
+          value: "9000"
+        - name: "OMNISQL_ADMIN_TOKEN_FILE"
+          value: "/etc/omnisql-secrets/admin/token"
+        - name: "OMNISQL_BOOTSTRAP_PASSWORD_FILE"
+          value: "/etc/omnisql-secrets/app/password"
+        - name: "PGUSER"
+          value: "app"
+        - name: "OMNISQL_NODE_STOP_DELAY"
+          value: "5s"
+        - name: "OMNISQL_LOGGING_JSON"
+          value: "true"
+        - name: "QUARKUS_LOG_LEVEL"
+          value: "INFO"
+        image: "omnisql/node:dev"
+        imagePullPolicy: "IfNotPresent"
+        livenessProbe:
+          failureThreshold: 6
+          httpGet:
+            path: "/q/health/live"
+            port: "admin"
+            scheme: "HTTPS"
+          periodSeconds: 10
+          timeoutSeconds: 5
+        name: "node"
+        ports:
+        - containerPort: 5432
+          name: "sql"
+          protocol: "TCP"
+        - containerPort: 8080
+          name: "http"
+          protocol: "TCP"
+        - containerPort: 7000
+          name: "peer"
+          protocol: "TCP"
+        - containerPort: 9000
+          name: "admin"
+          protocol: "TCP"
+        readinessProbe:
+          failureThreshold: 2
+          httpGet:
+            path: "/q/health/ready"
+            port: "admin"
+            scheme: "HTTPS"
+          periodSeconds: 2
+          timeoutSeconds: 3
+        resources:
+          limits:
+            memory: "640Mi"
+          requests:
+            cpu: "100m"
+            memory: "640Mi"
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - "ALL"
+          readOnlyRootFilesystem: true
+        startupProbe:
+          failureThreshold: 150
+          httpGet:
+            path: "/q/health/live"
+            port: "admin"
+            scheme: "HTTPS"
+          periodSeconds: 2
+          timeoutSeconds: 3
+        volumeMounts:
+        - mountPath: "/var/lib/omnisql"
+          name: "data"
+        - mountPath: "/run/omnisql"
+          name: "run"
+        - mountPath: "/tmp"
+          name: "tmp"
+        - mountPath: "/etc/omnisql"
+          name: "settings"
+          readOnly: true
+        - mountPath: "/etc/omnisql-secrets/app"
+          name: "app-password"
+          readOnly: true
+        - mountPath: "/etc/omnisql-secrets/admin"
+          name: "admin-token"
+          readOnly: true
+        - mountPath: "/etc/omnisql-secrets/tls"
+          name: "certificate"
+          readOnly: true
+      enableServiceLinks: false
+      initContainers:
+      - command:
+        - "bash"
+        - "-c"
+        - "trap 'exit 1' TERM; while grep -qsxF \"$HOSTNAME\" /etc/omnisql/fenced-pod;\
+          \ do sleep 1; done"
+        image: "omnisql/postgres:dev"
+        imagePullPolicy: "IfNotPresent"
+        name: "fence"
+        resources:
+          limits:
+            memory: "640Mi"
+          requests:
+            cpu: "100m"
+            memory: "640Mi"
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - "ALL"
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - mountPath: "/var/lib/omnisql"
+          name: "data"
+          readOnly: true
+        - mountPath: "/etc/omnisql"
+          name: "settings"
+          readOnly: true
+      - env:
+        - name: "PGHOST"
+          value: "/run/omnisql/socket"
+        - name: "PGUSER"
+          value: "omnisql_system"
+        - name: "PGDATABASE"
+          value: "omnisql"
+        - name: "PGOPTIONS"
+          value: "-c default_transaction_read_only=on"
+        image: "omnisql/postgres:dev"
+        imagePullPolicy: "IfNotPresent"
+        name: "postgres"
+        resources:
+          limits:
+            memory: "640Mi"
+          requests:
+            cpu: "100m"
+            memory: "640Mi"
+        restartPolicy: "Always"
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - "ALL"
+          readOnlyRootFilesystem: true
+        startupProbe:
+          exec:
+            command:
+            - "test"
+            - "-s"
+            - "/run/omnisql/control/state"
+          failureThreshold: 300
+          periodSeconds: 1
+        volumeMounts:
+        - mountPath: "/var/lib/omnisql"
+          name: "data"
+        - mountPath: "/run/omnisql"
+          name: "run"
+        - mountPath: "/tmp"
+          name: "tmp"
+        - mountPath: "/dev/shm"
+          name: "shm"
+      - command:
+        - "/usr/local/bin/omnisql-pooler-roles"
+        image: "omnisql/postgres:dev"
+        imagePullPolicy: "IfNotPresent"
+        name: "pooler-roles"
+        resources:
+          limits:
+            memory: "64Mi"
+          requests:
+            cpu: "10m"
+            memory: "64Mi"
+        restartPolicy: "Always"
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - "ALL"
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - mountPath: "/run/omnisql"
+          name: "run"
+          readOnly: true
+        - mountPath: "/run/omnisql-pooler"
+          name: "pooler"
+      - command:
+        - "/usr/local/bin/omnisql-pooler"
+        env:
+        - name: "POOL_SIZE"
+          value: "5"
+        - name: "CLIENTS_MAX"
+          value: "1000"
+        - name: "TLS_FOLDER"
+          value: "/etc/omnisql-secrets/tls"
+        image: "omnisql/postgres:dev"
+        imagePullPolicy: "IfNotPresent"
+        name: "pooler"
+        ports:
+        - containerPort: 6432
+          name: "pooler"
+          protocol: "TCP"
+        resources:
+          limits:
+            memory: "126Mi"
+          requests:
+            cpu: "10m"
+            memory: "126Mi"
+        restartPolicy: "Always"
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - "ALL"
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - mountPath: "/run/omnisql-pooler"
+          name: "pooler"
+        - mountPath: "/etc/omnisql-secrets/tls"
+          name: "certificate"
+          readOnly: true
+      - command:
+        - "/usr/local/bin/omnisql-queries"
+        env:
+        - name: "DATA_SOURCE_USER"
+          value: "omnisql_metrics"
+        - name: "PGSSLMODE"
+          value: "require"
+        image: "omnisql/postgres:dev"
+        imagePullPolicy: "IfNotPresent"
+        name: "queries"
+        ports:
+        - containerPort: 9187
+          name: "queries"
+          protocol: "TCP"
+        resources:
+          limits:
+            memory: "128Mi"
+          requests:
+            cpu: "10m"
+            memory: "128Mi"
+        restartPolicy: "Always"
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities:
+            drop:
+            - "ALL"
+          readOnlyRootFilesystem: true
+        volumeMounts:
+        - mountPath: "/etc/omnisql-secrets/queries"
+          name: "queries"
+          readOnly: true
+        - mountPath: "/etc/omnisql-secrets/tls"
+          name: "certificate"
+          readOnly: true
+      securityContext:
+        fsGroup: 10001
+        fsGroupChangePolicy: "OnRootMismatch"
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: "RuntimeDefault"
+      serviceAccountName: "orders"
+      terminationGracePeriodSeconds: 120
+      topologySpreadConstraints:
+      - labelSelector:
+          matchLabels:
+            app.kubernetes.io/component: "node"
+            app.kubernetes.io/instance: "orders"
+            app.kubernetes.io/name: "omnisql"
+        maxSkew: 1
+        topologyKey: "topology.kubernetes.io/zone"
+        whenUnsatisfiable: "ScheduleAnyway"
+      volumes:
+      - emptyDir:
+          sizeLimit: "16Mi"
+        name: "run"
+      - emptyDir:
+          sizeLimit: "64Mi"
+        name: "tmp"
+      - emptyDir:
+          medium: "Memory"
+          sizeLimit: "128Mi"
+        name: "shm"
+      - configMap:
+          defaultMode: 292
+          name: "orders-settings"
+        name: "settings"
+      - name: "app-password"
+        secret:
+          defaultMode: 288
+          items:
+          - key: "password"
+            path: "password"
+          secretName: "orders-app"
+      - name: "admin-token"
+        secret:
+          defaultMode: 288
+          items:
+          - key: "token"
+            path: "token"
+          secretName: "orders-admin-token"
+      - name: "certificate"
+        secret:
+          defaultMode: 288
+          items:
+          - key: "tls.crt"
+            path: "tls.crt"
+          - key: "tls.key"
+            path: "tls.key"
+          - key: "ca.crt"
+            path: "ca.crt"
+          secretName: "orders-tls"
+      - emptyDir:
+          medium: "Memory"
+          sizeLimit: "16Mi"
+        name: "pooler"
+      - name: "queries"
+        secret:
+          defaultMode: 288
+          optional: true
+          secretName: "orders-queries"
+  updateStrategy:
+    type: "OnDelete"
+  volumeClaimTemplates:
+  - apiVersion: "v1"
+    kind: "PersistentVolumeClaim"
+    metadata:
+      labels:
+        app.kubernetes.io/component: "node"
+        app.kubernetes.io/instance: "orders"
+        app.kubernetes.io/managed-by: "omnisql-operator"
+        app.kubernetes.io/name: "omnisql"
+      name: "data"
+    spec:
+      accessModes:
+      - "ReadWriteOnce"
+      resources:
+        requests:
+          storage: "2Gi"
