@@ -76,7 +76,7 @@ public final class ClusterEvents {
             case CertificateStep.Keep keep -> {}
             case CertificateStep.Lack lack -> {} // The condition reports it.
             case CertificateStep.Begin begin -> normal(cluster, "CertificateIssued", step.why());
-            case CertificateStep.IssueAuthority draw -> normal(cluster, "AuthorityRenewed", step.why());
+            case CertificateStep.IssueAuthority issue -> normal(cluster, "AuthorityRenewed", step.why());
             case CertificateStep.Trust trust -> normal(cluster, "AuthorityTrusted", step.why());
             case CertificateStep.ChangeCertificate change -> normal(cluster, "CertificateRenewed", step.why());
             case CertificateStep.Distrust distrust -> normal(cluster, "AuthorityDistrusted", step.why());
@@ -98,6 +98,8 @@ public final class ClusterEvents {
         Optional.ofNullable(change.isNewlyFalse("Monitored"))
                 .ifPresent(condition -> warning(cluster, condition.reason(), condition.message()));
         Optional.ofNullable(change.isNewlyFalse(Condition.ROLES_READY))
+                .ifPresent(condition -> warning(cluster, condition.reason(), condition.message()));
+        Optional.ofNullable(change.isNewlyFalse(Condition.SCHEMAS_READY))
                 .ifPresent(condition -> warning(cluster, condition.reason(), condition.message()));
         Optional.ofNullable(change.becameTrue(Condition.NEW_CLUSTER_FORCED))
                 .ifPresent(condition -> normal(cluster, "NewClusterForced", condition.message()));
