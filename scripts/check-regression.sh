@@ -39,6 +39,10 @@ run() {
   "$root/scripts/regression.py" run "$sources" "$results/$1" "$2" "${names[@]}"
 }
 
+cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
+# The plain server uses the programs of the nodes, because the results depend on the minor version.
+PATH=$(dirname "$(cut -d ' ' -f 1 "$work/cluster/node-1/postgresql/pgdata/postmaster.opts")"):$PATH
+
 # The role has the same rights as the first role of a cluster.
 start_plain_postgresql "$work" 5432
 psql -X -q -v ON_ERROR_STOP=1 -h "$work" -U postgres postgres <<'SQL'
@@ -49,7 +53,6 @@ GRANT CREATE ON DATABASE omnisql TO app;
 ALTER SCHEMA public OWNER TO app;
 SQL
 run plain "postgresql:///omnisql?host=$work&user=app"
-cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
 run leader "$(cluster url 1)"
 cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
 run follower "$(cluster url 2)"
@@ -59,4 +62,4 @@ for node in 1 2 3; do
     exit 1
   fi
 done
-"$root/scripts/regression.py" compare "$results"
+"$root/scripts/regression.py" compare "$sources" "$results"

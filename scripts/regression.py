@@ -7,6 +7,7 @@ import pathlib
 import re
 import subprocess
 import sys
+import time
 
 SECONDS_MAX = 120
 # They concern the server's files, need a superuser throughout, or print statistics.
@@ -25,6 +26,15 @@ def schedule(sources):
     return [name for name in names if name not in LEFT_OUT]
 
 
+def await_server(url):
+    """A script of a newer minor version may crash the server with the defect that it tests."""
+    deadline = time.monotonic() + SECONDS_MAX
+    while subprocess.run(["psql", "-X", "-c", "SELECT", url], capture_output=True).returncode != 0:
+        if time.monotonic() > deadline:
+            sys.exit("regression.py: the server does not answer")
+        time.sleep(0.2)
+
+
 def run(sources, results, url, names):
     results.mkdir(parents=True)
     settings = {
@@ -38,6 +48,7 @@ def run(sources, results, url, names):
         "PGOPTIONS": "-c intervalstyle=postgres_verbose",
     }
     for name in ["test_setup", *names] if names else schedule(sources):
+        await_server(url)
         text = (sources / "sql" / f"{name}.sql").read_text(errors="replace")
         text = LOAD.sub(lambda load: f"\\copy {load[2]} FROM '{sources}{load[1]}'{load[3]}", text)
         if name == "test_setup":
@@ -54,17 +65,26 @@ def lines(file):
     return NUMBERS.sub("N", file.read_text(errors="replace")).splitlines()
 
 
-def compare(results):
-    for where in ["leader", "follower"]:
-        different = []
-        outputs = sorted((results / "plain").glob("*.out"))
+def is_expected(sources, output):
+    """Whether PostgreSQL's own test would pass. Many scripts need a superuser for that."""
+    expected = sources / "expected"
+    return any(lines(file) == lines(output) for file in [expected / output.name, *expected.glob(f"{output.stem}_[0-9].out")])
+
+
+def compare(sources, results):
+    outputs = sorted((results / "plain").glob("*.out"))
+    passing = {plain.stem for plain in outputs if is_expected(sources, plain)}
+    for where in [name for name in ["leader", "follower"] if (results / name).is_dir()]:
+        different = set()
         for plain in outputs:
             difference = list(difflib.unified_diff(lines(plain), lines(results / where / plain.name), "PostgreSQL", where, n=3, lineterm=""))
             if difference:
-                different.append(plain.stem)
+                different.add(plain.stem)
                 (results / where / f"{plain.stem}.diff").write_text("\n".join(difference) + "\n")
-        print(f"{where}: {len(outputs) - len(different)} of {len(outputs)} scripts print the same as on PostgreSQL")
-        print(f"  different: {' '.join(different)}")
+        print(f"{where}: {len(passing - different)} of the {len(passing)} scripts pass that pass on PostgreSQL with the same rights")
+        print("  failed:", *sorted(passing & different))
+        print(f"{where}: {len(outputs) - len(different)} of all {len(outputs)} scripts print the same as on PostgreSQL")
+        print("  also different:", *sorted(different - passing))
     print(f"The differences are in {results}/*/*.diff")
 
 
@@ -72,4 +92,4 @@ if __name__ == "__main__":
     if sys.argv[1] == "run":
         run(pathlib.Path(sys.argv[2]), pathlib.Path(sys.argv[3]), sys.argv[4], sys.argv[5:])
     else:
-        compare(pathlib.Path(sys.argv[2]))
+        compare(pathlib.Path(sys.argv[2]), pathlib.Path(sys.argv[3]))
