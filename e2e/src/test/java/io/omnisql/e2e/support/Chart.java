@@ -38,7 +38,7 @@ public final class Chart implements AutoCloseable {
         Assumptions.assumeTrue(found, "there is no Helm");
     }
 
-    private static String helm() {
+    static String helm() {
         return Images.environment("HELM", "helm");
     }
 

@@ -42,6 +42,8 @@ public final class Installation implements AutoCloseable {
     private static final int SQL_PORT = 5432;
     private static final int HTTP_PORT = 8080;
     private static final int ADMIN_PORT = 9000;
+    private static final int POOLER_PORT = 6432;
+    private static final int QUERIES_PORT = 9187;
 
     private final KubernetesClient client;
     private final Images images;
@@ -174,7 +176,11 @@ public final class Installation implements AutoCloseable {
 
     /** Returns the serial number of the certificate that the SQL port of this pod serves. */
     public String serialNumber(String pod) throws IOException {
-        try (LocalPortForward port = forward(pod, SQL_PORT)) {
+        return serialNumber(pod, SQL_PORT);
+    }
+
+    private String serialNumber(String pod, int portNumber) throws IOException {
+        try (LocalPortForward port = forward(pod, portNumber)) {
             return ServedCertificate.at(port.getLocalPort(), trust())
                     .getSerialNumber()
                     .toString(16);
@@ -226,6 +232,27 @@ public final class Installation implements AutoCloseable {
         return SqlSession.open(forward(pod, SQL_PORT), connection("password"), authorities());
     }
 
+    /** Opens a session through the PgBouncer of one pod. */
+    public SqlSession connectToPooler(String pod) throws SQLException {
+        return SqlSession.open(forward(pod, POOLER_PORT), connection("password"), authorities());
+    }
+
+    /** Returns the metrics from the queries of the spec, as Prometheus reads them. */
+    public String queryMetrics(String pod) throws IOException, InterruptedException {
+        String name = sample.cluster() + "-queries";
+        return queryMetrics(pod, secret(name, "scrape-username") + ":" + secret(name, "scrape-password"));
+    }
+
+    /** Requests these metrics with USER:PASSWORD. */
+    public String queryMetrics(String pod, String login) throws IOException, InterruptedException {
+        return at(pod, QUERIES_PORT, node -> node.metrics(login));
+    }
+
+    /** Returns the serial number of the certificate that the PgBouncer of this pod serves. */
+    public String poolerSerialNumber(String pod) throws IOException {
+        return serialNumber(pod, POOLER_PORT);
+    }
+
     /** Opens a session with a client certificate. */
     public SqlSession connect(String pod, ClientAuthority authority) throws SQLException {
         var certificate = new Properties();
@@ -262,7 +289,7 @@ public final class Installation implements AutoCloseable {
     }
 
     /** Returns one value of the connection Secret. */
-    private String connection(String key) {
+    public String connection(String key) {
         return secret(sample.cluster() + "-app", key);
     }
 
@@ -302,7 +329,7 @@ public final class Installation implements AutoCloseable {
                     .append(' ')
                     .append(pod.getStatus().getPhase())
                     .append('\n');
-            for (String container : List.of("postgres", "node")) {
+            for (String container : NodePods.runningContainers(pod)) {
                 description.append(client.pods()
                         .inNamespace(namespace)
                         .withName(name)
@@ -334,11 +361,14 @@ public final class Installation implements AutoCloseable {
                 .toList();
     }
 
-    /** Deletes the namespace and its objects. */
+    /** Deletes the namespace and waits until its pods are gone. Kubernetes removes the empty namespace up to a minute later. */
     @Override
     public void close() {
-        var all = client.namespaces().withName(namespace);
-        all.delete();
-        all.waitUntilCondition(Objects::isNull, GONE_MAX.toSeconds(), TimeUnit.SECONDS);
+        client.namespaces().withName(namespace).delete();
+        Awaitility.await()
+                .atMost(GONE_MAX)
+                .pollInterval(Duration.ofMillis(500))
+                .until(() ->
+                        client.pods().inNamespace(namespace).list().getItems().isEmpty());
     }
 }

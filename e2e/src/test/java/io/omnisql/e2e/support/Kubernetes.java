@@ -109,6 +109,11 @@ public final class Kubernetes implements AutoCloseable {
         return next;
     }
 
+    /** Copies images of the local Docker engine to the machines. */
+    void load(List<String> names) throws IOException, InterruptedException {
+        importImages(container, names);
+    }
+
     Machines machines() {
         return new Machines(client);
     }

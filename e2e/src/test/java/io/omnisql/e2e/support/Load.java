@@ -23,9 +23,10 @@ public final class Load {
      *
      * @param tried all sent rows; each was sent once
      * @param acknowledged the acknowledged rows
+     * @param errors the lines of all error messages
      * @param longestGapMillis between two acknowledgements of one writer
      */
-    public record Outcome(Set<String> tried, Set<String> acknowledged, long longestGapMillis) {}
+    public record Outcome(Set<String> tried, Set<String> acknowledged, Set<String> errors, long longestGapMillis) {}
 
     /** Waits until this number of further writes is acknowledged. */
     public void awaitProgress(int more) {
@@ -51,6 +52,7 @@ public final class Load {
         return new Outcome(
                 values(lines, "try"),
                 values(lines, "ok"),
+                values(lines, "failed"),
                 values(lines, "gap").stream().mapToLong(Long::parseLong).max().orElse(0));
     }
 

@@ -6,7 +6,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -31,6 +33,13 @@ final class NodeClient implements AutoCloseable {
             throw new IOException("No " + field + " in " + body);
         }
         return found.group(1);
+    }
+
+    /** Reads metrics with USER:PASSWORD. */
+    String metrics(String login) throws IOException, InterruptedException {
+        String encoded = Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
+        return answer(
+                request("/metrics").header("Authorization", "Basic " + encoded).build());
     }
 
     /** Sends a request to the admin API. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** The pods of the members or of the read replicas. */
@@ -84,6 +85,25 @@ public final class NodePods {
     /** Runs psql like {@code kubectl exec POD -c postgres -- psql}. */
     public PsqlPod psqlInPostgresContainer(String pod) {
         return new PsqlPod(client.pods().inNamespace(namespace).withName(pod).inContainer("postgres"));
+    }
+
+    /** Returns the names of the containers that run in a pod. */
+    public List<String> runningContainers(String pod) {
+        return runningContainers(pod(pod));
+    }
+
+    static List<String> runningContainers(Pod pod) {
+        return Stream.concat(
+                        pod.getStatus().getInitContainerStatuses().stream(),
+                        pod.getStatus().getContainerStatuses().stream())
+                .filter(container -> container.getState().getRunning() != null)
+                .map(container -> container.getName())
+                .toList();
+    }
+
+    /** Runs a command in a container and returns its output. */
+    public String exec(String pod, String container, String... command) {
+        return new PsqlPod(client.pods().inNamespace(namespace).withName(pod).inContainer(container)).run(command);
     }
 
     /** Deletes a pod with this grace period. */

@@ -48,6 +48,11 @@ public final class OnKubernetes implements BeforeAllCallback, AfterTestExecution
         return Installation.of(kubernetes(), Sample.THREE_NODES);
     }
 
+    /** Installs the sample with a schema, PgBouncer and a query in a new namespace. The caller closes the installation. */
+    public Installation installApplication() throws IOException {
+        return Installation.of(kubernetes(), Sample.APPLICATION);
+    }
+
     /** Installs one node in a new namespace. The caller closes the installation. */
     public Installation installOneNode() throws IOException {
         return Installation.of(kubernetes(), Sample.ONE_NODE);
@@ -68,13 +73,23 @@ public final class OnKubernetes implements BeforeAllCallback, AfterTestExecution
      * the test if this is not possible.
      */
     public Chart installChart() throws IOException, InterruptedException {
+        prepareAnotherOperator();
+        return Chart.install(kubernetes());
+    }
+
+    /** Removes the operator, so that the commands of docs/operations.md can install it. The caller closes the guide. */
+    public Guide openGuide() throws IOException, InterruptedException {
+        prepareAnotherOperator();
+        return Guide.open(kubernetes());
+    }
+
+    private void prepareAnotherOperator() {
         Chart.assumeHelm();
         kubernetes().operator().assumeOurs();
         var shared = store().remove(Shared.class, Shared.class);
         if (shared != null) {
             shared.close();
         }
-        return Chart.install(kubernetes());
     }
 
     /** Returns the shared installation with three ready nodes. Do not close it. */

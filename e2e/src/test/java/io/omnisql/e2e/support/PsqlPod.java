@@ -61,7 +61,8 @@ public final class PsqlPod {
         return new Load(this, writers);
     }
 
-    String run(String... command) {
+    /** Runs a command and returns its output. Throws {@link IllegalStateException} if it fails. */
+    public String run(String... command) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         try (ExecWatch exec = pod.writingOutput(out).writingError(err).exec(command)) {

@@ -10,7 +10,9 @@ enum Sample {
     ONE_NODE("one-node.yaml", "notes", 1),
 
     /** Tolerates the failure of one node. */
-    THREE_NODES("three-nodes.yaml", "orders", 3);
+    THREE_NODES("three-nodes.yaml", "orders", 3),
+    /** With a schema, PgBouncer and a metric from a query. */
+    APPLICATION("application.yaml", "orders", 3);
 
     private static final Path FOLDER = Path.of("..", "manifests", "samples");
 
