@@ -145,6 +145,10 @@ class ApplicationIT {
         psql.query("ALTER ROLE " + role + " NOLOGIN");
         eventually(() ->
                 assertThat(local.refusal(POOLER, user, "PGPASSWORD=second")).contains("authentication failed"));
+        // Drivers refuse an empty password, but a zero byte gives the same SCRAM key.
+        eventually(() -> assertThatThrownBy(
+                        () -> cluster.connectToPooler(POD, "a\" b", "\0").close())
+                .hasMessageContaining("SASL authentication failed"));
     }
 
     @Test

@@ -237,6 +237,13 @@ public final class Installation implements AutoCloseable {
         return SqlSession.open(forward(pod, POOLER_PORT), connection("password"), authorities());
     }
 
+    /** The same for another role. */
+    public SqlSession connectToPooler(String pod, String role, String password) throws SQLException {
+        var login = new Properties();
+        login.setProperty("user", role);
+        return SqlSession.open(forward(pod, POOLER_PORT), password, authorities(), login);
+    }
+
     /** Returns the metrics from the queries of the spec, as Prometheus reads them. */
     public String queryMetrics(String pod) throws IOException, InterruptedException {
         String name = sample.cluster() + "-queries";

@@ -33,7 +33,7 @@ public final class SqlSession implements AutoCloseable {
             throws SQLException {
         var properties = new Properties();
         properties.putAll(more);
-        properties.setProperty("user", "app");
+        properties.putIfAbsent("user", "app");
         properties.setProperty("password", password);
         properties.setProperty("socketTimeout", ANSWER_SECONDS_MAX);
         properties.setProperty("sslmode", "verify-full");

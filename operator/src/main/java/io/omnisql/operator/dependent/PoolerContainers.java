@@ -15,7 +15,7 @@ final class PoolerContainers {
     private static final String FOLDER = "/run/omnisql-pooler";
     private static final int BASE_MIB = 64;
 
-    /** A connection with TLS needs buffers of about 50 KiB. */
+    /** A connection with TLS needs buffers of about 50 KiB. The script omnisql-pooler limits the process to 16 MiB less. */
     private static final int CLIENTS_PER_MIB = 16;
 
     private PoolerContainers() {}
