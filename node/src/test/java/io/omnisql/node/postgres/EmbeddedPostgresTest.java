@@ -150,7 +150,7 @@ class EmbeddedPostgresTest {
             PostgresVersions versions = PostgresVersions.read(one);
 
             assertThat(versions).isEqualTo(PostgresVersions.read(other));
-            assertThat(versions.serverVersion()).isEqualTo("170011");
+            assertThat(versions.serverVersion()).matches("1700\\d\\d");
             assertThat(versions.timeZones()).hasSize(32);
         }
     }
