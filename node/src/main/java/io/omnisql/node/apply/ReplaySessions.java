@@ -50,21 +50,25 @@ final class ReplaySessions {
                     true);
         }
         ApplierSession session = sessions.of(role, ledger);
+        ChangeReplayer replayer =
+                replayers.computeIfAbsent(session.session(), opened -> new ChangeReplayer(opened, ledger.token()));
         activity.started(session.session());
         try {
-            apply(transactions, record, session);
+            apply(transactions, record, session, replayer);
         } finally {
             activity.ended();
         }
         if (hasDdl) {
             forgetTables();
         }
+        if (replayer.hasCustomSettings()) {
+            sessions.drop(role);
+        }
     }
 
-    private void apply(List<Transaction> transactions, LedgerRecord record, ApplierSession session)
+    private void apply(
+            List<Transaction> transactions, LedgerRecord record, ApplierSession session, ChangeReplayer replayer)
             throws IOException, LocalFailureException {
-        ChangeReplayer replayer =
-                replayers.computeIfAbsent(session.session(), opened -> new ChangeReplayer(opened, ledger.token()));
         session.session().execute(BEGIN);
         try {
             Transaction first = transactions.getFirst();

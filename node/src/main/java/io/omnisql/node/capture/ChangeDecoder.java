@@ -185,7 +185,8 @@ final class ChangeDecoder implements AutoCloseable {
         if (ddl.sql().isEmpty()) {
             transactions.withdrawDdl(transaction);
         } else if (ddl.role().isEmpty()) {
-            transactions.replaceDdl(transaction, ddl.sql());
+            transactions.replaceDdl(
+                    transaction, ddl.sql(), !"false".equals(ddl.settings().get("is_required")));
         } else if (listener.isRepeatable(ddl.sql())) {
             transactions.add(transaction, subtransaction, ddl, bytes);
         } else {

@@ -76,9 +76,9 @@ final class OpenTransactions implements AutoCloseable {
         bytes += transaction.bytes() - before;
     }
 
-    /** Replaces the text of the last DDL statement. */
-    void replaceDdl(OpenTransaction transaction, String sql) {
-        if (!transaction.replaceDdl(sql)) {
+    /** Replaces the text of the last DDL statement, which is possible only while it is in memory. */
+    void replaceDdl(OpenTransaction transaction, String sql, boolean isRequired) {
+        if (!transaction.replaceDdl(sql) && isRequired) {
             LOG.warnf(
                     "A transaction cannot be replicated: xid=%d, cause=CREATE TABLE AS has too many rows for a query with temporary tables"
                             + " or parameters",

@@ -21,10 +21,10 @@ final class SettingCopy {
             + ChangedSettings.NAMES_MAX;
 
     /** A SET that failed may have named any setting. pg_settings lacks the role, custom settings, and those that the client may not read. */
-    private static final String IS_SETTABLE =
-            "'NO_SHOW_ALL' OPERATOR(pg_catalog.=) ANY (pg_catalog.pg_settings_get_flags(n))"
-                    + " OR EXISTS (SELECT FROM pg_catalog.pg_settings s WHERE pg_catalog.lower(s.name) OPERATOR(pg_catalog.=) n"
-                    + " AND s.context OPERATOR(pg_catalog.=) 'user')";
+    private static final String IS_SETTABLE = "n OPERATOR(pg_catalog.~) '^role$|[.]'"
+            + " AND 'NO_SHOW_ALL' OPERATOR(pg_catalog.=) ANY (pg_catalog.pg_settings_get_flags(n))"
+            + " OR EXISTS (SELECT FROM pg_catalog.pg_settings s WHERE pg_catalog.lower(s.name) OPERATOR(pg_catalog.=) n"
+            + " AND s.context OPERATOR(pg_catalog.=) 'user')";
 
     private SettingCopy() {}
 

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeReplayer {
     private static final int ROWS_GATHERED_MAX = 20_000;
     private static final long CHARACTERS_GATHERED_MAX = 4 << 20;
+    private static final Pattern CUSTOM_SETTING = Pattern.compile("(?!omnisql|plpgsql\\.)\\w+\\.");
 
     private final PostgresSession session;
     private final ReplayCalls calls;
@@ -37,6 +39,7 @@ public final class ChangeReplayer {
     private final Map<String, TableStatements> tables = new LinkedHashMap<>();
     private final Map<String, SequencePosition> sequences = new LinkedHashMap<>();
     private final Statements others = new Statements();
+    private boolean hasCustomSettings;
     private int gathered;
     private long gatheredCharacters;
     private String slots = "";
@@ -100,6 +103,11 @@ public final class ChangeReplayer {
         }
         flush();
         calls.checkConstraints(slots);
+    }
+
+    /** Whether a DDL statement has defined a setting of the application. RESET cannot remove it, so the session must not be used again. */
+    public boolean hasCustomSettings() {
+        return hasCustomSettings;
     }
 
     /** Clears the cached table descriptions. Must be called after any other session has executed a DDL statement. */
@@ -187,7 +195,7 @@ public final class ChangeReplayer {
 
     private void truncate(List<Table> known, Truncate truncate) throws IOException, DivergenceException {
         flush();
-        calls.checkConstraints(slots);
+        calls.tryCheckConstraints(slots);
         var names = new ArrayList<String>();
         var ids = new ArrayList<String>();
         for (int number : truncate.tables()) {
@@ -262,11 +270,12 @@ public final class ChangeReplayer {
             others.add("SELECT omnisql.follow_object_id(" + SqlText.literal(lastObjectId) + ")", 1, "object ids");
         }
         flush();
-        calls.checkConstraints(slots); // PostgreSQL refuses to alter a table whose checks are pending.
+        calls.tryCheckConstraints(slots); // PostgreSQL refuses to alter a table whose checks are pending.
         descriptions.clear();
         var sql = new StringBuilder("SELECT pg_catalog.set_config('role', $1, true)");
         var values = new ArrayList<>(List.of(ddl.role()));
         for (Map.Entry<String, String> setting : ddl.settings().entrySet()) {
+            hasCustomSettings |= CUSTOM_SETTING.matcher(setting.getKey()).lookingAt();
             values.add(setting.getKey());
             values.add(setting.getValue());
             sql.append(", pg_catalog.set_config($")

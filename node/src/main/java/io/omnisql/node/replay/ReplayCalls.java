@@ -74,6 +74,21 @@ final class ReplayCalls {
         }
     }
 
+    /** The same in the middle of a transaction, where values may still be duplicates. If they are, the checks stay pending. */
+    void tryCheckConstraints(String slots) throws IOException {
+        if (!hasDeferred) {
+            return;
+        }
+        session.execute("SAVEPOINT early_check");
+        try {
+            checkConstraints(slots);
+        } catch (DivergenceException notUniqueYet) {
+            session.execute("ROLLBACK TO early_check");
+            hasDeferred = true;
+        }
+        session.execute("RELEASE early_check");
+    }
+
     /** Sends all added statements and waits for the answers. */
     void execute(String slots) throws IOException, DivergenceException {
         if (sent.isEmpty()) {

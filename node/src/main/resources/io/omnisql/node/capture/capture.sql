@@ -362,7 +362,7 @@ BEGIN
             USING ERRCODE = '0A000',
                 HINT = 'Execute the statement itself, or alone in a PL/pgSQL function or DO block.';
     END IF;
-    IF is_temporary AND coalesce(nested, rtrim(current_query(), ';')) = (
+    IF is_temporary AND nested IS DISTINCT FROM '' AND coalesce(nested, rtrim(current_query(), ';')) = (
             SELECT d.sql FROM omnisql.definitions d WHERE d.transaction = pg_current_xact_id_if_assigned()
             ORDER BY d.announced_at DESC LIMIT 1) THEN
         INSERT INTO omnisql.definitions VALUES ('', '', '{}', '{}');
@@ -400,12 +400,15 @@ $$;
 -- Sends the new defaults of date and time columns as this node has stored them. The other nodes need an object id for each, so this node skips one.
 CREATE OR REPLACE FUNCTION omnisql.announce_stored_defaults() RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp SET datestyle = 'ISO, MDY' AS $$
-    WITH announced AS (
+    WITH RECURSIVE changed (id) AS (
+        SELECT objid FROM pg_event_trigger_ddl_commands() WHERE classid = 'pg_class'::regclass
+        UNION SELECT i.inhrelid FROM changed c JOIN pg_inherits i ON i.inhparent = c.id
+    ), announced AS (
         INSERT INTO omnisql.definitions (sql, role, setting_names, setting_values, is_derived)
-        SELECT format('ALTER TABLE %s ALTER %I SET DEFAULT %s', d.adrelid::regclass, a.attname, pg_get_expr(d.adbin, d.adrelid)),
+        SELECT format('ALTER TABLE ONLY %s ALTER %I SET DEFAULT %s', d.adrelid::regclass, a.attname, pg_get_expr(d.adbin, d.adrelid)),
                current_setting('role'), '{search_path}', '{pg_catalog}', true
         FROM pg_attrdef d JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.adrelid, d.adnum) JOIN pg_type t ON t.oid = a.atttypid
-        WHERE d.adrelid IN (SELECT objid FROM pg_event_trigger_ddl_commands() WHERE classid = 'pg_class'::regclass)
+        WHERE d.adrelid IN (SELECT c.oid FROM changed JOIN pg_class c ON c.oid = changed.id WHERE c.relpersistence <> 't')
           AND t.typcategory = 'D' AND a.attgenerated = '' AND omnisql.is_own(d.xmin) AND NOT pg_replication_origin_session_is_setup()
         RETURNING true)
     SELECT omnisql.draw_object_ids(count(*)) FROM announced
@@ -433,7 +436,7 @@ BEGIN
         is_temporary := true;
     END IF;
     -- IF NOT EXISTS has found the object. It may be temporary, so the other nodes must not try.
-    IF tg_tag IN ('CREATE TABLE', 'CREATE TABLE AS', 'CREATE INDEX', 'CREATE SEQUENCE')
+    IF tg_tag IN ('CREATE TABLE', 'CREATE TABLE AS', 'CREATE INDEX', 'CREATE SEQUENCE') AND pg_my_temp_schema() <> 0
         AND NOT EXISTS (SELECT FROM pg_event_trigger_ddl_commands()) AND NOT omnisql.is_in_extension_script(tg_tag, statement) THEN
         is_temporary := true;
     END IF;
@@ -485,21 +488,21 @@ CREATE OR REPLACE FUNCTION omnisql.check_references(tag text, statement text, cl
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     names_pg_temp boolean := statement ~* '\mpg_temp"?\s*\.';
-    mentions_temporary boolean := names_pg_temp OR EXISTS (
+    mentions_temporary boolean := EXISTS (
         SELECT FROM pg_class t WHERE t.relnamespace = pg_my_temp_schema() AND t.relkind IN ('r', 'v', 'S', 'p')
         AND lower(statement) ~ ('(^|\W)' || regexp_replace(lower(t.relname), '(\W)', '\\\1', 'g') || '(\W|$)'));
+    needs_session boolean := names_pg_temp OR mentions_temporary OR statement ~ '\$\d' OR statement ~* '\mas\s+execute\M';
 BEGIN
     IF tag IN ('CREATE TABLE AS', 'SELECT INTO') THEN
-        IF mentions_temporary OR statement ~ '\$\d' OR statement ~* '\mas\s+execute\M'
-            -- In a function any name may be a variable. The text of a statement with many rows cannot be replaced any more.
-            OR (statement <> rtrim(current_query(), ';') AND pg_table_size(object_id) <= 256 * 1024) THEN
+        -- In a function any name may be a variable. The node then replaces the text unless it has moved it to disk already.
+        IF needs_session OR statement <> rtrim(current_query(), ';') THEN
             INSERT INTO omnisql.definitions
             SELECT format('CREATE %s TABLE %I.%I (%s)%s', CASE c.relpersistence WHEN 'u' THEN 'UNLOGGED' END, n.nspname, c.relname,
                        string_agg(quote_ident(a.attname) || ' ' || format_type(a.atttypid, a.atttypmod)
                            || coalesce(' COLLATE ' || quote_ident(l.collation_schema) || '.' || quote_ident(l.collname), ''),
                            ', ' ORDER BY a.attnum),
                           ' WITH (' || array_to_string(c.reloptions, ', ') || ')'),
-                   '', '{}', '{}'
+                   '', '{is_required}', ARRAY[needs_session::text]
             FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
             LEFT JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped
             LEFT JOIN (SELECT o.oid, o.collname, s.nspname AS collation_schema
@@ -515,7 +518,7 @@ BEGIN
         SELECT b.sql, '', '{}', '{}' FROM omnisql.with_stored_bounds(statement, object_id) AS b (sql) WHERE b.sql IS NOT NULL;
     END IF;
     IF (mentions_temporary AND (tag IN ('GRANT', 'REVOKE') OR (tag = 'CREATE TABLE' AND statement ~* '\mlike\M')))
-        OR (names_pg_temp AND tag = 'ALTER TABLE')
+        OR (names_pg_temp AND tag IN ('ALTER TABLE', 'CREATE TABLE', 'CREATE INDEX', 'CREATE VIEW'))
         OR EXISTS (SELECT FROM pg_depend d LEFT JOIN pg_class r ON d.refclassid = 'pg_class'::regclass AND r.oid = d.refobjid
                    LEFT JOIN pg_type t ON d.refclassid = 'pg_type'::regclass AND t.oid = d.refobjid
                    WHERE d.classid = class_id AND d.objid = object_id
@@ -661,6 +664,11 @@ BEGIN
             (SELECT array_agg(quote_ident(a.attname) ORDER BY a.attnum) FROM pg_attribute a
              WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = '') AS columns
     LOOP
+        -- The same statement may have enabled them, and omnisql.refuse_replica_triggers runs later.
+        IF EXISTS (SELECT FROM pg_trigger WHERE tgrelid = rewritten.id AND tgenabled IN ('A', 'R')
+                   UNION ALL SELECT FROM pg_rewrite WHERE ev_class = rewritten.id AND ev_enabled IN ('A', 'R')) THEN
+            RAISE EXCEPTION 'triggers and rules cannot be ENABLE ALWAYS or ENABLE REPLICA' USING ERRCODE = '0A000';
+        END IF;
         IF pg_replication_origin_session_is_setup() THEN
             IF rewritten.relpersistence = 'u' THEN
                 PERFORM omnisql.truncate_referenced(ARRAY[rewritten.id], format('TRUNCATE ONLY %s', rewritten.id::regclass));

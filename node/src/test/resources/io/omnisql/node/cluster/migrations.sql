@@ -117,3 +117,39 @@ SELECT nextval('s');
 SELECT currval('s');
 DISCARD SEQUENCES;
 SELECT currval('s'); -- 55000
+
+-- no trigger fires while the node inserts rewritten rows as superuser
+CREATE TABLE t AS SELECT 1 AS a;
+CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'ran as %', current_user; END $$;
+CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION f();
+ALTER TABLE t ENABLE ALWAYS TRIGGER g, ADD u uuid DEFAULT gen_random_uuid(); -- 0A000
+
+-- DDL while deferred unique values are duplicates
+CREATE TABLE t (a int PRIMARY KEY, b int UNIQUE DEFERRABLE INITIALLY DEFERRED);
+BEGIN; INSERT INTO t VALUES (1, 1), (2, 1); CREATE TABLE other (); TRUNCATE other; UPDATE t SET b = a; COMMIT;
+
+-- a session that defines a setting
+SET app.region = 'north';
+CREATE TABLE t (v text DEFAULT current_setting('app.region', true));
+
+-- the next session, which lacks that setting
+CREATE TABLE t AS SELECT 1 AS a;
+ALTER TABLE t ADD v text DEFAULT current_setting('app.region', true);
+
+-- the current time as a default of inherited columns
+CREATE TABLE parent (a timestamptz, b timestamptz);
+CREATE TABLE child () INHERITS (parent);
+ALTER TABLE ONLY parent ALTER a SET DEFAULT 'now';
+ALTER TABLE parent ALTER b SET DEFAULT 'now';
+
+-- CREATE TABLE AS in a block whose changes do not fit in memory
+DO $$ BEGIN CREATE TABLE t AS SELECT repeat('x', 1000000) AS a FROM generate_series(1, 6); END $$;
+TRUNCATE t;
+
+-- temporary functions, and repeated statements without an effect
+CREATE TABLE t (a int);
+BEGIN; SET seed = 0.5; COMMIT;
+CREATE FUNCTION pg_temp.f(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 1';
+GRANT EXECUTE ON FUNCTION pg_temp.f TO PUBLIC;
+CREATE INDEX ON t (pg_temp.f(a)); -- 0A000
+BEGIN; CREATE TABLE IF NOT EXISTS t (); DO $$ BEGIN EXECUTE 'CREATE TABLE IF NOT EXISTS t (); SELECT 1'; END $$; COMMIT;
