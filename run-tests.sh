@@ -98,6 +98,7 @@ case "$what" in
   all)
     rm -rf ./*/target/classes # A build with -Dquick may have compiled them without static analysis.
     "${maven[@]}" verify "$@"
+    export OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} # The nodes below end before the optimising compiler pays off.
     # These checks use about one core each, and their clusters have different ports.
     scripts/check-applications.sh &
     status=0
