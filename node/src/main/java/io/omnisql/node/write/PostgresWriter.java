@@ -117,8 +117,9 @@ public final class PostgresWriter implements TransactionalWriter, AutoCloseable 
         if (earlier != null) {
             return earlier;
         }
-        ClientSessions.Key session =
-                attempt.mayHaveRun() ? null : attempt.command().sessionAtLeader();
+        // The client's own session neither looks for earlier attempts nor records idempotency keys.
+        boolean isRepeatable = attempt.mayHaveRun() || attempt.command().idempotencyKey() != null;
+        ClientSessions.Key session = isRepeatable ? null : attempt.command().sessionAtLeader();
         CompletionStage<WriteOutcome> started =
                 session == null || session.equals(ClientSessions.Key.NONE) ? start(attempt) : startIn(session, attempt);
         return started.whenComplete((known, failure) -> {

@@ -153,3 +153,11 @@ CREATE FUNCTION pg_temp.f(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT 1';
 GRANT EXECUTE ON FUNCTION pg_temp.f TO PUBLIC;
 CREATE INDEX ON t (pg_temp.f(a)); -- 0A000
 BEGIN; CREATE TABLE IF NOT EXISTS t (); DO $$ BEGIN EXECUTE 'CREATE TABLE IF NOT EXISTS t (); SELECT 1'; END $$; COMMIT;
+
+-- an idempotency key in a session that has run a transaction
+CREATE TABLE t (a float8);
+SET omnisql.idempotency_key = 'once';
+INSERT INTO t SELECT random();
+SET omnisql.idempotency_key = 'once';
+INSERT INTO t SELECT random();
+DO $$ BEGIN ASSERT (SELECT count(*) FROM t) = 1; END $$;
