@@ -12,8 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoginVerifiers implements AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+
+    /** Maximum wait for the queries of earlier clients. It is long, because all clients may reconnect at once to a busy node. */
+    private static final Duration QUEUE_MAX = Duration.ofSeconds(20);
 
     /**
      * Returns the role's verifier, unless the password has expired, and a secret from which verifiers for unknown roles are derived.
@@ -36,10 +37,9 @@ public final class LoginVerifiers implements AutoCloseable {
             """;
 
     private final PostgresInstance postgres;
-    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("login-", 0).factory());
-    private final ReentrantLock lock = new ReentrantLock(true);
-    private @Nullable PostgresSession session;
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("login").daemon().factory());
+    private volatile @Nullable PostgresSession session;
 
     /** Opens a session at the first query. */
     public LoginVerifiers(PostgresInstance postgres) {
@@ -48,13 +48,14 @@ public final class LoginVerifiers implements AutoCloseable {
 
     /**
      * Returns the verifier of the role. If the role does not exist, has no SCRAM verifier, or its password has expired, returns a
-     * verifier that matches no password. Fails with an {@link IOException} if PostgreSQL does not answer within some seconds.
+     * verifier that matches no password. Fails with an {@link IOException} if PostgreSQL does not answer in time.
      */
     public CompletionStage<ScramVerifier> find(String role) {
         var found = new CompletableFuture<ScramVerifier>();
-        threads.execute(() -> {
+        long deadline = System.nanoTime() + QUEUE_MAX.toNanos();
+        thread.execute(() -> {
             try {
-                found.complete(ask(role));
+                found.complete(ask(role, deadline));
             } catch (IOException | RuntimeException e) {
                 found.completeExceptionally(e);
             }
@@ -64,11 +65,14 @@ public final class LoginVerifiers implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        thread.shutdownNow();
         forget();
     }
 
-    private ScramVerifier ask(String role) throws IOException {
+    private ScramVerifier ask(String role, long deadlineNanos) throws IOException {
+        if (System.nanoTime() - deadlineNanos > 0) {
+            throw new IOException("PostgreSQL did not return a role's verifier in time");
+        }
         @Nullable String[] row = row(role);
         String verifier = row[0];
         String secret = row[1];
@@ -78,29 +82,17 @@ public final class LoginVerifiers implements AutoCloseable {
     }
 
     private @Nullable String[] row(String role) throws IOException {
-        try {
-            if (!lock.tryLock(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException("PostgreSQL did not return a role's verifier in time");
+        PostgresSession known = session;
+        if (known != null) {
+            try {
+                return rows(known, role).getFirst();
+            } catch (IOException e) {
+                forget(); // PostgreSQL may have restarted since the last query.
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted before PostgreSQL was asked for a role's verifier", e);
         }
-        try {
-            PostgresSession known = session;
-            if (known != null) {
-                try {
-                    return rows(known, role).getFirst();
-                } catch (IOException e) {
-                    forget(); // PostgreSQL may have restarted since the last query.
-                }
-            }
-            PostgresSession fresh = open();
-            session = fresh;
-            return rows(fresh, role).getFirst();
-        } finally {
-            lock.unlock();
-        }
+        PostgresSession fresh = open();
+        session = fresh;
+        return rows(fresh, role).getFirst();
     }
 
     private static List<@Nullable String[]> rows(PostgresSession session, String role) throws IOException {
