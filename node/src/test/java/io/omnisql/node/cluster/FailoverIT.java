@@ -190,8 +190,7 @@ class FailoverIT {
         Set<String> databases = new TreeSet<>();
         for (int node : cluster.ids()) {
             try (Connection connection = cluster.connect(node, "local")) {
-                databases.addAll(
-                        TestCluster.query(connection, "SELECT system_identifier FROM pg_catalog.pg_control_system()"));
+                databases.addAll(TestCluster.query(connection, "SELECT pg_postmaster_start_time()"));
             }
         }
 
