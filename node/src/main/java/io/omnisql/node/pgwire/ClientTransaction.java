@@ -1,6 +1,5 @@
 package io.omnisql.node.pgwire;
 
-import io.omnisql.node.changes.Change.SequencePosition;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.gateway.StatementResult;
 import io.omnisql.node.pgprotocol.BackendMessage.TransactionStatus;
@@ -16,7 +15,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -213,7 +211,7 @@ final class ClientTransaction implements TransactionSession {
             case TransactionOutcome.Committed(long appliedIndex) -> {
                 admitted = null;
                 session.calls().sawAppliedIndex(appliedIndex);
-                yield Future.succeededFuture(Answer.DONE);
+                yield leaveFailedBlock().map(Answer.DONE);
             }
             case TransactionOutcome.Unchanged() -> {
                 admitted = null;
@@ -235,6 +233,13 @@ final class ClientTransaction implements TransactionSession {
         });
     }
 
+    /** An applier that restarts rolls back the sessions of committed transactions, and applies their changes from the log. */
+    private Future<?> leaveFailedBlock() {
+        return session.hasBackend() && session.status() == TransactionStatus.FAILED
+                ? end("ROLLBACK").otherwiseEmpty()
+                : Future.succeededFuture();
+    }
+
     // ---- calls by the coordinator and the applier. After the answer "outcome unknown" the client is disconnected: the
     // last step then closes its PostgreSQL session.
 
@@ -248,47 +253,27 @@ final class ClientTransaction implements TransactionSession {
             session.backend().flush();
             // If the check fails, the error of the second statement only says that the transaction has failed.
             return checked.compose(ignored -> prepared)
-                    .compose(rows ->
-                            isSerializable(rows) ? detach(fence, rows) : Future.succeededFuture(written(rows, null)))
+                    .map(PrepareCommitResult::new)
+                    .compose(result -> result.isSerializable()
+                            ? detach(fence, result)
+                            : Future.succeededFuture(result.toPrepared(null)))
                     .recover(this::refused);
         });
     }
 
-    private static boolean isSerializable(List<List<String>> rows) {
-        return !rows.isEmpty() && rows.getFirst().get(6).equals("t");
-    }
-
     /** Takes the transaction out of the session by PREPARE TRANSACTION. Afterwards PostgreSQL cannot refuse its COMMIT. */
-    private Future<Prepared> detach(long fence, List<List<String>> rows) {
+    private Future<Prepared> detach(long fence, PrepareCommitResult result) {
         String name = TransactionSession.preparedName(fence);
         return end("PREPARE TRANSACTION '" + name + "'").map(ended -> {
             SqlError error = ended.failure();
             isDetached = error == null;
-            return error == null ? written(rows, name) : new Prepared.Failed(error);
+            return error == null ? result.toPrepared(name) : new Prepared.Failed(error);
         });
     }
 
     /** Bytes in the text format of PostgreSQL's type bytea. */
     static String bytea(byte[] bytes) {
         return "\\x" + HexFormat.of().formatHex(bytes);
-    }
-
-    private static Prepared written(List<List<String>> rows, @Nullable String name) {
-        if (rows.isEmpty()) {
-            return new Prepared.Unchanged();
-        }
-        List<SequencePosition> sequences = new ArrayList<>();
-        for (List<String> row : rows) {
-            if (!row.get(3).isEmpty()) {
-                sequences.add(new SequencePosition(
-                        row.get(2),
-                        row.get(3),
-                        Long.parseLong(row.get(4)),
-                        row.get(5).equals("t"),
-                        Long.parseLong(row.get(1))));
-            }
-        }
-        return new Prepared.Written(Long.parseLong(rows.getFirst().getFirst()), sequences, name);
     }
 
     private Future<Prepared> refused(Throwable failure) {

@@ -109,4 +109,14 @@ record Script(String sql, List<Classified> statements) {
     boolean changesSettings() {
         return statements.stream().anyMatch(Classified::changesSettings);
     }
+
+    /** Whether a transaction block is open after the statements. */
+    boolean opensBlock() {
+        boolean isOpen = false;
+        for (Classified statement : statements) {
+            isOpen = statement.effect().beginsTransaction()
+                    || (isOpen && !statement.effect().endsTransaction());
+        }
+        return isOpen;
+    }
 }

@@ -81,7 +81,7 @@ final class SimpleQueries {
     private void run(Piece.Frame frame, Script script) {
         TransactionCoordinator transactions = session.calls().transactions();
         if (transactions != null && session.router().needsTransactions(script)) {
-            session.router().transact(transactions, frame, this::refuse);
+            session.router().transact(transactions, frame, script.opensBlock() ? this::refuseBegin : this::refuse);
         } else if (session.router().mayBeBehind()) {
             session.router()
                     .catchUp()
@@ -361,6 +361,17 @@ final class SimpleQueries {
             session.status(TransactionStatus.FAILED);
             ended();
         });
+    }
+
+    /** Opens a failed transaction block. Drivers send statements without waiting for the answer to BEGIN, and these must not commit. */
+    private void refuseBegin(SqlError error) {
+        session.reply(Answers.error(error));
+        HiddenCommit.failBlock(session.backend())
+                .onSuccess(ignored -> {
+                    session.status(TransactionStatus.FAILED);
+                    ended();
+                })
+                .onFailure(session::broken);
     }
 
     private void ended() {

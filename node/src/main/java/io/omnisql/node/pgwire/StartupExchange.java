@@ -367,15 +367,19 @@ final class StartupExchange {
         return key == null ? 0 : key.processId();
     }
 
-    /** Cancels the statement that PostgreSQL executes for this session. */
+    /**
+     * Cancels the statement that PostgreSQL executes for this session. Holds the session until PostgreSQL has handled the request, which
+     * could otherwise cancel a later statement. If that was BEGIN, the statements sent with it would commit one by one.
+     */
     void cancelAtPostgres() {
         BackendKeyData key = postgresKey;
         if (key == null) {
             return;
         }
         byte[] request = FrontendEncoder.encode(new CancelRequest(key.processId(), key.secretKey()));
-        var _ = toPostgres().onSuccess(socket -> {
-            var _ = socket.write(Buffer.buffer(request)).onComplete(written -> socket.close());
+        session.hold();
+        var _ = toPostgres().onFailure(failure -> session.release()).onSuccess(socket -> {
+            var _ = socket.closeHandler(closed -> session.release()).write(Buffer.buffer(request));
         });
     }
 }

@@ -43,7 +43,7 @@ final class BankLoad implements AutoCloseable {
     private final Set<Long> acknowledged = new ConcurrentSkipListSet<>();
     private final Set<Long> unknown = new ConcurrentSkipListSet<>();
     private final Map<String, AtomicInteger> errors = new ConcurrentHashMap<>();
-    private final List<String> unexpected = new ArrayList<>();
+    private final List<SQLException> unexpected = new ArrayList<>();
     private final List<Thread> clients = new ArrayList<>();
     private final CountDownLatch end = new CountDownLatch(1);
 
@@ -156,7 +156,7 @@ final class BankLoad implements AutoCloseable {
         errors.computeIfAbsent(state, ignored -> new AtomicInteger()).incrementAndGet();
         if (!LOST.contains(state) && !RETRIED.contains(state) && !state.equals("23514")) {
             synchronized (unexpected) {
-                unexpected.add(state + " " + e.getMessage());
+                unexpected.add(e);
             }
         }
     }
@@ -187,7 +187,9 @@ final class BankLoad implements AutoCloseable {
         System.out.printf(
                 "BANK %d transfers, %d with unknown outcome, errors %s%n",
                 acknowledged.size(), unknown.size(), new TreeMap<>(errors));
-        assertThat(unexpected).as("unexpected errors").isEmpty();
+        if (!unexpected.isEmpty()) {
+            throw new AssertionError("Unexpected errors: " + unexpected, unexpected.getFirst());
+        }
         try (Connection connection = cluster.connect(cluster.awaitLeader(), "linearizable")) {
             assertThat(TestCluster.query(connection, "SELECT sum(balance) FROM account"))
                     .containsExactly(Integer.toString(ACCOUNTS * MONEY));

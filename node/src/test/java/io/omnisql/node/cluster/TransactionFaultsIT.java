@@ -34,6 +34,7 @@ class TransactionFaultsIT {
 
     private static final int CLIENTS = 12;
     private static final int SOME = 30;
+    private static final int LOST_SESSIONS = 25;
     private static final Duration RECOVERED = Duration.ofSeconds(60);
     /** Sessions whose transactions are about to commit. */
     private static final String COMMITTING =
@@ -108,6 +109,19 @@ class TransactionFaultsIT {
                 new Fault("sessions that commit are terminated", TransactionFaultsIT::terminateCommitting, () -> {}),
                 new Fault("a process that commits is killed", () -> leader().killBackend(COMMITTING), () -> {}),
                 new Fault("the leader's PostgreSQL is killed", () -> leader().killPostgres(), () -> {}));
+    }
+
+    /** The leader then rolls back the other transactions that wait for the log, and applies their changes from the log. */
+    @Test
+    void sessionsStayUsableWhenAnotherOneIsLostDuringItsCommit() throws SQLException {
+        try (var bank = new BankLoad(cluster, CLIENTS, SEED);
+                PostgresSession session = leader().connectToPostgres()) {
+            for (int i = 0; i < LOST_SESSIONS; i++) {
+                bank.awaitProgress("after the loss of a session", 1, RECOVERED);
+                TestCluster.query(session, "SELECT pg_terminate_backend(pid) " + COMMITTING + " LIMIT 1");
+            }
+            bank.stopAndCheck();
+        }
     }
 
     @Test
@@ -203,6 +217,32 @@ class TransactionFaultsIT {
             }
 
             assertThat(TestCluster.query(simple, "SELECT * FROM lost")).containsExactly("2", "2");
+        }
+    }
+
+    /** JDBC sends the first statement without waiting for the answer to BEGIN. */
+    @Test
+    void statementAfterARefusedBeginDoesNotCommit() throws SQLException {
+        int follower = leader().id() % 3 + 1;
+        try (Connection client = DriverManager.getConnection(
+                        cluster.node(follower).jdbcUrl() + "?preferQueryMode=simple", "app", TestCluster.PASSWORD);
+                Connection owner = cluster.connect(leader().id(), "leader")) {
+            execute(owner, "CREATE TABLE after_begin (id int)");
+            execute(client, "SET omnisql.timeout = '200ms'");
+            try (PostgresSession session = leader().connectToPostgres()) {
+                TestCluster.query(session, "ALTER ROLE app CONNECTION LIMIT 0");
+                try {
+                    assertThatThrownBy(() -> execute(client, "BEGIN"))
+                            .hasMessageContaining("the leader cannot be reached");
+                } finally {
+                    TestCluster.query(session, "ALTER ROLE app CONNECTION LIMIT -1");
+                }
+            }
+
+            assertThatThrownBy(() -> execute(client, "INSERT INTO after_begin VALUES (1)"))
+                    .hasMessageContaining("current transaction is aborted");
+            execute(client, "ROLLBACK");
+            assertThat(TestCluster.query(owner, "SELECT * FROM after_begin")).isEmpty();
         }
     }
 
