@@ -19,8 +19,6 @@
     <module>omnipaxos</module>
     <module>client</module>
     <module>node</module>
-    <module>operator</module>
-    <module>e2e</module>
   </modules>
 
   <properties>
@@ -305,6 +303,19 @@
   </build>
 
   <profiles>
+    <!-- Maven downloads the Quarkus plugin of every module, also of those that it does not build. -DskipKubernetes avoids that. -->
+    <profile>
+      <id>kubernetes</id>
+      <activation>
+        <property>
+          <name>!skipKubernetes</name>
+        </property>
+      </activation>
+      <modules>
+        <module>operator</module>
+        <module>e2e</module>
+      </modules>
+    </profile>
     <!-- mvn package -Dquick builds only what runs: no tests and no static analysis. -->
     <profile>
       <id>quick</id>

@@ -39,7 +39,7 @@ build() {
   echo "Building the client (the first time downloads its libraries) ..."
   local log
   log=$(mktemp)
-  if ! (cd "$root" && mvn -B -pl client -am package -Dquick) >"$log" 2>&1; then
+  if ! (cd "$root" && mvn -B -pl client -am package -Dquick -DskipKubernetes) >"$log" 2>&1; then
     tail -n 40 "$log" >&2
     fail "the build failed; its log is $log"
   fi

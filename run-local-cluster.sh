@@ -168,7 +168,7 @@ build() {
   local log started
   log=$(mktemp)
   started=$SECONDS
-  (cd "$root" && mvn -B -pl node -am package -Dquick) >"$log" 2>&1 &
+  (cd "$root" && mvn -B -pl node -am package -Dquick -DskipKubernetes -Dmaven.artifact.threads=16) >"$log" 2>&1 &
   local maven=$!
   while kill -0 "$maven" 2>/dev/null; do
     sleep 0.5
