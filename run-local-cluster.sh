@@ -168,7 +168,9 @@ build() {
   local log started
   log=$(mktemp)
   started=$SECONDS
-  (cd "$root" && mvn -B -pl node -am package -Dquick -DskipKubernetes -Dmaven.artifact.threads=16) >"$log" 2>&1 &
+  # Quarkus downloads with the threads of the common pool, which has only one on a machine with two cores.
+  local parallel_downloads="-Dmaven.artifact.threads=16 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8"
+  (cd "$root" && MAVEN_OPTS="$parallel_downloads ${MAVEN_OPTS:-}" mvn -B -pl node -am package -Dquick -DskipKubernetes) >"$log" 2>&1 &
   local maven=$!
   while kill -0 "$maven" 2>/dev/null; do
     sleep 0.5
