@@ -238,6 +238,8 @@ BEGIN
     RETURN CASE
         WHEN callers IS NULL THEN NULL
         WHEN callers NOT LIKE 'SQL statement "%' OR cardinality(parts) < 2 THEN ''
+    -- A statement that PostgreSQL itself executes for another one, for example for REFRESH MATERIALIZED VIEW CONCURRENTLY.
+    WHEN strpos(parts[1], E'"\nSQL statement "') > 0 THEN ''
         WHEN split_part(parts[2], E'\n', 1) LIKE '% at EXECUTE' AND parts[1] ~ ';\s*\S'
             AND parts[1] !~* '^SQL statement "\s*create\s+(or\s+replace\s+)?(function|procedure)' THEN ''
         ELSE substr(parts[1], length('SQL statement "') + 1) END;

@@ -161,3 +161,12 @@ INSERT INTO t SELECT random();
 SET omnisql.idempotency_key = 'once';
 INSERT INTO t SELECT random();
 DO $$ BEGIN ASSERT (SELECT count(*) FROM t) = 1; END $$;
+
+-- a trigger that refreshes a materialized view concurrently
+CREATE TABLE t (id int PRIMARY KEY);
+CREATE MATERIALIZED VIEW v AS TABLE t;
+CREATE UNIQUE INDEX ON v (id);
+CREATE FUNCTION refresh() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN REFRESH MATERIALIZED VIEW CONCURRENTLY v; RETURN NULL; END';
+CREATE TRIGGER refresh AFTER INSERT ON t EXECUTE FUNCTION refresh();
+INSERT INTO t VALUES (1);
+INSERT INTO t VALUES (2);
