@@ -33,6 +33,7 @@ public final class Gateway implements ReplicaListener, PeerCalls.Handler, AutoCl
     private static final long SWEEP_MILLIS = 10;
     private static final long COMPARE_MILLIS = 1_000;
 
+    private final WritePlanner planner;
     private final WritePath writePath;
     private final ReadPath readPath;
     private final PeerReads peerReads;
@@ -89,6 +90,7 @@ public final class Gateway implements ReplicaListener, PeerCalls.Handler, AutoCl
                 new WritePath.WriteLimits(bounds.entryBytesMax, bounds.writesInFlightMax));
         this.peerReads = new PeerReads(readPath::await, parts.reader, parts.peers, timer);
         this.divergence = parts.divergence;
+        this.planner = parts.planner;
     }
 
     /** Starts the retries and the comparison of digests. Must be called only once. */
@@ -128,6 +130,11 @@ public final class Gateway implements ReplicaListener, PeerCalls.Handler, AutoCl
                 listener.readGranted(request.level(), grant, Duration.ofNanos(System.nanoTime() - began));
             }
         });
+    }
+
+    /** The functions and tables for which a query needs the leader. A read replica executes all queries itself. */
+    public CompletionStage<LeaderObjects> leaderObjects() {
+        return isReader ? CompletableFuture.completedFuture(LeaderObjects.UNKNOWN) : planner.leaderObjects();
     }
 
     /** Executes reads at the current leader and returns the results. */

@@ -2,6 +2,7 @@ package io.omnisql.node.gateway;
 
 import io.omnisql.node.sql.ReplicatedStatement;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Decides how a client's statements are replicated. */
@@ -9,6 +10,11 @@ public interface WritePlanner {
 
     /** Plans a command. Fails only when PostgreSQL fails. */
     CompletionStage<Planned> plan(WriteCommand command);
+
+    /** The functions and tables for which a query needs the leader. */
+    default CompletionStage<LeaderObjects> leaderObjects() {
+        return CompletableFuture.completedFuture(LeaderObjects.UNKNOWN);
+    }
 
     /** The result of planning. */
     sealed interface Planned {

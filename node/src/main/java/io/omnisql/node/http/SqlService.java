@@ -2,6 +2,7 @@ package io.omnisql.node.http;
 
 import io.omnisql.node.gateway.ClientFacts;
 import io.omnisql.node.gateway.Gateway;
+import io.omnisql.node.gateway.LeaderObjects;
 import io.omnisql.node.gateway.ReadAnswer;
 import io.omnisql.node.gateway.ReadGrant;
 import io.omnisql.node.gateway.ReadLevel;
@@ -61,7 +62,7 @@ final class SqlService {
         settings.putAll(call.settings());
         var client = new ClientFacts(login.role(), login.role(), settings);
         StatementPlan plan = StatementPlan.of(call.statements());
-        if (plan.writes()) {
+        if (plan.writes() || callsFunctionWithEffects(plan, call)) {
             return write(client, call, plan);
         }
         Answer answer = read(client, call, plan);
@@ -69,6 +70,14 @@ final class SqlService {
                 && !results.isEmpty()
                 && WRITES_AFTER_ALL.equals(results.getLast().sqlState());
         return writesAfterAll ? write(client, call, plan) : answer;
+    }
+
+    private boolean callsFunctionWithEffects(StatementPlan plan, SqlCall call) {
+        LeaderObjects objects =
+                Waiting.within(gateway.leaderObjects(), left(call)).orElse(LeaderObjects.UNKNOWN);
+        return plan.statements().stream()
+                .flatMap(statement -> statement.parts().stream())
+                .anyMatch(statement -> objects.needOf(statement.tokens()).compareTo(LeaderObjects.Need.WRITE) >= 0);
     }
 
     private Answer read(ClientFacts client, SqlCall call, StatementPlan plan) {

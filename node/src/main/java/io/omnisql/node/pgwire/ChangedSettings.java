@@ -36,8 +36,9 @@ final class ChangedSettings {
             add(named(tokens));
         }
         for (int i = tokens.find(0, "set_config"); i >= 0; i = tokens.find(i + 1, "set_config")) {
-            add(Literals.value(tokens, i + 2));
+            add(SessionTraces.isLocal(tokens, i) ? null : Literals.value(tokens, i + 2));
         }
+        matterElsewhere |= SessionTraces.changesUnknownSetting(tokens);
         mayHaveMore |= EffectClassifier.mayChangeSettingsUnseen(tokens);
     }
 

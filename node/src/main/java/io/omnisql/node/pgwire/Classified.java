@@ -35,6 +35,19 @@ record Classified(SqlStatement statement, Classification kind, StatementEffect e
         return statement.sql();
     }
 
+    /** This query, classified as one that has effects. */
+    Classified asWrite(boolean needsSession) {
+        Classification write = needsSession || !isLoggable() || changesSettings() || needsTransactions()
+                ? new Transactional()
+                : new Classification.Write();
+        return new Classified(statement, write, new StatementEffect(StatementEffect.Kind.WRITES, effect.sql(), null));
+    }
+
+    /** Whether it changes a setting until the end of the transaction, so that the next statements must run in the same one. */
+    boolean setsLocally() {
+        return !(kind instanceof OmnisqlSetting) && !isLogged() && SessionTraces.setsLocally(statement.tokens());
+    }
+
     /** The error for a statement that is never executed; null if it may be executed. */
     @Nullable
     SqlError refusal() {

@@ -2,6 +2,7 @@ package io.omnisql.node.pgwire;
 
 import io.omnisql.node.gateway.ClientFacts;
 import io.omnisql.node.gateway.ClientSessions;
+import io.omnisql.node.gateway.LeaderObjects;
 import io.omnisql.node.gateway.ReadAnswer;
 import io.omnisql.node.gateway.ReadGrant;
 import io.omnisql.node.gateway.ReadLevel;
@@ -40,6 +41,7 @@ final class ClusterCalls {
     private final ClusterStatements cluster;
     private final Context context;
     private long lastAppliedIndex;
+    private LeaderObjects leaderObjects = LeaderObjects.UNKNOWN;
     private @Nullable Writing write;
     private @Nullable Runnable cancellation;
 
@@ -71,6 +73,17 @@ final class ClusterCalls {
     @Nullable
     TransactionCoordinator transactions() {
         return cluster.transactions();
+    }
+
+    /** The functions and tables for which a query needs the leader. */
+    Future<LeaderObjects> leaderObjects() {
+        return Future.fromCompletionStage(cluster.leaderObjects(), context);
+    }
+
+    /** The same without waiting, so perhaps from before the last DDL statement. */
+    LeaderObjects knownLeaderObjects() {
+        leaderObjects = cluster.leaderObjects().toCompletableFuture().getNow(leaderObjects);
+        return leaderObjects;
     }
 
     /** The session has committed a transaction, whose changes are visible from this applied index on. */

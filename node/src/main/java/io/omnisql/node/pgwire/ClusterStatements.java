@@ -1,6 +1,6 @@
 package io.omnisql.node.pgwire;
 
-import io.omnisql.node.gateway.Gateway;
+import io.omnisql.node.gateway.LeaderObjects;
 import io.omnisql.node.gateway.ReadAnswer;
 import io.omnisql.node.gateway.ReadGrant;
 import io.omnisql.node.gateway.ReadRequest;
@@ -11,23 +11,12 @@ import io.omnisql.node.sql.RequestId;
 import io.omnisql.node.transaction.TransactionCoordinator;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster functions that a client's session uses. The gateway provides them. */
 public interface ClusterStatements {
-    /** The current leader. */
-    interface Leader {
-        /** Whether this node is the leader. */
-        boolean isHere();
-
-        /** The number of the node that this node follows, or its own number; 0 if it knows no leader. */
-        long node();
-
-        /** Connects to the leader's SQL port. Fails if there is no leader or it cannot be reached. */
-        Future<NetSocket> connect();
-    }
-
     /** Executes statements through the log as one atomic entry. */
     CompletionStage<WriteOutcome> write(WriteCommand command);
 
@@ -60,48 +49,8 @@ public interface ClusterStatements {
         return Future.failedFuture("There is no other node");
     }
 
-    /** Combines a node's gateway, its transactions and its access to the leader. */
-    static ClusterStatements of(Gateway gateway, @Nullable TransactionCoordinator transactions, Leader leader) {
-        return new ClusterStatements() {
-            @Override
-            public @Nullable TransactionCoordinator transactions() {
-                return transactions;
-            }
-
-            @Override
-            public boolean isLeading() {
-                return leader.isHere();
-            }
-
-            @Override
-            public long leader() {
-                return leader.node();
-            }
-
-            @Override
-            public Future<NetSocket> connectToLeader() {
-                return leader.connect();
-            }
-
-            @Override
-            public CompletionStage<WriteOutcome> write(WriteCommand command) {
-                return gateway.write(command);
-            }
-
-            @Override
-            public void cancel(RequestId write) {
-                gateway.cancel(write);
-            }
-
-            @Override
-            public CompletionStage<ReadGrant> awaitRead(ReadRequest request) {
-                return gateway.awaitRead(request);
-            }
-
-            @Override
-            public CompletionStage<ReadAnswer> readAtLeader(Reading reading, ReadRequest request) {
-                return gateway.readAtLeader(reading, request);
-            }
-        };
+    /** The functions and tables for which a query needs the leader. */
+    default CompletionStage<LeaderObjects> leaderObjects() {
+        return CompletableFuture.completedFuture(LeaderObjects.UNKNOWN);
     }
 }

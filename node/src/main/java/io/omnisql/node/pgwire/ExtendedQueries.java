@@ -1,6 +1,7 @@
 package io.omnisql.node.pgwire;
 
 import io.omnisql.node.gateway.ReadGrant;
+import io.omnisql.node.gateway.ReadLevel;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.pgprotocol.BackendMessage.BindComplete;
 import io.omnisql.node.pgprotocol.BackendMessage.NoData;
@@ -127,8 +128,17 @@ final class ExtendedQueries {
     private boolean runsAtLeader(Prepared prepared) {
         return !unit.isInBlock()
                 && (prepared.needsTransactions()
-                        || session.router().writesAtLeader(prepared.script())
-                        || session.router().isForbidden(prepared.script()));
+                        || session.router().isForLeaderInThisSession(prepared.script())
+                        || beginsTransaction(prepared.script()));
+    }
+
+    /** A write that follows before Sync must see a local setting, such as the role. At read level {@code local} it gets 25006. */
+    private boolean beginsTransaction(Script script) {
+        Classified only = script.only();
+        return only != null
+                && only.setsLocally()
+                && !unit.isCapturing()
+                && session.state().settings().readLevel() != ReadLevel.LOCAL;
     }
 
     private void handle(@Nullable FrontendMessage message, Piece.Frame frame) {
@@ -147,12 +157,12 @@ final class ExtendedQueries {
 
     private void parse(Parse parse, Piece.Frame frame) {
         session.hold();
-        SimpleQueries.classify(parse.sql(), session)
+        ScriptClassifier.classify(parse.sql(), session)
                 .onSuccess(script -> {
                     TransactionCoordinator transactions = session.calls().transactions();
                     if (transactions != null
                             && !unit.isInBlock()
-                            && session.router().needsTransactions(script)) {
+                            && (session.router().needsTransactions(script) || beginsTransaction(script))) {
                         unit.endThen(() -> session.router().transact(transactions, frame, unit::fail));
                         session.release();
                     } else {

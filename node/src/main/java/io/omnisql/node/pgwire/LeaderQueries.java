@@ -69,7 +69,7 @@ final class LeaderQueries {
 
     private void parse(Parse parse, ByteBuffer bytes) {
         session.hold();
-        SimpleQueries.classify(parse.sql(), session)
+        ScriptClassifier.classify(parse.sql(), session)
                 .compose(script -> catchUp(script.only()).map(error -> {
                     if (error == null) {
                         parsed(parse, script, bytes);
@@ -158,7 +158,7 @@ final class LeaderQueries {
             return;
         }
         session.hold();
-        (effect.needsTransaction() ? unit.begin() : Future.<Void>succeededFuture())
+        (effect.needsTransaction() || statement.setsLocally() ? unit.begin() : Future.<Void>succeededFuture())
                 .compose(ignored -> leader.awaitRead(statement, effect))
                 .onSuccess(error -> {
                     if (error != null) {

@@ -1,6 +1,7 @@
 package io.omnisql.node.pgwire;
 
 import io.omnisql.node.gateway.ClientSessions;
+import io.omnisql.node.gateway.LeaderObjects;
 import io.omnisql.node.gateway.ReadLevel;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.pgprotocol.Piece;
@@ -73,7 +74,9 @@ final class MessageRouter {
     private boolean belongsToRelay(RelayedSession open) {
         boolean readsThere = session.state().settings().readLevel() == ReadLevel.LEADER
                 && session.calls().isLedElsewhere();
-        return open.isBusy() || (readsThere && open.state().mayDiffer());
+        return open.isBusy()
+                || open.state().hasUnknownSettings()
+                || (readsThere && open.state().mayDiffer());
     }
 
     private void takeHere(Piece.Frame frame) {
@@ -189,11 +192,23 @@ final class MessageRouter {
     boolean needsTransactions(Script script) {
         return session.calls().transactions() != null
                 && session.isIdle()
-                && (script.needsTransactions() || writesAtLeader(script) || isForbidden(script));
+                && (script.needsTransactions() || isForLeaderInThisSession(script));
+    }
+
+    /** Whether the client's settings make the text need its session on the leader. */
+    boolean isForLeaderInThisSession(Script script) {
+        return writesAtLeader(script) || isForbidden(script) || readsAtLeader(script);
+    }
+
+    /** At read level {@code leader}, read-only transactions and cursors also see the leader's locks, unlogged tables and transaction ids. */
+    private boolean readsAtLeader(Script script) {
+        boolean needsLeader = script.opensBlockOrCursor()
+                || (script.need() == LeaderObjects.Need.READ && session.calls().isLedElsewhere());
+        return needsLeader && session.state().settings().readLevel() == ReadLevel.LEADER && !script.choosesReadLevel();
     }
 
     /** Whether it writes although the client has made its transactions read-only. PostgreSQL then allows temporary tables only. */
-    boolean isForbidden(Script script) {
+    private boolean isForbidden(Script script) {
         return script.isLogged() && session.state().readsOnly();
     }
 
@@ -201,7 +216,7 @@ final class MessageRouter {
      * Whether a write outside a transaction must run in the client's own session on the leader, because it may depend on settings that only
      * that session gets.
      */
-    boolean writesAtLeader(Script script) {
+    private boolean writesAtLeader(Script script) {
         SessionState state = session.state();
         return script.isLogged()
                 && session.isIdle()

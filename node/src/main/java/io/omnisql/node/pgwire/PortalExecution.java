@@ -113,7 +113,7 @@ final class PortalExecution {
         if (statement.kind() instanceof OmnisqlSetting setting && setting.verb() != OmnisqlSetting.Verb.SHOW) {
             session.state().change(setting);
         }
-        if (statement.isTransactionControl()) {
+        if (statement.isTransactionControl() || statement.setsLocally()) {
             unit.sawTransactionControl();
         }
         unit.passExecute(call); // A read has already waited for its read level before Bind.

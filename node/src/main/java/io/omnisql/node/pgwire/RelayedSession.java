@@ -22,6 +22,7 @@ import io.omnisql.node.pgprotocol.SqlState;
 import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.ReadOnlyDefault;
 import io.omnisql.node.sql.SqlStatement;
+import io.omnisql.node.sql.StatementEffect;
 import io.omnisql.node.sql.StatementSplitter;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -144,9 +145,8 @@ final class RelayedSession implements BackendLink.Listener {
                 isUnitOpen = false;
                 names.endUnnamed();
                 prepared.remove("");
-                List<SqlStatement> statements =
-                        note(((Query) FrontendDecoder.UTF_8.decode(frame.type(), frame.body())).sql());
-                statements.forEach(statement -> commits.executes(EffectClassifier.classify(statement)));
+                var query = (Query) FrontendDecoder.UTF_8.decode(frame.type(), frame.body());
+                StatementSplitter.split(query.sql()).forEach(each -> executes(each, EffectClassifier.classify(each)));
                 leader.send(frame.bytes(), new Ready(Reply.Kind.QUERY));
             }
             case 'F' -> {
@@ -176,8 +176,7 @@ final class RelayedSession implements BackendLink.Listener {
     private void unit(FrontendMessage message, ByteBuffer bytes) {
         switch (message) {
             case Parse parse -> {
-                var _ = note(parse.sql());
-                var known = new Prepared(Script.of(parse.sql(), ignored -> false), parse);
+                var known = new Prepared(ScriptClassifier.classifyNow(parse.sql(), session), parse);
                 known.isHere(false);
                 known.isParsed(true); // If it fails, the name is forgotten.
                 Runnable undo = names.putStatement(parse.statement(), known);
@@ -190,7 +189,12 @@ final class RelayedSession implements BackendLink.Listener {
             case Bind bind -> {
                 prepare(bind.statement());
                 Prepared known = names.statement(bind.statement());
-                commits.executes(known == null ? null : known.effect());
+                Classified only = known == null ? null : known.statement();
+                if (only == null) {
+                    commits.executes(null);
+                } else {
+                    executes(only.statement(), only.effect());
+                }
                 leader.send(bytes, relayed(Reply.Kind.BIND, () -> {}));
             }
             case Describe describe -> {
@@ -206,7 +210,7 @@ final class RelayedSession implements BackendLink.Listener {
                 }
                 leader.send(bytes, relayed(Reply.Kind.CLOSE, () -> {}));
             }
-            default -> leader.send(bytes, new Executed());
+            default -> leader.send(bytes, new Executed(Reply.Kind.EXECUTE));
         }
     }
 
@@ -230,16 +234,12 @@ final class RelayedSession implements BackendLink.Listener {
         }
     }
 
-    private List<SqlStatement> note(String sql) {
-        List<SqlStatement> statements = StatementSplitter.split(sql);
-        for (SqlStatement statement : statements) {
-            state.executed(statement.tokens(), session.state().changed());
-            session.state().chooses(statement.tokens());
-            if (RelayedState.dropsStatements(statement.tokens())) {
-                prepared.clear();
-            }
+    private void executes(SqlStatement statement, StatementEffect effect) {
+        commits.executes(effect);
+        state.executed(statement.tokens(), session);
+        if (RelayedState.dropsStatements(statement.tokens())) {
+            prepared.clear();
         }
-        return statements;
     }
 
     // ---- the leader's answers
@@ -355,10 +355,10 @@ final class RelayedSession implements BackendLink.Listener {
         }
     }
 
-    /** The answer to Execute, which may ask for COPY data. */
-    private final class Executed extends RelayedReply {
-        Executed() {
-            super(Kind.EXECUTE, session::reply, RelayedSession.this::failed, () -> {});
+    /** The answer to a statement, which may ask for COPY data. */
+    private class Executed extends RelayedReply {
+        Executed(Kind kind) {
+            super(kind, session::reply, RelayedSession.this::failed, () -> {});
         }
 
         @Override
@@ -368,7 +368,7 @@ final class RelayedSession implements BackendLink.Listener {
     }
 
     /** An answer that ends with ReadyForQuery. */
-    private final class Ready extends Reply {
+    private final class Ready extends Executed {
         Ready(Kind kind) {
             super(kind);
         }
@@ -380,21 +380,6 @@ final class RelayedSession implements BackendLink.Listener {
             } else {
                 session.reply(frame.bytes());
             }
-        }
-
-        @Override
-        void passing(ByteBuffer bytes) {
-            session.reply(bytes);
-        }
-
-        @Override
-        boolean takesCopyData(Piece.Frame request) {
-            return copyBegins(request);
-        }
-
-        @Override
-        void failed(Piece.Frame error) {
-            RelayedSession.this.failed(error);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.omnisql.node.pgwire;
 
+import io.omnisql.node.gateway.LeaderObjects;
 import io.omnisql.node.sql.Tokens;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -19,20 +20,33 @@ final class RelayedState {
 
     private boolean isLostWithSession;
     private boolean mayDiffer;
+    private boolean hasUnknownSettings;
     private boolean hasDroppedStatements;
 
-    /** @param before all settings that the client has changed until now */
-    void executed(Tokens tokens, ChangedSettings before) {
+    void executed(Tokens tokens, PgSession session) {
+        session.state().chooses(tokens);
         boolean forgetsAll = tokens.are(0, "discard", "all");
-        isLostWithSession = !forgetsAll && (isLostWithSession || SessionTraces.mayRemain(tokens));
+        isLostWithSession = !forgetsAll
+                && (isLostWithSession || SessionTraces.mayRemain(tokens) || leavesStateByFunction(tokens, session));
+        hasUnknownSettings = !forgetsAll && (hasUnknownSettings || SessionTraces.changesUnknownSetting(tokens));
         mayDiffer = !forgetsAll && (mayDiffer || tokens.isAny(0, "do", "call")); // They may create temporary tables.
         hasDroppedStatements |= dropsStatements(tokens);
-        settings.executed(tokens, before);
+        settings.executed(tokens, session.state().changed());
         if (SessionTraces.updatesStatistics(tokens)
                 && maintenance.size() < MAINTENANCE_MAX
                 && tokens.sql().length() <= MAINTENANCE_LENGTH_MAX) {
             maintenance.add(tokens.sql());
         }
+    }
+
+    private static boolean leavesStateByFunction(Tokens tokens, PgSession session) {
+        return tokens.isAny(0, "select", "with")
+                && session.calls().knownLeaderObjects().needOf(tokens) == LeaderObjects.Need.SESSION;
+    }
+
+    /** Whether it has settings that cannot be copied, so that it must execute all statements of the client. */
+    boolean hasUnknownSettings() {
+        return hasUnknownSettings;
     }
 
     /** A statement failed on the leader, or the client cancelled it. */

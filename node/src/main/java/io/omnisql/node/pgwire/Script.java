@@ -1,5 +1,7 @@
 package io.omnisql.node.pgwire;
 
+import io.omnisql.node.gateway.LeaderObjects;
+import io.omnisql.node.gateway.LeaderObjects.Need;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.pgprotocol.SqlState;
 import io.omnisql.node.sql.Classification;
@@ -13,8 +15,12 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A client's query text: one or more statements, each with its classification. */
-record Script(String sql, List<Classified> statements) {
+/**
+ * A client's query text: one or more statements, each with its classification.
+ *
+ * @param need what its queries need of the leader because of the objects that they name
+ */
+record Script(String sql, List<Classified> statements, Need need) {
     private static final int STATEMENT_BYTES = 512;
     private static final int TOKEN_BYTES = 16;
 
@@ -33,7 +39,28 @@ record Script(String sql, List<Classified> statements) {
             statements.add(new Classified(
                     statement, writes ? new Classification.Write() : kind, EffectClassifier.classify(statement)));
         }
-        return new Script(sql, statements);
+        return new Script(sql, statements, Need.NOTHING);
+    }
+
+    /**
+     * Corrects the classification of queries whose functions need the leader.
+     *
+     * @param isKeyed whether the client has set an idempotency key, which works only outside transactions
+     */
+    Script with(LeaderObjects objects, boolean isKeyed) {
+        List<Classified> corrected = new ArrayList<>();
+        Need greatest = Need.NOTHING;
+        for (Classified each : statements) {
+            Need own = each.readsTables() ? objects.needOf(each.statement().tokens()) : Need.NOTHING;
+            greatest = own.compareTo(greatest) > 0 ? own : greatest;
+            corrected.add(
+                    switch (own) {
+                        case NOTHING, READ -> each;
+                        case WRITE -> each.asWrite(false);
+                        case SESSION -> each.asWrite(!isKeyed);
+                    });
+        }
+        return new Script(sql, corrected, greatest);
     }
 
     /** Approximate memory in bytes: the text twice, because most statements have their own copy, and the tokens. */
@@ -108,6 +135,18 @@ record Script(String sql, List<Classified> statements) {
 
     boolean changesSettings() {
         return statements.stream().anyMatch(Classified::changesSettings);
+    }
+
+    /** Whether it begins a transaction or declares a cursor, which later statements use. */
+    boolean opensBlockOrCursor() {
+        return statements.stream()
+                .anyMatch(each -> each.effect().beginsTransaction()
+                        || each.statement().tokens().is(0, "declare"));
+    }
+
+    /** Whether a leading comment overrides the session's read level. */
+    boolean choosesReadLevel() {
+        return statements.stream().anyMatch(each -> each.hints().containsKey(ClientSettings.READ_LEVEL));
     }
 
     /** Whether a transaction block is open after the statements. */

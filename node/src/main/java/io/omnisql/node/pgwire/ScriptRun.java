@@ -48,7 +48,9 @@ final class ScriptRun {
         if (frame.type() == 'F') {
             call(LargeObjectCalls.checked(frame));
         } else if (ClientMessages.decode(frame, this::fail) instanceof Query query) {
-            SimpleQueries.classify(query.sql(), session).onSuccess(this::start).onFailure(session::broken);
+            ScriptClassifier.classify(query.sql(), session)
+                    .onSuccess(this::start)
+                    .onFailure(session::broken);
         }
     }
 
@@ -86,7 +88,8 @@ final class ScriptRun {
             releaseCompletion(); // PostgreSQL would warn, but it takes the node's BEGIN for the client's.
             session.reply(Answers.warning(SqlError.of("25P01", "there is no transaction in progress")));
         }
-        if (open == null && step.effect.needsTransaction()) {
+        if (open == null
+                && (step.effect.needsTransaction() || (next + 1 < steps.size() && step.statement.setsLocally()))) {
             begin();
         } else if (step.effect.kind() == Kind.COMMITS && open != null && (!isFailed || open.isAborted())) {
             next++;

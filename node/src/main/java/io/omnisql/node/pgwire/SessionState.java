@@ -158,6 +158,7 @@ final class SessionState {
     void ran(String sql, Tokens tokens) {
         unknownToLeader.executed(tokens, changed);
         changed.addAll(unknownToLeader);
+        isStale |= SessionTraces.callsSetConfig(tokens, call -> !SessionTraces.isLocal(tokens, call));
         chooses(tokens);
         if (tokens.are(0, "discard", "all")) {
             boundSince = -1;

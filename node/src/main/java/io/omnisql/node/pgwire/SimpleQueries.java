@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The simple query protocol. The next message waits until a query is answered completely. */
 final class SimpleQueries {
-    private static final int LARGE_TEXT_BYTES = 64 << 10;
+
     /** Always fails. An open transaction block then is in the failed state, as after any error. */
     static final String FAILING = "ROLLBACK TO SAVEPOINT omnisql_refused_a_statement";
 
@@ -45,21 +45,10 @@ final class SimpleQueries {
     void query(Piece.Frame frame) {
         session.hold();
         if (ClientMessages.decode(frame, this::refuse) instanceof Query query) {
-            classify(query.sql(), session)
+            ScriptClassifier.classify(query.sql(), session)
                     .onSuccess(script -> run(frame, script))
                     .onFailure(session::broken);
         }
-    }
-
-    /** Classifies a text. A long text is not classified on the event loop, because it takes too much time. */
-    static Future<Script> classify(String sql, PgSession session) {
-        KnownWriters known = session.parts().knownWriters();
-        if (sql.length() <= LARGE_TEXT_BYTES) {
-            return Future.succeededFuture(Script.of(sql, known::contains));
-        }
-        return session.context()
-                .executeBlocking(() -> Script.of(sql, known::contains), false)
-                .map(script -> Objects.requireNonNull(script));
     }
 
     /** Executes a FunctionCall message: on the leader, or in an open read-only transaction of this node. */

@@ -1,6 +1,7 @@
 package io.omnisql.node.planning;
 
 import io.omnisql.node.gateway.ClientFacts;
+import io.omnisql.node.gateway.LeaderObjects;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.gateway.WriteCommand;
 import io.omnisql.node.gateway.WriteCommand.WriteStatement;
@@ -44,6 +45,7 @@ public final class SimpleWritePlanner implements WritePlanner, AutoCloseable {
     private final String nodesOwnRole;
     private final LongSupplier catalogVersion;
     private final TableCatalog catalog;
+    private final LeaderObjectCache leaderObjects;
     private final BoundedCache<TableKey, Optional<TableFacts>> tables = new BoundedCache<>(TABLES_MAX);
     /** Only texts with parameters: they recur often, and texts with literals rarely do. */
     private final BoundedCache<String, List<SimpleWrite>> texts = new BoundedCache<>(TEXTS_MAX);
@@ -62,6 +64,7 @@ public final class SimpleWritePlanner implements WritePlanner, AutoCloseable {
         this.nodesOwnRole = postgres.superuser();
         this.catalog = new TableCatalog(postgres);
         this.catalogVersion = catalogVersion;
+        this.leaderObjects = new LeaderObjectCache(catalog, catalogVersion, threads);
     }
 
     /** A table as a client names it. */
@@ -98,6 +101,11 @@ public final class SimpleWritePlanner implements WritePlanner, AutoCloseable {
         }
         return CompletableFuture.supplyAsync(() -> planned(command), threads)
                 .whenComplete((planned, failure) -> waiting.release());
+    }
+
+    @Override
+    public CompletionStage<LeaderObjects> leaderObjects() {
+        return leaderObjects.get();
     }
 
     @Override

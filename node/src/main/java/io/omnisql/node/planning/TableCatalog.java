@@ -120,19 +120,30 @@ final class TableCatalog implements AutoCloseable {
      * @param schemas where PostgreSQL looks for the table, in order
      * @param role the client's current role
      */
-    synchronized Optional<TableFacts> facts(SimpleWrite.Table table, List<String> schemas, String role)
-            throws IOException {
+    Optional<TableFacts> facts(SimpleWrite.Table table, List<String> schemas, String role) throws IOException {
+        return ask(open -> facts(open, table, schemas, role));
+    }
+
+    /** Queries of the catalog. They may be repeated. */
+    interface Question<T> {
+        T answer(PostgresSession session) throws IOException;
+    }
+
+    /** Runs queries in the session of this object. Blocks. */
+    synchronized <T> T ask(Question<T> question) throws IOException {
         PostgresSession known = session;
         if (known != null && known.isOpen()) {
             try {
-                return facts(known, table, schemas, role);
-            } catch (PostgresError e) {
-                throw e;
+                known.deadline(ANSWER_MAX);
+                return question.answer(known);
             } catch (IOException e) {
+                if (e instanceof PostgresError error && !error.sqlState().startsWith("57P")) {
+                    throw e;
+                }
                 known.close(); // PostgreSQL may have been restarted since the last question.
             }
         }
-        return facts(open(), table, schemas, role);
+        return question.answer(open());
     }
 
     private PostgresSession open() throws IOException {
@@ -140,6 +151,7 @@ final class TableCatalog implements AutoCloseable {
             throw new IOException("the node is stopping");
         }
         PostgresSession fresh = DatabaseBootstrap.session(postgres, DatabaseBootstrap.DATABASE);
+        fresh.deadline(ANSWER_MAX);
         fresh.execute(LIMITS);
         session = fresh;
         return fresh;
@@ -155,7 +167,6 @@ final class TableCatalog implements AutoCloseable {
 
     private static Optional<TableFacts> facts(
             PostgresSession session, SimpleWrite.Table table, List<String> schemas, String role) throws IOException {
-        session.deadline(ANSWER_MAX);
         List<@Nullable String[]> found = session.rows(TABLE, array(schemas), table.name(), role);
         if (found.isEmpty()) {
             return Optional.empty();

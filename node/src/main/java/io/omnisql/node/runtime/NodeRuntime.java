@@ -15,7 +15,6 @@ import io.omnisql.node.membership.NodeIdentity.Belonging;
 import io.omnisql.node.membership.Progress;
 import io.omnisql.node.membership.Reconfiguration;
 import io.omnisql.node.membership.StatusWatch;
-import io.omnisql.node.pgwire.ClusterStatements;
 import io.omnisql.node.pgwire.PgServer;
 import io.omnisql.node.planning.SimpleWritePlanner;
 import io.omnisql.node.postgres.LoginVerifiers;
@@ -237,8 +236,8 @@ final class NodeRuntime implements AutoCloseable {
                         replica, planner, writer, pendingWrites, reader.forClients(), transport, divergence, asked),
                 new Gateway.Bounds(limits.entryBytesMax(), limits.writesInFlightMax(), limits.appliedWaitersMax())));
         transactions.start(gateway::propose, closing(SequenceRecorder.start(postgres, transactions)));
-        var statements = ClusterStatements.of(
-                gateway, cluster.settings.isReader() ? null : transactions, new LeaderSessions(base.loop, transport));
+        var statements =
+                new NodeStatements(gateway, cluster.settings.isReader() ? null : transactions, base.loop, transport);
         PgServer server = sqlServer.build(vertx, postgres, closing(new LoginVerifiers(postgres)), gateway, statements);
         writer.prefer(server);
         var repair = new OutvotedNode(this::components, transactions);

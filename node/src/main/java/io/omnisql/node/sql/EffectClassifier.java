@@ -141,21 +141,27 @@ public final class EffectClassifier {
      * tables that calls a function.
      */
     public static boolean mayChangeSettingsUnseen(Tokens tokens) {
+        int from = tokens.find(1, "from");
         return tokens.isAny(0, "do", "call")
                 || (tokens.is(0, "select")
-                        && tokens.find(1, "from") < 0
+                        && (from < 0 || callsAt(tokens, tokens.isSymbol(from + 2, ".") ? from + 3 : from + 1))
                         && tokens.find(1, "set_config") < 0
                         && calls(tokens));
     }
 
     /** Whether it calls a function that is not known to read only. */
     private static boolean calls(Tokens tokens) {
-        for (int i = 1; i < tokens.size(); i++) {
-            if (tokens.isSymbol(i, "(") && tokens.kind(i - 1).isName() && !HarmlessFunctions.contains(tokens, i - 1)) {
+        for (int i = 0; i < tokens.size(); i++) {
+            if (callsAt(tokens, i)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Whether the token is the name in a call of a function that is not known to read only. */
+    public static boolean callsAt(Tokens tokens, int i) {
+        return tokens.isSymbol(i + 1, "(") && tokens.kind(i).isName() && !HarmlessFunctions.contains(tokens, i);
     }
 
     private static StatementEffect explain(Tokens tokens) {

@@ -1,0 +1,142 @@
+package io.omnisql.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.postgresql.PGConnection;
+
+/**
+ * Statements that look like plain reads, but need the leader. Each paragraph of routing.txt is a case: its name, then on each line a query of
+ * client a or b.
+ */
+class RoutingIT {
+    private static final Path CASES = Path.of("src/test/resources/io/omnisql/node/cluster/routing.txt");
+
+    @TempDir
+    static Path folder;
+
+    @AutoClose
+    static TestCluster cluster;
+
+    @AutoClose
+    static PlainPostgres plain;
+
+    @BeforeAll
+    static void start() throws IOException, SQLException {
+        cluster = TestCluster.start(folder, 2);
+        plain = new PlainPostgres();
+        for (Connection client : List.of(plain.connect(), cluster.connect(1, "leader"))) {
+            try (client) {
+                TestCluster.execute(
+                        client, "CREATE ROLE visitor", "GRANT visitor TO app", "ALTER ROLE app SET search_path = own");
+            }
+        }
+    }
+
+    static Stream<Named<List<String>>> scripts() throws IOException {
+        return Arrays.stream(Files.readString(CASES).split("\n\n"))
+                .map(paragraph -> paragraph.lines().toList())
+                .map(lines -> Named.of(lines.getFirst(), lines.subList(1, lines.size())));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("scripts")
+    void everyNodeAnswersLikePostgres(List<String> script) throws Exception {
+        List<String> expected = run(script, plain::connect);
+
+        for (int node : cluster.ids()) {
+            for (String protocol : List.of("simple", "extended")) {
+                String url = cluster.node(node).jdbcUrl() + "?preferQueryMode=" + protocol;
+                assertThat(run(script, () -> DriverManager.getConnection(url, "app", TestCluster.PASSWORD)))
+                        .as("node %d, %s protocol", node, protocol)
+                        .containsExactlyElementsOf(expected);
+            }
+        }
+    }
+
+    private static List<String> run(List<String> script, Callable<Connection> server) throws Exception {
+        try (Connection owner = server.call()) {
+            TestCluster.execute(
+                    owner,
+                    "BEGIN; DROP SCHEMA IF EXISTS own CASCADE; CREATE SCHEMA own; GRANT USAGE ON SCHEMA own TO visitor;"
+                            + " CREATE TABLE t (id int PRIMARY KEY, v text); INSERT INTO t VALUES (1, 'one'); COMMIT");
+            List<String> answers = new ArrayList<>();
+            try (Connection a = server.call();
+                    Connection b = server.call()) {
+                for (String line : script) {
+                    Connection client = line.startsWith("a") ? a : b;
+                    answers.add(line + " -> " + Outcome.of(client, line.substring("a: ".length())));
+                }
+            }
+            answers.addAll(TestCluster.query(owner, "TABLE t ORDER BY id"));
+            return answers;
+        }
+    }
+
+    private static int follower() {
+        return cluster.awaitLeader() % 2 + 1;
+    }
+
+    @Test
+    void notificationOfAFunctionReachesTheListener() throws SQLException {
+        try (Connection listener = cluster.connect(cluster.awaitLeader(), "leader");
+                Connection client = cluster.connect(follower(), "leader")) {
+            TestCluster.execute(
+                    listener,
+                    "LISTEN news",
+                    "CREATE FUNCTION public.publish() RETURNS void LANGUAGE sql AS 'NOTIFY news'");
+
+            TestCluster.execute(client, "SELECT public.publish()");
+
+            assertThat(listener.unwrap(PGConnection.class).getNotifications(20_000))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void everyExecutionOfAPreparedStatementChangesTheSetting() throws SQLException {
+        try (Connection client = cluster.connect(follower(), "leader");
+                PreparedStatement enter = client.prepareStatement("SELECT set_config('app.tenant', ?, false)")) {
+            for (int tenant = 0; tenant < 8; tenant++) {
+                TestCluster.execute(client, "BEGIN");
+                enter.setString(1, Integer.toString(tenant));
+                enter.execute();
+                TestCluster.execute(client, "COMMIT");
+
+                assertThat(TestCluster.query(client, "SELECT current_setting('app.tenant')"))
+                        .containsExactly(Integer.toString(tenant));
+            }
+        }
+    }
+
+    @Test
+    void functionThatOnlyReadsRunsOnTheFollower() throws SQLException {
+        try (Connection client = cluster.connect(follower(), "local")) {
+            TestCluster.execute(
+                    client,
+                    "CREATE FUNCTION public.started() RETURNS timestamptz LANGUAGE plpgsql"
+                            + " AS 'BEGIN RETURN pg_postmaster_start_time(); EXCEPTION WHEN OTHERS THEN RETURN NULL; END'");
+
+            assertThat(TestCluster.query(client, "SELECT public.started()"))
+                    .isEqualTo(TestCluster.query(client, "SELECT pg_postmaster_start_time()"));
+        }
+    }
+}
