@@ -122,7 +122,7 @@ public final class Gateway implements ReplicaListener, PeerCalls.Handler, AutoCl
         return writePath.propose(requestId, entry, deadlineNanos);
     }
 
-    /** Waits until a read may be executed, and returns where. Reads in a transaction block use level linearizable. */
+    /** Waits until a read may be executed, and returns where. */
     public CompletionStage<ReadGrant> awaitRead(ReadRequest request) {
         long began = System.nanoTime();
         return readPath.await(request).whenComplete((grant, failure) -> {

@@ -1,7 +1,9 @@
 package io.omnisql.node.pgprotocol;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,6 +130,21 @@ public final class FrameSplitter {
     /** Whether the header of the next message has arrived and has this type. */
     public boolean isNext(char type) {
         return passingBytesLeft == 0 && end - start >= HEADER_BYTES && bytes[start] == (byte) type;
+    }
+
+    /** The complete messages that {@link #next} will return, up to the first one of type {@code last}. Does not check their types. */
+    public List<Piece.Frame> peek(char last, int countMax) {
+        List<Piece.Frame> frames = new ArrayList<>();
+        int at = start;
+        while (passingBytesLeft == 0 && frames.size() < countMax && end - at >= HEADER_BYTES) {
+            int length = ByteBuffer.wrap(bytes).getInt(at + 1);
+            if (length < LENGTH_BYTES || length >= end - at) {
+                break;
+            }
+            frames.add(new Piece.Frame(bytes[at], view(at, at + 1 + length)));
+            at = bytes[at] == last ? end : at + 1 + length;
+        }
+        return frames;
     }
 
     /** Size of the next message's body in bytes, or 0 if its header has not arrived, is not valid, or the body is not kept. */

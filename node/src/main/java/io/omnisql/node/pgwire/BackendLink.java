@@ -107,6 +107,24 @@ final class BackendLink {
         send(ByteBuffer.wrap(FrontendEncoder.encode(message)), reply);
     }
 
+    /** Prepares an empty statement, so that a following DEALLOCATE finds the name. */
+    void prepareEmpty(String name) {
+        sendHidden(new FrontendMessage.Parse(name, "", List.of()), Reply.Kind.PARSE);
+    }
+
+    void closeStatement(String name) {
+        sendHidden(new FrontendMessage.Close(FrontendMessage.Target.STATEMENT, name), Reply.Kind.CLOSE);
+    }
+
+    private void sendHidden(FrontendMessage message, Reply.Kind kind) {
+        boolean needsSync = !isUnitOpen && !skipsUntilSync;
+        send(message, new HiddenReply(kind));
+        if (needsSync) {
+            send(new FrontendMessage.Sync(), new HiddenReply(Reply.Kind.SYNC));
+        }
+        flush();
+    }
+
     /** Asks PostgreSQL to send the answers that it has buffered. */
     void requestFlush() {
         output.add(FLUSH);

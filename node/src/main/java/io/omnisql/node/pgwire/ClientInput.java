@@ -2,9 +2,13 @@ package io.omnisql.node.pgwire;
 
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.pgprotocol.FrameSplitter;
+import io.omnisql.node.pgprotocol.Piece;
 import io.omnisql.node.pgprotocol.ProtocolViolation;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientInput {
     private static final int WAITING_BYTES_MAX = 256 << 10;
+    private static final int LOOKAHEAD_MESSAGES_MAX = 4_096;
+
+    /** Types of the messages whose answers a client may only expect after a later Sync or Flush. */
+    private static final String PIPELINED_TYPES = "PBDEC";
+
     /** Enough for every message before and during the authentication. */
     private static final int UNAUTHENTICATED_BYTES_MAX = 64 << 10;
 
@@ -28,6 +37,7 @@ final class ClientInput {
     private int holds;
     private boolean isPaused;
     private boolean isPumping;
+    private @Nullable Promise<List<Piece.Frame>> pipeline;
 
     ClientInput(PgSession session, NetSocket socket, LargeMessages largeMessages) {
         this.session = session;
@@ -44,6 +54,37 @@ final class ClientInput {
     /** Whether the next message has arrived and is of this type. */
     boolean isNext(char type) {
         return splitter.isNext(type);
+    }
+
+    /**
+     * The waiting messages up to the next Sync, as soon as the client expects an answer or no more may wait. The caller must hold the session.
+     */
+    Future<List<Piece.Frame>> awaitPipeline() {
+        Promise<List<Piece.Frame>> promise = Promise.promise();
+        pipeline = promise;
+        completePipeline();
+        if (pipeline != null) {
+            session.flushClient(); // The client may wait for the answers to its previous Sync.
+        }
+        return promise.future();
+    }
+
+    /** The number of messages that the session has got. */
+    long taken() {
+        return splitter.returned();
+    }
+
+    private void completePipeline() {
+        Promise<List<Piece.Frame>> waiting = pipeline;
+        if (waiting == null) {
+            return;
+        }
+        List<Piece.Frame> frames = splitter.peek('S', LOOKAHEAD_MESSAGES_MAX);
+        boolean isFull = frames.size() == LOOKAHEAD_MESSAGES_MAX || splitter.pendingBytes() > WAITING_BYTES_MAX;
+        if (isFull || frames.stream().anyMatch(frame -> PIPELINED_TYPES.indexOf(frame.type()) < 0)) {
+            pipeline = null;
+            waiting.complete(frames);
+        }
     }
 
     /** The session takes no further message until every hold is released. */
@@ -64,6 +105,7 @@ final class ClientInput {
     void received(Buffer chunk) {
         if (!session.isClosed()) {
             splitter.push(chunk.getBytes());
+            completePipeline();
             pump();
         }
     }

@@ -38,6 +38,7 @@ final class ExtendedQueries {
     private final Unit unit;
     private final PreparedStatements names;
     private final PortalExecution executions;
+    private final PipelineLookahead lookahead;
     /** The statement for which Parse has already waited for the read level, and whose Bind follows directly; else null. */
     private @Nullable String grantedStatement;
 
@@ -45,6 +46,7 @@ final class ExtendedQueries {
         this.session = session;
         this.names = new PreparedStatements(session.parts().clientBytes().share());
         this.unit = new Unit(session, names);
+        this.lookahead = new PipelineLookahead(session, names);
         this.executions = new PortalExecution(session, unit, names);
     }
 
@@ -126,19 +128,18 @@ final class ExtendedQueries {
     }
 
     private boolean runsAtLeader(Prepared prepared) {
-        return !unit.isInBlock()
-                && (prepared.needsTransactions()
-                        || session.router().isForLeaderInThisSession(prepared.script())
-                        || beginsTransaction(prepared.script()));
+        return !unit.isInBlock() && (prepared.needsTransactions() || runsAtLeader(prepared.script()));
+    }
+
+    /** A statement after a captured write stays with that write, because they are one transaction. */
+    private boolean runsAtLeader(Script script) {
+        return !unit.isCapturing() && (session.router().isForLeaderInThisSession(script) || beginsTransaction(script));
     }
 
     /** A write that follows before Sync must see a local setting, such as the role. At read level {@code local} it gets 25006. */
     private boolean beginsTransaction(Script script) {
         Classified only = script.only();
-        return only != null
-                && only.setsLocally()
-                && !unit.isCapturing()
-                && session.state().settings().readLevel() != ReadLevel.LOCAL;
+        return only != null && only.setsLocally() && session.state().settings().readLevel() != ReadLevel.LOCAL;
     }
 
     private void handle(@Nullable FrontendMessage message, Piece.Frame frame) {
@@ -158,24 +159,38 @@ final class ExtendedQueries {
     private void parse(Parse parse, Piece.Frame frame) {
         session.hold();
         ScriptClassifier.classify(parse.sql(), session)
-                .onSuccess(script -> {
-                    TransactionCoordinator transactions = session.calls().transactions();
-                    if (transactions != null
-                            && !unit.isInBlock()
-                            && (session.router().needsTransactions(script) || beginsTransaction(script))) {
-                        unit.endThen(() -> session.router().transact(transactions, frame, unit::fail));
-                        session.release();
-                    } else {
-                        session.router()
-                                .catchUp()
-                                .onSuccess(ignored -> {
-                                    parseCurrent(parse, script, frame.bytes());
-                                    session.flushBackend(); // The next message may have to wait for the answer.
-                                })
-                                .onFailure(session::broken);
-                    }
+                .compose(script ->
+                        route(script, script.needsTransactions(), frame, () -> parseHere(parse, script, frame)))
+                .onSuccess(ignored -> session.release())
+                .onFailure(session::broken);
+    }
+
+    private void parseHere(Parse parse, Script script, Piece.Frame frame) {
+        session.hold();
+        session.router()
+                .catchUp()
+                .onSuccess(ignored -> {
+                    parseCurrent(parse, script, frame.bytes());
+                    session.flushBackend(); // The next message may have to wait for the answer.
                 })
                 .onFailure(session::broken);
+    }
+
+    /** Passes a Parse or Bind to the session on the leader, or else runs {@code here}. The caller must hold the session. */
+    private Future<?> route(Script script, boolean needsTransactions, Piece.Frame frame, Runnable here) {
+        TransactionCoordinator transactions = session.calls().transactions();
+        boolean isFree = transactions != null && !unit.isInBlock();
+        Future<Boolean> isForLeader = isFree && !needsTransactions && !runsAtLeader(script)
+                ? lookahead.needsTransaction(script)
+                : Future.succeededFuture(isFree);
+        return isForLeader.map(atLeader -> {
+            if (atLeader && transactions != null) {
+                unit.endThen(() -> session.router().transact(transactions, frame, unit::fail));
+            } else if (!unit.isSkipping()) {
+                here.run();
+            }
+            return atLeader;
+        });
     }
 
     /**
@@ -226,6 +241,7 @@ final class ExtendedQueries {
                 ? bytes
                 : ByteBuffer.wrap(
                         FrontendEncoder.encode(new Parse(parse.statement(), rewritten, parse.parameterTypes())));
+        session.router().statementClosed(parse.statement());
         Runnable undo = names.putStatement(parse.statement(), prepared);
         TransactionCoordinator transactions = session.calls().transactions();
         boolean isFirst = !unit.isCapturing() && !session.backend().isUnitOpen();
@@ -256,11 +272,21 @@ final class ExtendedQueries {
             return;
         }
         var prepared = names.statement(bind.statement());
-        TransactionCoordinator transactions = session.calls().transactions();
-        if (prepared != null && transactions != null && runsAtLeader(prepared)) {
-            unit.endThen(() -> session.router().transact(transactions, new Piece.Frame((byte) 'B', bytes), unit::fail));
+        if (prepared == null) {
+            bindHere(bind, null, bytes);
             return;
         }
+        session.hold();
+        route(
+                        prepared.script(),
+                        prepared.needsTransactions(),
+                        new Piece.Frame((byte) 'B', bytes),
+                        () -> bindHere(bind, prepared, bytes))
+                .onSuccess(ignored -> session.release())
+                .onFailure(session::broken);
+    }
+
+    private void bindHere(Bind bind, @Nullable Prepared prepared, ByteBuffer bytes) {
         var portal = new Portal(prepared, bind);
         if (skipsPostgres(bind)) {
             portal.isAtPostgres(false);
@@ -338,6 +364,9 @@ final class ExtendedQueries {
     }
 
     private void close(Close close, ByteBuffer bytes) {
+        if (close.target() == Target.STATEMENT) {
+            session.router().statementClosed(close.name());
+        }
         Runnable undo = close.target() == Target.STATEMENT
                 ? names.removeStatement(close.name())
                 : names.removePortal(close.name());

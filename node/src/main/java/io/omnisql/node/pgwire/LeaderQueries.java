@@ -58,7 +58,7 @@ final class LeaderQueries {
             case null -> {} // Refused.
             case Parse parse -> parse(parse, frame.bytes());
             case Bind bind -> bind(bind, frame.bytes());
-            case Describe ignored -> session.backend().send(frame.bytes(), unit.relayed(Reply.Kind.DESCRIBE, () -> {}));
+            case Describe describe -> describe(describe, frame.bytes());
             case Close close -> close(close, frame.bytes());
             case Execute execute -> execute(execute, frame.bytes());
             default -> throw new ProtocolViolation("Not a message of the extended query protocol");
@@ -174,6 +174,13 @@ final class LeaderQueries {
     private void send(Bind bind, Portal portal, ByteBuffer bytes) {
         Runnable undo = names.putPortal(bind.portal(), portal);
         session.backend().send(bytes, unit.relayed(Reply.Kind.BIND, undo));
+    }
+
+    private void describe(Describe describe, ByteBuffer bytes) {
+        if (describe.target() == Target.STATEMENT) {
+            names.bringHere(describe.name(), session.backend(), unit::failedAtPostgres);
+        }
+        session.backend().send(bytes, unit.relayed(Reply.Kind.DESCRIBE, () -> {}));
     }
 
     private void close(Close close, ByteBuffer bytes) {

@@ -91,7 +91,7 @@ final class LeaderSession {
     void copyBegan() {
         isCopying = true;
         session.flushClient();
-        session.takeMore();
+        session.input().pump();
     }
 
     private void copy(Piece.Frame frame) {

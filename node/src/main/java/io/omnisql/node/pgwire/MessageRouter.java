@@ -4,6 +4,7 @@ import io.omnisql.node.gateway.ClientSessions;
 import io.omnisql.node.gateway.LeaderObjects;
 import io.omnisql.node.gateway.ReadLevel;
 import io.omnisql.node.gateway.SqlError;
+import io.omnisql.node.pgprotocol.BackendMessage.TransactionStatus;
 import io.omnisql.node.pgprotocol.Piece;
 import io.omnisql.node.pgprotocol.ProtocolViolation;
 import io.omnisql.node.pgprotocol.SqlState;
@@ -297,12 +298,26 @@ final class MessageRouter {
     void ran(Classified statement) {
         SessionState state = session.state();
         Tokens tokens = statement.statement().tokens();
+        String deallocated = extended.names().deallocatedBy(tokens);
+        if (deallocated != null && session.status() != TransactionStatus.FAILED) {
+            extended.names().deallocate(deallocated, session.backend());
+            statementClosed(deallocated);
+            return;
+        }
         state.ran(statement.sql(), tokens);
         if (relay != null && (SessionTraces.prepares(tokens) || ReadOnlyDefault.of(tokens) != null)) {
+            relay.statements().executes(tokens);
             relay.repeat(statement.sql());
         }
         if (state.changed().areTooMany()) {
             session.endWhenFree(SessionEnd.TOO_MANY_SETTINGS);
+        }
+    }
+
+    /** This node has dropped or replaced a prepared statement. */
+    void statementClosed(String name) {
+        if (relay != null) {
+            relay.statements().closedHere(name);
         }
     }
 

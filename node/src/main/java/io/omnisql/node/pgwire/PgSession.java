@@ -126,9 +126,8 @@ final class PgSession {
         client.flush();
     }
 
-    /** Handles further messages although the session is held, because the client sends COPY data. */
-    void takeMore() {
-        input.pump();
+    ClientInput input() {
+        return input;
     }
 
     /** Whether the client has authenticated and its session of PostgreSQL is ready. */

@@ -62,12 +62,15 @@ final class PortalExecution {
             @Nullable Classified statement) {}
 
     private void executeKnown(Call call, Portal portal, Classified statement) throws InvalidSetting {
+        String shown = unit.isInBlock() ? null : ReportedSettings.shown(statement.shownSetting(), session);
         if (portal.result() != null && !unit.isCapturing()) {
             unit.goOn(portal, call.execute().rowsMax());
         } else if (isLogged(statement)) {
             capture(call, portal);
         } else if (unit.isCapturing()) {
             captureAlso(portal, statement, call.execute().rowsMax());
+        } else if (shown != null) {
+            unit.answer(Answers.shownValue(shown));
         } else if (statement.showsAppliedIndex()) {
             showAppliedIndex();
         } else {

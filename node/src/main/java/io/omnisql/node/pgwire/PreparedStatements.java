@@ -3,6 +3,7 @@ package io.omnisql.node.pgwire;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.pgprotocol.Piece;
 import io.omnisql.node.pgprotocol.SqlState;
+import io.omnisql.node.sql.Tokens;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -97,6 +98,24 @@ final class PreparedStatements {
                     known.parse(name),
                     new RelayedReply(Reply.Kind.PARSE, ignored -> {}, onError, () -> known.isHere(false)));
         }
+    }
+
+    /** The name in a DEALLOCATE of one of these statements; null for any other text. */
+    @Nullable
+    String deallocatedBy(Tokens tokens) {
+        String name = tokens.is(0, "deallocate") && !tokens.is(tokens.size() - 1, "all")
+                ? tokens.name(tokens.size() - 1)
+                : null;
+        return name == null || statement(name) == null ? null : name;
+    }
+
+    /** This node's PostgreSQL gets a DEALLOCATE of the statement next. */
+    void deallocate(String name, BackendLink backend) {
+        Prepared known = statement(name);
+        if (known != null && !known.isHere()) {
+            backend.prepareEmpty(name);
+        }
+        var _ = removeStatement(name);
     }
 
     /** PostgreSQL may have dropped any statement. */

@@ -29,9 +29,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +50,7 @@ final class RelayedSession implements BackendLink.Listener {
     private final PgSession session;
     private final PreparedStatements names;
     private final BackendLink leader;
-    /** Names of the client's statements that the session on the leader has prepared. */
-    private final Set<String> prepared = new HashSet<>();
+    private final RelayedStatements statements;
 
     private TransactionStatus status = TransactionStatus.IDLE;
     private int queries;
@@ -72,6 +69,7 @@ final class RelayedSession implements BackendLink.Listener {
         this.session = session;
         this.names = names;
         this.leader = new BackendLink(socket, this, false);
+        this.statements = new RelayedStatements(names, session.backend(), leader);
         this.node = session.calls().leader();
         socket.handler(chunk -> {
             try {
@@ -105,7 +103,7 @@ final class RelayedSession implements BackendLink.Listener {
 
     /** Copies settings from the client's session on this node. */
     Future<Void> configure(ChangedSettings settings) {
-        return SettingCopy.copy(session.backend(), leader, settings, true);
+        return SettingCopy.toLeader(session, leader, settings);
     }
 
     /** Repeats PREPARE or DEALLOCATE, which ran in the client's session on this node. */
@@ -128,10 +126,16 @@ final class RelayedSession implements BackendLink.Listener {
         } else {
             forward(frame);
         }
-        leader.flush();
+        if ("PBD".indexOf(frame.type()) < 0 && !(frame.type() == 'E' && session.isSyncNext())) {
+            leader.flush(); // The messages of one statement need only one write.
+        }
         if (leader.socket().writeQueueFull()) {
             leader.socket().drainHandler(ignored -> session.regulateClient());
         }
+    }
+
+    RelayedStatements statements() {
+        return statements;
     }
 
     BackendLink link() {
@@ -144,7 +148,7 @@ final class RelayedSession implements BackendLink.Listener {
                 queries++;
                 isUnitOpen = false;
                 names.endUnnamed();
-                prepared.remove("");
+                statements.closedHere("");
                 var query = (Query) FrontendDecoder.UTF_8.decode(frame.type(), frame.body());
                 StatementSplitter.split(query.sql()).forEach(each -> executes(each, EffectClassifier.classify(each)));
                 leader.send(frame.bytes(), new Ready(Reply.Kind.QUERY));
@@ -177,17 +181,10 @@ final class RelayedSession implements BackendLink.Listener {
         switch (message) {
             case Parse parse -> {
                 var known = new Prepared(ScriptClassifier.classifyNow(parse.sql(), session), parse);
-                known.isHere(false);
-                known.isParsed(true); // If it fails, the name is forgotten.
-                Runnable undo = names.putStatement(parse.statement(), known);
-                prepared.add(parse.statement());
-                leader.send(bytes, relayed(Reply.Kind.PARSE, () -> {
-                    undo.run();
-                    prepared.remove(parse.statement());
-                }));
+                leader.send(bytes, relayed(Reply.Kind.PARSE, statements.parsed(parse.statement(), known)));
             }
             case Bind bind -> {
-                prepare(bind.statement());
+                statements.prepare(bind.statement(), this::failed);
                 Prepared known = names.statement(bind.statement());
                 Classified only = known == null ? null : known.statement();
                 if (only == null) {
@@ -199,14 +196,13 @@ final class RelayedSession implements BackendLink.Listener {
             }
             case Describe describe -> {
                 if (describe.target() == Target.STATEMENT) {
-                    prepare(describe.name());
+                    statements.prepare(describe.name(), this::failed);
                 }
                 leader.send(bytes, relayed(Reply.Kind.DESCRIBE, () -> {}));
             }
             case Close close -> {
                 if (close.target() == Target.STATEMENT) {
-                    var _ = names.removeStatement(close.name());
-                    prepared.remove(close.name());
+                    statements.closedAtLeader(close.name());
                 }
                 leader.send(bytes, relayed(Reply.Kind.CLOSE, () -> {}));
             }
@@ -226,20 +222,10 @@ final class RelayedSession implements BackendLink.Listener {
         session.reply(error.bytes());
     }
 
-    /** A statement that was prepared on this node is prepared on the leader before it is used there. */
-    private void prepare(String name) {
-        Prepared known = names.statement(name);
-        if (known != null && prepared.add(name)) {
-            leader.send(known.parse(name), new PreparedThere(name));
-        }
-    }
-
     private void executes(SqlStatement statement, StatementEffect effect) {
         commits.executes(effect);
         state.executed(statement.tokens(), session);
-        if (RelayedState.dropsStatements(statement.tokens())) {
-            prepared.clear();
-        }
+        statements.executes(statement.tokens());
     }
 
     // ---- the leader's answers
@@ -331,27 +317,6 @@ final class RelayedSession implements BackendLink.Listener {
                             isIdle ? null : commits.mayCommit() ? UNKNOWN : LEADER_LOST,
                             new LostRelay.Interrupted(queries, isUnitOpen, commits.isInBlock()),
                             state.isLostWithSession());
-        }
-    }
-
-    /** The answer to the Parse of a statement that the client has prepared on this node. */
-    private final class PreparedThere extends HiddenReply {
-        private final String name;
-
-        PreparedThere(String name) {
-            super(Kind.PARSE);
-            this.name = name;
-        }
-
-        @Override
-        void failed(Piece.Frame error) {
-            prepared.remove(name);
-            RelayedSession.this.failed(error); // The client's own message is skipped: it gets this error.
-        }
-
-        @Override
-        void skipped() {
-            prepared.remove(name);
         }
     }
 

@@ -97,7 +97,7 @@ final class RelayedState {
             session.router().doubtStatements();
             dropped = HiddenQuery.ask(session.backend(), "DEALLOCATE ALL");
         }
-        dropped.compose(ignored -> SettingCopy.copy(leader, session.backend(), settings, false))
+        dropped.compose(ignored -> SettingCopy.fromLeader(leader, session, settings))
                 .compose(ignored -> repeatMaintenance(session))
                 .onSuccess(ignored -> {
                     session.state().copiedFromLeader(settings);

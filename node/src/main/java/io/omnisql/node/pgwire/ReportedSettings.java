@@ -40,4 +40,10 @@ final class ReportedSettings {
             default -> null;
         };
     }
+
+    /** The same for the session of a client. */
+    static @Nullable String shown(String setting, PgSession session) {
+        boolean isReader = session.parts().settings().isReader();
+        return shown(setting, isReader, isReader || session.state().readsOnly());
+    }
 }

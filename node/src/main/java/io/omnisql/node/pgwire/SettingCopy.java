@@ -28,19 +28,25 @@ final class SettingCopy {
 
     private SettingCopy() {}
 
-    /**
-     * Reads the settings in one session and sets them in the other.
-     *
-     * @param toNode whether {@code to} is a session of a node, which accepts omnisql settings by SET only
-     */
-    static Future<Void> copy(BackendLink from, BackendLink to, ChangedSettings changed, boolean toNode) {
+    static Future<Void> toLeader(PgSession session, BackendLink leader, ChangedSettings changed) {
+        return read(session.backend(), changed).compose(values -> set(leader, values, true));
+    }
+
+    static Future<Void> fromLeader(BackendLink leader, PgSession session, ChangedSettings changed) {
+        // This node may not have applied the creation of a role yet that a setting names.
+        return read(leader, changed)
+                .compose(values -> set(session.backend(), values, false)
+                        .recover(failure ->
+                                session.router().catchUp().compose(ignored -> set(session.backend(), values, false))));
+    }
+
+    private static Future<List<List<String>>> read(BackendLink from, ChangedSettings changed) {
         Future<List<List<String>>> found =
                 changed.mayHaveMore() ? HiddenQuery.ask(from, IN_FUNCTIONS) : Future.succeededFuture(List.of());
         return found.map(rows -> names(changed, rows))
                 .compose(names -> names.isEmpty()
                         ? Future.succeededFuture(List.<List<String>>of())
-                        : HiddenQuery.ask(from, values(names)))
-                .compose(values -> set(to, values, toNode));
+                        : HiddenQuery.ask(from, values(names)));
     }
 
     private static List<String> names(ChangedSettings changed, List<List<String>> inFunctions) {
@@ -62,6 +68,7 @@ final class SettingCopy {
         // login role's rights.
     }
 
+    /** @param toNode whether {@code to} is a session of a node, which accepts omnisql settings by SET only */
     private static Future<Void> set(BackendLink to, List<List<String>> values, boolean toNode) {
         List<String> calls = new ArrayList<>();
         List<Future<?>> all = new ArrayList<>();

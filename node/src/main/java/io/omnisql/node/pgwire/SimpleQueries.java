@@ -297,9 +297,7 @@ final class SimpleQueries {
     private boolean showReported(Script script) {
         Classified only = session.isIdle() ? script.only() : null;
         String setting = only == null ? "" : only.shownSetting();
-        boolean isReader = session.parts().settings().isReader();
-        String value = ReportedSettings.shown(
-                setting, isReader, isReader || session.state().readsOnly());
+        String value = ReportedSettings.shown(setting, session);
         if (value == null) {
             return false;
         }

@@ -33,6 +33,7 @@ final class Unit {
     private final PreparedStatements names;
     private @Nullable Capture capture;
     private boolean isSkipping;
+    private boolean hasError;
     private boolean sawTransactionControl;
 
     Unit(PgSession session, PreparedStatements names) {
@@ -171,6 +172,7 @@ final class Unit {
 
     /** Passes PostgreSQL's error to the client. */
     void failedAtPostgres(Piece.Frame error) {
+        hasError = true;
         if (capture == null) {
             session.reply(error.bytes());
         } else {
@@ -272,6 +274,7 @@ final class Unit {
 
     private void ended() {
         isSkipping = false;
+        hasError = false;
         sawTransactionControl = false;
         session.reply(Answers.ready(session.status()));
         session.unitEnded();
@@ -303,6 +306,7 @@ final class Unit {
     void endThen(Runnable next) {
         session.hold();
         syncHidden(() -> execute(() -> {
+            isSkipping |= hasError; // PostgreSQL itself skips no more after the Sync.
             if (!isSkipping) {
                 next.run();
             }

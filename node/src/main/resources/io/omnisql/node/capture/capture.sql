@@ -185,12 +185,21 @@ BEGIN
         END IF;
         RETURN;
     END IF;
+    IF may_change_catalogs THEN
+        PERFORM omnisql.check_catalog_changes();
+    END IF;
+    -- A read-only transaction may have an id, for example from txid_current(). If it has written before it became read-only, it has locks.
+    IF current_setting('transaction_read_only') = 'on' THEN
+        PERFORM FROM pg_locks l LEFT JOIN pg_class c ON c.oid = l.relation
+        WHERE l.pid = pg_backend_pid() AND l.locktype = 'relation' AND l.mode NOT IN ('AccessShareLock', 'RowShareLock')
+          AND (c.relpersistence = 't' OR c.relkind = 'S') IS NOT TRUE;
+        IF NOT FOUND THEN
+            RETURN;
+        END IF;
+    END IF;
     IF has_cursor THEN
         RAISE EXCEPTION 'cannot commit changes while a cursor WITH HOLD of the same transaction is open'
             USING ERRCODE = '0A000', HINT = 'Close the cursor before COMMIT, or declare it in a transaction that changes nothing.';
-    END IF;
-    IF may_change_catalogs THEN
-        PERFORM omnisql.check_catalog_changes();
     END IF;
     PERFORM set_config('statement_timeout', '0', true), set_config('lock_timeout', '0', true),
             set_config('transaction_timeout', '0', true), set_config('idle_in_transaction_session_timeout', '0', true);

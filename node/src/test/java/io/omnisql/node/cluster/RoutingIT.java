@@ -2,7 +2,19 @@ package io.omnisql.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.pgprotocol.FrontendMessage;
+import io.omnisql.node.pgprotocol.FrontendMessage.Bind;
+import io.omnisql.node.pgprotocol.FrontendMessage.Close;
+import io.omnisql.node.pgprotocol.FrontendMessage.Execute;
+import io.omnisql.node.pgprotocol.FrontendMessage.Flush;
+import io.omnisql.node.pgprotocol.FrontendMessage.Parse;
+import io.omnisql.node.pgprotocol.FrontendMessage.Query;
+import io.omnisql.node.pgprotocol.FrontendMessage.Sync;
+import io.omnisql.node.pgprotocol.FrontendMessage.Target;
+import io.omnisql.node.pgwire.FrameClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -12,6 +24,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -21,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 /**
@@ -29,6 +43,8 @@ import org.postgresql.PGConnection;
  */
 class RoutingIT {
     private static final Path CASES = Path.of("src/test/resources/io/omnisql/node/cluster/routing.txt");
+    private static final Execute EXECUTE = new Execute("", 0);
+    private static final Sync SYNC = new Sync();
 
     @TempDir
     static Path folder;
@@ -124,6 +140,89 @@ class RoutingIT {
                 assertThat(TestCluster.query(client, "SELECT current_setting('app.tenant')"))
                         .containsExactly(Integer.toString(tenant));
             }
+        }
+    }
+
+    /** PostgreSQL would commit these writes. The node cannot collect them any more, so it must not. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO public.late VALUES (1)",
+                "TRUNCATE public.late",
+                "DROP TABLE public.late",
+                "SELECT lo_create(0)",
+                "DO 'BEGIN CREATE ROLE late; END'"
+            })
+    void writeBeforeReadOnlyDoesNotBypassTheLog(String write) throws SQLException {
+        try (Connection client = cluster.connect(follower(), "leader")) {
+            TestCluster.execute(
+                    client,
+                    "CREATE TABLE IF NOT EXISTS public.late (id int)",
+                    "BEGIN",
+                    write,
+                    "SET TRANSACTION READ ONLY");
+
+            assertThat(Outcome.of(client, "COMMIT").state()).isEqualTo("25006");
+        }
+    }
+
+    private static FrameClient frames(int node) throws IOException {
+        var address = new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), cluster.node(node).sqlPort());
+        return FrameClient.open(address, "app", TestCluster.PASSWORD, Map.of("database", "omnisql"));
+    }
+
+    private static Parse parse(String name, String sql) {
+        return new Parse(name, sql, List.of());
+    }
+
+    private static Bind bind(String name) {
+        return new Bind("", name, List.of(), List.of(), List.of());
+    }
+
+    /** Each step runs either in a transaction, and so on the leader, or outside one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nameOfADroppedStatementCanBeUsedAgain(boolean dropsBySql) throws IOException {
+        try (FrameClient client = frames(follower())) {
+            for (int places = 0; places < 8; places++) {
+                assertThat(exchange(client, (places & 1) > 0, parse("s", "SELECT " + places), SYNC))
+                        .doesNotContain("E[");
+                assertThat(exchange(client, (places & 2) > 0, bind("s"), EXECUTE, SYNC))
+                        .contains("D[" + places + "]");
+                assertThat(
+                                dropsBySql
+                                        ? exchange(client, (places & 4) > 0, new Query("DEALLOCATE s"))
+                                        : exchange(client, (places & 4) > 0, new Close(Target.STATEMENT, "s"), SYNC))
+                        .doesNotContain("E[");
+            }
+        }
+    }
+
+    private static String exchange(FrameClient client, boolean inTransaction, FrontendMessage... messages)
+            throws IOException {
+        return inTransaction
+                ? client.exchange(new Query("BEGIN")) + client.exchange(messages) + client.exchange(new Query("COMMIT"))
+                : client.exchange(messages);
+    }
+
+    @Test
+    void errorEndsTheWholePipeline() throws IOException {
+        try (FrameClient client = frames(follower())) {
+            client.exchange(new Query("CREATE TABLE public.piped (id int PRIMARY KEY)"));
+
+            client.exchange(parse("", "SELECT missing"), parse("", "DROP TABLE public.piped"), bind(""), EXECUTE, SYNC);
+            client.exchange(
+                    parse("", "INSERT INTO public.piped VALUES (1)"),
+                    bind(""),
+                    EXECUTE,
+                    new Flush(),
+                    bind(""),
+                    EXECUTE,
+                    SYNC);
+
+            assertThat(client.exchange(new Query("SELECT count(*) FROM public.piped")))
+                    .contains("D[0]");
         }
     }
 

@@ -33,7 +33,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A blocking client that sends exactly the given protocol messages. */
-final class FrameClient implements AutoCloseable {
+public final class FrameClient implements AutoCloseable {
     private final SocketChannel channel;
     private final FrameSplitter splitter = FrameSplitter.ofBackend(64 << 20);
     private final ByteBuffer chunk = ByteBuffer.allocate(64 << 10);
@@ -50,7 +50,7 @@ final class FrameClient implements AutoCloseable {
     }
 
     /** Opens a session. The password is ignored with trust authentication. */
-    static FrameClient open(SocketAddress address, String user, String password, Map<String, String> options)
+    public static FrameClient open(SocketAddress address, String user, String password, Map<String, String> options)
             throws IOException {
         FrameClient client = connect(address);
         var parameters = new LinkedHashMap<String, String>();
@@ -161,6 +161,12 @@ final class FrameClient implements AutoCloseable {
             messages.add(message);
         } while (!(message instanceof ReadyForQuery));
         return messages;
+    }
+
+    /** Sends the messages and returns the answers up to ReadyForQuery, in a short form. */
+    public String exchange(FrontendMessage... messages) throws IOException {
+        send(messages);
+        return PipelineTest.transcript(untilReady());
     }
 
     /** Executes a simple query. */

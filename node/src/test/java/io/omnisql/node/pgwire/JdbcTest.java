@@ -339,7 +339,10 @@ class JdbcTest {
             statement.execute("ROLLBACK");
             connection.setReadOnly(true);
             connection.setReadOnly(false); // SET SESSION CHARACTERISTICS ... READ WRITE
-            assertThat(shown(statement, "default_transaction_read_only")).isEqualTo("on");
+            try (ResultSet real =
+                    statement.executeQuery("SELECT WHERE current_setting('default_transaction_read_only')::bool")) {
+                assertThat(real.next()).isTrue(); // The node answers SHOW itself.
+            }
             assertThat(statement.executeUpdate("INSERT INTO t (name) VALUES ('a')"))
                     .isEqualTo(1);
         }
