@@ -5,7 +5,6 @@ import io.omnisql.node.gateway.StatementResult;
 import io.omnisql.node.pgclient.PostgresSession;
 import io.omnisql.node.sql.RequestId;
 import io.omnisql.node.transaction.LedgerStatement;
-import io.omnisql.node.transaction.TransactionEntry.Part;
 import io.omnisql.node.transaction.TransactionEpoch;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
@@ -18,6 +17,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +32,7 @@ final class AppliedLedger implements AutoCloseable {
     private final Pipeline pipeline;
     private final GroupTransaction transaction;
     private final PartTable parts;
+    private final PreparedTable prepared;
     private final byte[] token = new byte[TOKEN_BYTES];
     private boolean hasProgress = true; // An earlier run may have left rows.
 
@@ -40,6 +41,7 @@ final class AppliedLedger implements AutoCloseable {
         this.pipeline = new Pipeline(session);
         this.transaction = new GroupTransaction(pipeline, outcomes);
         this.parts = new PartTable(session);
+        this.prepared = new PreparedTable(session);
     }
 
     /** Opens the ledger and replaces its token: from now on an earlier {@link AppliedLedger} cannot write. */
@@ -131,7 +133,10 @@ final class AppliedLedger implements AutoCloseable {
         gatherProgress();
         pipeline.control(0, "BEGIN");
         if (next != null) {
-            pipeline.control(0, "DELETE FROM omnisql.transaction_parts"); // All belong to earlier epochs.
+            pipeline.control(
+                    0,
+                    "DELETE FROM omnisql.transaction_parts WHERE (session_high, session_low, sequence) NOT IN"
+                            + " (SELECT session_high, session_low, sequence FROM omnisql.prepared_transactions)");
             NodeId executor = next.executor();
             pipeline.control(
                     0,
@@ -144,17 +149,37 @@ final class AppliedLedger implements AutoCloseable {
         commit(record.withoutSequences());
     }
 
-    /** Stores a part of a large transaction. */
-    void recordPart(LedgerRecord record, Part part) throws IOException {
+    /** Advances the applied index, in one transaction with statements about the node's own tables. */
+    void recordWith(LedgerRecord record, Consumer<Pipeline> statements) throws IOException {
         gatherProgress();
         pipeline.control(0, "BEGIN");
-        PartTable.addTo(pipeline, part);
+        statements.accept(pipeline);
         commit(record.withoutSequences());
     }
 
     /** The stored parts of large transactions. */
     PartTable parts() {
         return parts;
+    }
+
+    /** The stored transactions that clients have prepared. */
+    PreparedTable prepared() {
+        return prepared;
+    }
+
+    /** Deletes the rows that a replayed DDL statement deletes. Otherwise a prepared transaction would keep them locked. */
+    void forgetObjectIds() throws IOException {
+        session.rows("DELETE FROM omnisql.object_ids");
+    }
+
+    /** Drops the indexes of CREATE INDEX CONCURRENTLY that have not reached the log. To be called only while no transaction runs on this node. */
+    void dropUnfinishedIndexes(Activity activity) throws IOException {
+        activity.started(session);
+        try {
+            session.rows("SELECT omnisql.drop_unfinished_indexes()");
+        } finally {
+            activity.ended();
+        }
     }
 
     private void commit(LedgerRecord record) throws IOException {

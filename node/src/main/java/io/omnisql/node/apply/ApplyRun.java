@@ -359,7 +359,7 @@ final class ApplyRun implements AutoCloseable {
         }
         List<TransactionSteps.Step> group = transactions.plan(
                 transactionGrouper.group(first, entries, slot, transactions), slot, position.progress());
-        boolean hasDdl = !transactions.isVoid(group.getFirst().outcome()) && TransactionSteps.hasDdl(first);
+        boolean hasDdl = group.getFirst().after().ddlIndex() > slot;
         boolean _ = context.barrier.pass(slot, slot + group.size());
         transactions.apply(group);
         if (hasDdl) {

@@ -123,6 +123,11 @@ final class ApplyWatch implements AutoCloseable {
             LOG.infof("A session that blocked the applier was cancelled: pid=%s terminated=%s", pid, isStubborn);
         }
         counters.cleared(blockers.size());
+        // Only the applier can end a prepared transaction, so it must not wait for one.
+        session()
+                .rows(
+                        "SELECT pg_cancel_backend($1::int) WHERE 0 = ANY (pg_blocking_pids($1::int))",
+                        Integer.toString(busy));
     }
 
     /** Cancels the statement of the applier's own session. Terminates the session if the statement still runs a second later. */

@@ -53,6 +53,11 @@ public final class CapturedChanges implements ChangeCapture, TransactionListener
     }
 
     @Override
+    public boolean isReady() {
+        return stream.isReady();
+    }
+
+    @Override
     public CompletionStage<CollectedChanges> await(long fence) {
         return stream.await(fence)
                 .thenApply(captured -> new CollectedChanges(captured.changes(), captured.stored()))

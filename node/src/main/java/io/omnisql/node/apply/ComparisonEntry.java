@@ -4,7 +4,7 @@ import io.omnisql.omnipaxos.Entry;
 
 /** The log entry at whose slot all nodes compare their tables. It changes no data. */
 public final class ComparisonEntry {
-    /** The entry's only byte. Commands, resolutions and transaction entries begin with lower values. */
+    /** The entry's only byte. Commands, resolutions and transaction entries begin with other values. */
     private static final byte KIND = 7;
 
     private ComparisonEntry() {}

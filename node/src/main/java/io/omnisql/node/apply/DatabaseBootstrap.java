@@ -31,6 +31,8 @@ public final class DatabaseBootstrap {
     private static final String ROLES = "/io/omnisql/node/capture/roles.sql";
     private static final String REPLAY = "/io/omnisql/node/replay/replay.sql";
     private static final String LARGE_OBJECTS = "/io/omnisql/node/capture/large-objects.sql";
+    private static final String INDEX_BUILDS = "/io/omnisql/node/capture/index-builds.sql";
+    private static final String PREPARED = "/io/omnisql/node/apply/prepared.sql";
     private static final String CLIENT_VIEW = "/io/omnisql/node/apply/client-view.sql";
     private static final Duration SESSION_MAX = Duration.ofSeconds(10);
     private static final Duration STEP_MAX = Duration.ofMinutes(2);
@@ -50,8 +52,9 @@ public final class DatabaseBootstrap {
             // The event triggers are for the statements of clients.
             session.execute("SET client_min_messages TO warning; SET event_triggers TO off");
             PostgresPreparedTransactions.settle(session); // They hold locks on the node's own tables.
-            session.execute("BEGIN;\n" + text(SCHEMA) + text(LEDGER) + text(REPLAY) + text(LARGE_OBJECTS)
-                    + text(CAPTURE) + text(ROLES) + text(CLIENT_VIEW) + "\nCOMMIT");
+            session.execute(
+                    "BEGIN;\n" + text(SCHEMA) + text(LEDGER) + text(REPLAY) + text(LARGE_OBJECTS) + text(CAPTURE)
+                            + text(ROLES) + text(INDEX_BUILDS) + text(PREPARED) + text(CLIENT_VIEW) + "\nCOMMIT");
         }
     }
 

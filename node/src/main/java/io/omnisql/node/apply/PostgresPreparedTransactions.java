@@ -5,11 +5,13 @@ import io.omnisql.node.pgclient.PostgresError;
 import io.omnisql.node.pgclient.PostgresSession;
 import io.omnisql.node.postgres.PostgresInstance;
 import io.omnisql.node.transaction.LedgerStatement;
+import io.omnisql.node.transaction.PreparedState;
 import io.omnisql.node.transaction.PreparedTransactions;
 import io.omnisql.node.transaction.TransactionSession;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +53,7 @@ public final class PostgresPreparedTransactions implements PreparedTransactions,
      */
     static void settle(PostgresSession system) throws IOException {
         List<@Nullable String[]> left = system.rows(
-                "SELECT gid FROM pg_prepared_xacts WHERE database = current_database() AND starts_with(gid, $1)",
-                TransactionSession.PREPARED_PREFIX);
+                "SELECT gid FROM pg_prepared_xact() WHERE starts_with(gid, $1)", TransactionSession.PREPARED_PREFIX);
         for (@Nullable String[] row : left) {
             String name = String.valueOf(row[0]);
             boolean isCommitted = !system.rows("SELECT FROM omnisql.committing WHERE name = $1", name)
@@ -70,12 +71,46 @@ public final class PostgresPreparedTransactions implements PreparedTransactions,
         return new Prepared(name);
     }
 
+    @Override
+    public CompletionStage<PreparedState> describe(String name) {
+        return CompletableFuture.supplyAsync(() -> read(name), Thread::startVirtualThread);
+    }
+
+    private synchronized PreparedState read(String name) {
+        try {
+            var rows = session()
+                    .rows(
+                            "SELECT pg_get_userbyid(p.ownerid), p.transaction, l.* FROM pg_prepared_xact() p"
+                                    + " LEFT JOIN omnisql.prepared_locks(p.transaction) l ON true WHERE p.gid = $1",
+                            name);
+            if (rows.isEmpty()) {
+                throw new IOException("it has ended");
+            }
+            List<PreparedState.Lock> locks = rows.stream()
+                    .filter(row -> row[2] != null)
+                    .map(row -> new PreparedState.Lock(
+                            String.valueOf(row[2]), String.valueOf(row[3]), String.valueOf(row[4])))
+                    .toList();
+            return new PreparedState(
+                    name,
+                    String.valueOf(rows.getFirst()[0]),
+                    Long.parseLong(String.valueOf(rows.getFirst()[1])),
+                    locks);
+        } catch (IOException e) {
+            drop();
+            throw new CompletionException(e);
+        }
+    }
+
     private synchronized void commit(String name, LedgerStatement record) throws IOException {
         PostgresSession open = session();
         open.execute("BEGIN");
         open.rows(record.sql(), record.values().toArray(String[]::new));
         open.rows("DELETE FROM omnisql.committing");
-        open.rows("INSERT INTO omnisql.committing VALUES ($1)", name);
+        // Fails if the transaction was rolled back meanwhile.
+        open.single(
+                "INSERT INTO omnisql.committing SELECT gid FROM pg_prepared_xact() WHERE gid = $1 RETURNING omnisql.forget_prepared(name)",
+                name);
         open.execute("COMMIT");
         open.execute(ending(name, true));
     }

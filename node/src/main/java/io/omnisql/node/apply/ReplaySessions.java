@@ -5,6 +5,8 @@ import io.omnisql.node.pgclient.PostgresSession;
 import io.omnisql.node.replay.ChangeReplayer;
 import io.omnisql.node.replay.ChangeReplayer.DecidedChanges;
 import io.omnisql.node.replay.DivergenceException;
+import io.omnisql.node.sql.Literals;
+import io.omnisql.node.transaction.TransactionEntry.Prepare;
 import io.omnisql.node.transaction.TransactionEntry.Transaction;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,50 +42,86 @@ final class ReplaySessions {
      * alone.
      */
     void apply(List<Transaction> transactions, LedgerRecord record) throws IOException, LocalFailureException {
-        boolean hasDdl = TransactionSteps.hasDdl(transactions.getFirst());
-        String role = hasDdl ? transactions.getFirst().sessionUser() : ROLE;
+        inTransaction(transactions.getFirst(), record.from(), (session, replayer) -> {
+            replay(transactions, record.from(), replayer);
+            record(session, record);
+        });
+    }
+
+    /** Applies a prepared transaction, deletes its entry and records that, in one transaction of PostgreSQL. */
+    void commit(Prepare entry, LedgerRecord record) throws IOException, LocalFailureException {
+        inTransaction(entry.transaction(), record.from(), (session, replayer) -> {
+            replay(List.of(entry.transaction()), record.from(), replayer);
+            replayer.call("forget_prepared", List.of(List.of(entry.state().name())));
+            record(session, record);
+        });
+    }
+
+    /** Takes the locks of a prepared transaction, applies its changes, and prepares it in this node's PostgreSQL. */
+    void prepare(Prepare entry, long slot) throws IOException, LocalFailureException {
+        inTransaction(entry.transaction(), slot, (session, replayer) -> {
+            replayer.call(
+                    "restore_lock",
+                    entry.state().locks().stream()
+                            .map(lock -> List.of(lock.schema(), lock.name(), lock.mode()))
+                            .toList());
+            replay(List.of(entry.transaction()), slot, replayer);
+            session.session()
+                    .execute("PREPARE TRANSACTION "
+                            + Literals.quote(entry.state().name()));
+        });
+    }
+
+    /** Statements that end the transaction in which they run. */
+    private interface Work {
+        void run(ApplierSession session, ChangeReplayer replayer)
+                throws IOException, DivergenceException, LocalFailureException;
+    }
+
+    private void inTransaction(Transaction first, long slot, Work work) throws IOException, LocalFailureException {
+        boolean hasDdl = first.hasDdl();
+        String role = hasDdl ? first.sessionUser() : ROLE;
         if (hasDdl && !sessions.has(role) && !ledger.admits(role)) {
             // The client's session is older than the change of its role. Only a snapshot gets this node past the entry.
             throw new LocalFailureException(
-                    "The DDL statements at slot " + record.from() + " cannot be applied: role " + role
-                            + " may not log in",
+                    "The DDL statements at slot " + slot + " cannot be applied: role " + role + " may not log in",
                     true);
         }
         ApplierSession session = sessions.of(role, ledger);
         ChangeReplayer replayer =
                 replayers.computeIfAbsent(session.session(), opened -> new ChangeReplayer(opened, ledger.token()));
+        boolean isReusable = false;
         activity.started(session.session());
         try {
-            apply(transactions, record, session, replayer);
+            session.session().execute(BEGIN);
+            work.run(session, replayer);
+            isReusable = !replayer.hasCustomSettings();
+        } catch (DivergenceException e) {
+            throw new LocalFailureException("The changes of another node cannot be applied. " + e.getMessage(), true);
         } finally {
             activity.ended();
+            if (!isReusable) {
+                sessions.drop(role);
+            }
         }
         if (hasDdl) {
             forgetTables();
         }
-        if (replayer.hasCustomSettings()) {
-            sessions.drop(role);
+    }
+
+    private void replay(List<Transaction> transactions, long slot, ChangeReplayer replayer)
+            throws IOException, DivergenceException {
+        Transaction first = transactions.getFirst();
+        if (first.parts().count() == 0) {
+            replayer.apply(decided(transactions, slot));
+        } else {
+            replayer.apply(slot, ledger.parts().changes(first)::next);
         }
     }
 
-    private void apply(
-            List<Transaction> transactions, LedgerRecord record, ApplierSession session, ChangeReplayer replayer)
-            throws IOException, LocalFailureException {
-        session.session().execute(BEGIN);
-        try {
-            Transaction first = transactions.getFirst();
-            if (first.parts().count() == 0) {
-                replayer.apply(decided(transactions, record.from()));
-            } else {
-                replayer.apply(record.from(), ledger.parts().changes(first)::next);
-            }
-        } catch (DivergenceException e) {
-            session.session().execute("ROLLBACK");
-            throw new LocalFailureException("The changes of another node cannot be applied. " + e.getMessage(), true);
-        }
+    private static void record(ApplierSession session, LedgerRecord record) throws IOException, LocalFailureException {
         Failure failure = session.transaction().commit(record.withoutSequences());
         if (failure != null) {
-            session.session().execute("ROLLBACK");
             throw new LocalFailureException("The changes from slot " + record.from() + " on could not be recorded: "
                     + failure.sqlState() + " " + failure.message());
         }

@@ -1,16 +1,17 @@
 package io.omnisql.node.apply;
 
 import io.omnisql.node.apply.LedgerRecord.Progress;
-import io.omnisql.node.changes.Change;
-import io.omnisql.node.changes.Change.SequencePosition;
+import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.gateway.StatementResult;
 import io.omnisql.node.transaction.LedgerStatement;
 import io.omnisql.node.transaction.OpenTransaction;
 import io.omnisql.node.transaction.TransactionCoordinator;
 import io.omnisql.node.transaction.TransactionEntry;
 import io.omnisql.node.transaction.TransactionEntry.EpochChange;
+import io.omnisql.node.transaction.TransactionEntry.Finish;
 import io.omnisql.node.transaction.TransactionEntry.Part;
 import io.omnisql.node.transaction.TransactionEntry.PartsAbandoned;
+import io.omnisql.node.transaction.TransactionEntry.Prepare;
 import io.omnisql.node.transaction.TransactionEntry.Transaction;
 import io.omnisql.node.transaction.TransactionEntryCodec;
 import io.omnisql.node.transaction.TransactionEpoch;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,16 +43,21 @@ final class TransactionSteps {
 
     private final TransactionCoordinator coordinator;
     private final AppliedLedger ledger;
+    private final Activity activity;
     private final ReplaySessions replay;
+    private final PreparedSteps prepared;
     private TransactionEpoch epoch;
     private int progressRows;
 
     private TransactionSteps(
-            TransactionCoordinator coordinator, AppliedLedger ledger, ReplaySessions replay, TransactionEpoch epoch) {
+            TransactionCoordinator coordinator, AppliedLedger ledger, ApplierSessions sessions, Activity activity)
+            throws IOException {
         this.coordinator = coordinator;
         this.ledger = ledger;
-        this.replay = replay;
-        this.epoch = epoch;
+        this.activity = activity;
+        this.replay = new ReplaySessions(sessions, ledger, activity);
+        this.prepared = new PreparedSteps(coordinator, ledger, replay);
+        this.epoch = ledger.epoch();
     }
 
     /**
@@ -60,9 +67,9 @@ final class TransactionSteps {
     static TransactionSteps begin(
             TransactionCoordinator coordinator, AppliedLedger ledger, ApplierSessions sessions, Activity activity)
             throws IOException, LocalFailureException {
-        endAll(coordinator, ledger);
-        return new TransactionSteps(
-                coordinator, ledger, new ReplaySessions(sessions, ledger, activity), ledger.epoch());
+        var steps = new TransactionSteps(coordinator, ledger, sessions, activity);
+        steps.endAll();
+        return steps;
     }
 
     /** The state matches the ledger: transactions may begin. */
@@ -70,13 +77,13 @@ final class TransactionSteps {
         coordinator.begin(epoch);
     }
 
-    private static void endAll(TransactionCoordinator coordinator, AppliedLedger ledger)
-            throws IOException, LocalFailureException {
+    private void endAll() throws IOException, LocalFailureException {
         try {
             for (int pid : coordinator.endAll(END_MAX)) {
                 ledger.awaitEnd(pid);
             }
             ledger.settlePrepared();
+            ledger.dropUnfinishedIndexes(activity);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LocalFailureException("The node stops");
@@ -103,14 +110,15 @@ final class TransactionSteps {
     }
 
     /** Whether it changes the catalog. */
-    static boolean hasDdl(TransactionEntry entry) {
-        return entry instanceof Transaction transaction
-                && (transaction.parts().hasDdl()
-                        || transaction.changes().changes().stream().anyMatch(Change.DdlStatement.class::isInstance));
+    private boolean hasDdl(TransactionEntry entry) throws IOException {
+        return entry instanceof Finish finish
+                ? finish.commits()
+                        && ledger.prepared().get(finish.gid()).transaction().hasDdl()
+                : entry instanceof Transaction transaction && transaction.hasDdl();
     }
 
     /** The entries from a slot on, with their outcomes and the ledger's state after each of them. */
-    List<Step> plan(List<TransactionEntry> entries, long slot, Progress progress) {
+    List<Step> plan(List<TransactionEntry> entries, long slot, Progress progress) throws IOException {
         List<Step> steps = new ArrayList<>();
         Progress before = progress;
         for (TransactionEntry entry : entries) {
@@ -126,20 +134,29 @@ final class TransactionSteps {
     }
 
     /** The entry's outcome. It depends on the log alone, so all nodes decide alike. */
-    private CommandOutcome outcomeOf(TransactionEntry entry, long slot) {
+    private CommandOutcome outcomeOf(TransactionEntry entry, long slot) throws IOException {
         List<StatementResult> results = entry instanceof Transaction transaction
                         && !transaction.results().isEmpty()
                 ? transaction.results()
                 : List.of(DONE);
         boolean isKeyed = entry instanceof Transaction transaction && transaction.isKeyed();
-        return epoch.accepts(entry)
+        List<StatementResult> refusal = epoch.accepts(entry) ? refusal(entry) : List.of(Refusal.epochOver());
+        return refusal.isEmpty()
                 ? new CommandOutcome(entry.requestId(), slot, results, slot, isKeyed)
-                : new CommandOutcome(
-                        entry.requestId(), slot, List.of(Refusal.epochOver()), ResultDigest.FAILED, isKeyed);
+                : new CommandOutcome(entry.requestId(), slot, refusal, ResultDigest.FAILED, isKeyed);
+    }
+
+    private List<StatementResult> refusal(TransactionEntry entry) throws IOException {
+        SqlError error = switch (entry) {
+            case Prepare prepare -> ledger.prepared().refusal(prepare);
+            case Finish finish -> ledger.prepared().refusal(finish);
+            case Transaction _, Part _, PartsAbandoned _, EpochChange _ -> null;
+        };
+        return error == null ? List.of() : Refusal.error(error.sqlState(), error.message());
     }
 
     /** Whether the entry had no effect. */
-    boolean isVoid(CommandOutcome outcome) {
+    private static boolean isVoid(CommandOutcome outcome) {
         return !outcome.sqlState().isEmpty();
     }
 
@@ -148,7 +165,7 @@ final class TransactionSteps {
         return entry instanceof Transaction transaction
                 && epoch.accepts(transaction)
                 && transaction.parts().count() == 0
-                && !hasDdl(transaction);
+                && !transaction.hasDdl();
     }
 
     /** The transaction of the entry, if it is still open on this node. */
@@ -163,7 +180,11 @@ final class TransactionSteps {
      * @param own its transaction, if it is still open on this node
      * @param after the ledger's state after the entry
      */
-    record Step(TransactionEntry entry, @Nullable OpenTransaction own, CommandOutcome outcome, Progress after) {}
+    record Step(TransactionEntry entry, @Nullable OpenTransaction own, CommandOutcome outcome, Progress after) {
+        LedgerRecord record(AppliedLedger ledger) {
+            return ledger.record(outcome.slot(), outcome.slot() + 1, after, List.of(outcome));
+        }
+    }
 
     /**
      * Applies the entries of a {@link TransactionGrouper} and records them. The transactions of this node commit at the same time: all of them
@@ -172,7 +193,7 @@ final class TransactionSteps {
     void apply(List<Step> group) throws IOException, LocalFailureException, InterruptedException {
         Step first = group.getFirst();
         if (group.size() == 1) {
-            apply(first.entry, first.own, first.outcome, first.after);
+            apply(first);
         } else if (first.own == null) {
             ledger.gatherProgress();
             List<CommandOutcome> outcomes = group.stream().map(Step::outcome).toList();
@@ -185,71 +206,66 @@ final class TransactionSteps {
         }
     }
 
-    private void apply(TransactionEntry entry, @Nullable OpenTransaction own, CommandOutcome outcome, Progress after)
-            throws IOException, LocalFailureException, InterruptedException {
-        long slot = outcome.slot();
-        if (isVoid(outcome)) {
-            ledger.recordInEpoch(ledger.record(slot, slot + 1, after, List.of(outcome)), null);
+    private void apply(Step step) throws IOException, LocalFailureException, InterruptedException {
+        if (isVoid(step.outcome)) {
+            ledger.recordInEpoch(step.record(ledger), null);
             return;
         }
-        switch (entry) {
-            case EpochChange change -> change(change, outcome, after);
-            case Part part -> ledger.recordPart(ledger.record(slot, slot + 1, after, List.of(outcome)), part);
+        switch (step.entry) {
+            case EpochChange change -> change(change, step);
+            case Prepare prepare -> prepared.prepare(prepare, step);
+            case Finish finish -> prepared.finish(finish, step, epoch);
+            case Part part -> ledger.recordWith(step.record(ledger), pipeline -> PartTable.addTo(pipeline, part));
             case PartsAbandoned abandoned -> {
-                ledger.recordInEpoch(ledger.record(slot, slot + 1, after, List.of(outcome)), null);
+                ledger.recordInEpoch(step.record(ledger), null);
                 ledger.parts().delete(abandoned.transaction());
             }
             case Transaction transaction -> {
-                if (own == null || hasDdl(transaction)) {
+                if (step.own == null || transaction.hasDdl()) {
                     // The progress refers to sequences by their names, which a DDL statement may change.
                     ledger.gatherProgress();
                 }
-                if (own == null) {
-                    replay.apply(List.of(transaction), ledger.record(slot, slot + 1, after, List.of(outcome)));
+                if (step.own == null) {
+                    replay.apply(List.of(transaction), step.record(ledger));
                 } else {
-                    commit(List.of(new Step(entry, own, outcome, after)));
+                    commit(List.of(step));
                 }
                 if (transaction.parts().count() > 0) {
-                    ledger.parts()
-                            .delete(transaction.requestId()); // After a crash here the end of the epoch deletes them.
+                    // After a crash here the end of the epoch deletes them.
+                    ledger.parts().delete(transaction.requestId());
                 }
             }
         }
     }
 
-    private void change(EpochChange change, CommandOutcome outcome, Progress after)
-            throws IOException, LocalFailureException {
-        endAll(coordinator, ledger);
-        long slot = outcome.slot();
-        ledger.recordInEpoch(ledger.record(slot, slot + 1, after, List.of(outcome)), change.next());
+    private void change(EpochChange change, Step step) throws IOException, LocalFailureException {
+        endAll();
+        ledger.recordInEpoch(step.record(ledger), change.next());
         ledger.restoreSequences(); // The executor's may be ahead of its committed transactions.
         epoch = change.next();
+        if (coordinator.claim(change)) {
+            prepared.restore(epoch, step.outcome.slot());
+        }
         coordinator.changed(change);
     }
 
-    private static List<SequencePosition> sequences(Transaction transaction) {
-        List<SequencePosition> sequences = new ArrayList<>();
-        for (Change change : transaction.changes().changes()) {
-            if (change instanceof SequencePosition position) {
-                sequences.add(position);
-            }
+    /** Waits for the end of transactions in other sessions. */
+    static void await(CompletionStage<Void> end) throws LocalFailureException, InterruptedException {
+        try {
+            end.toCompletableFuture().get(TransactionSession.COMMIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new LocalFailureException("The session of a transaction was lost while it committed: " + e);
         }
-        return sequences;
     }
 
     private void commit(List<Step> group) throws IOException, LocalFailureException, InterruptedException {
         List<CompletableFuture<Void>> commits = new ArrayList<>();
         for (Step step : group) {
-            LedgerStatement record = ledger.committed(step.outcome, step.after, sequences((Transaction) step.entry));
+            LedgerStatement record = ledger.committed(step.outcome, step.after, ((Transaction) step.entry).sequences());
             commits.add(
                     Objects.requireNonNull(step.own).session().commit(record).toCompletableFuture());
         }
-        try {
-            CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new))
-                    .get(TransactionSession.COMMIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new LocalFailureException("The session of a transaction was lost while it committed: " + e);
-        }
+        await(CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new)));
         group.forEach(step -> coordinator.ended(Objects.requireNonNull(step.own)));
         progressRows += group.size();
         if (progressRows >= PROGRESS_MAX) {

@@ -5,8 +5,10 @@ import io.omnisql.node.pgclient.PostgresSession;
 import io.omnisql.node.pgclient.ReplicationConnection;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Flushes PostgreSQL's WAL, once for all transactions that are waiting. PostgreSQL decodes only flushed WAL. Each connection of the change
@@ -18,6 +20,9 @@ final class WalFlusher implements AutoCloseable {
     private static final byte[] STATEMENT = FrontendBuffer.utf8("flush");
     private static final int[] TYPES = {};
     private static final Duration STALL_MAX = Duration.ofMillis(250);
+
+    /** So many checks in a row may find a blocker. The node cannot abort a transaction that a client has prepared. */
+    private static final int BLOCKED_CHECKS_MAX = 12;
 
     /** The transactions that hold or request an exclusive lock of the relation for which the walsender waits. */
     private static final String BLOCKERS = """
@@ -46,6 +51,7 @@ final class WalFlusher implements AutoCloseable {
             Thread.ofPlatform().name("change-flush").daemon().unstarted(this::run);
     private volatile long receivedPosition;
     private long checkedPosition;
+    private int blockedChecks;
     private long checkedNanos = System.nanoTime();
 
     WalFlusher(
@@ -127,10 +133,15 @@ final class WalFlusher implements AutoCloseable {
         if (System.nanoTime() - checkedNanos < STALL_MAX.toNanos()) {
             return;
         }
-        if (receivedPosition == checkedPosition) {
-            for (var row : session.rows(BLOCKERS, Integer.toString(walsenderPid))) {
-                listener.blocksStream(Integer.parseInt(String.valueOf(row[0])), Long.parseLong(String.valueOf(row[1])));
-            }
+        List<@Nullable String[]> blockers = receivedPosition == checkedPosition
+                ? session.rows(BLOCKERS, Integer.toString(walsenderPid))
+                : List.of();
+        for (var row : blockers) {
+            listener.blocksStream(Integer.parseInt(String.valueOf(row[0])), Long.parseLong(String.valueOf(row[1])));
+        }
+        blockedChecks = blockers.isEmpty() ? 0 : blockedChecks + 1;
+        if (blockedChecks > BLOCKED_CHECKS_MAX) {
+            throw new IOException("Logical decoding waits for a lock of a transaction that does not end");
         }
         checkedPosition = receivedPosition;
         checkedNanos = System.nanoTime();

@@ -11,6 +11,7 @@ import io.omnisql.node.sql.Classification.Session;
 import io.omnisql.node.sql.Classification.TransactionControl;
 import io.omnisql.node.sql.Classification.Transactional;
 import io.omnisql.node.sql.EffectClassifier;
+import io.omnisql.node.sql.Literals;
 import io.omnisql.node.sql.SqlStatement;
 import io.omnisql.node.sql.StatementClassifier;
 import io.omnisql.node.sql.StatementEffect;
@@ -152,6 +153,14 @@ record Classified(SqlStatement statement, Classification kind, StatementEffect e
     /** Whether PostgreSQL may have fewer prepared statements afterwards. */
     boolean forgetsStatements() {
         return statement.tokens().is(0, "deallocate") || statement.tokens().is(0, "discard");
+    }
+
+    /** The name in PREPARE TRANSACTION, COMMIT PREPARED or ROLLBACK PREPARED; null for other statements. */
+    @Nullable
+    String gid() {
+        boolean hasName = effect.kind() == StatementEffect.Kind.FINISHES_PREPARED
+                || statement.tokens().are(0, "prepare", "transaction");
+        return hasName ? Literals.value(statement.tokens(), 2) : null;
     }
 
     boolean isTransactionControl() {

@@ -15,7 +15,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +24,7 @@ import org.jspecify.annotations.Nullable;
  * coordinator may call it from any thread.
  */
 final class ClientTransaction implements TransactionSession {
-    private static final String CHECK_CONSTRAINTS = "SET CONSTRAINTS ALL IMMEDIATE";
-    private static final String PREPARE = "SELECT * FROM omnisql.prepare_commit($1, $2)";
     private static final String HAS_WRITTEN = "SELECT pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL";
-    private static final int BYTEA = 17;
-    private static final int INT8 = 20;
-
     private static final SqlError WROTE_UNSEEN = SqlError.withHint(
             SqlState.SERIALIZATION_FAILURE,
             "the transaction was rolled back: a query in it wrote, which its text did not show",
@@ -48,6 +42,9 @@ final class ClientTransaction implements TransactionSession {
     private boolean isUnknown;
     /** Whether PREPARE TRANSACTION has taken the transaction out of the session. */
     private boolean isDetached;
+
+    /** The name in the client's PREPARE TRANSACTION; null for COMMIT. */
+    private @Nullable String gid;
 
     private String commitSql = "COMMIT";
     private byte @Nullable [] refusal;
@@ -174,13 +171,24 @@ final class ClientTransaction implements TransactionSession {
     Future<Answer> commit(String sql, RequestId id, List<StatementResult> results) {
         SqlError reason = takeAbortReason();
         if (reason != null) {
-            return end("ROLLBACK").map(ended -> Answer.refused(reason));
+            return refuse(reason);
         }
         commitSql = sql;
         isSettling = true;
         return (admitted == null ? commitHere() : commitEverywhere(admitted, id, results))
                 .onSuccess(answer -> settled(answer.isOver() || isDetached))
                 .onFailure(failure -> settled(true));
+    }
+
+    /** Like {@link #commit}, for PREPARE TRANSACTION. It needs a log entry even if the transaction has only read. */
+    Future<Answer> prepareAs(String name) {
+        gid = name;
+        return commit("ROLLBACK");
+    }
+
+    /** Rolls back instead of committing. */
+    Future<Answer> refuse(SqlError reason) {
+        return end("ROLLBACK").map(ended -> Answer.refused(reason));
     }
 
     private void settled(boolean isOver) {
@@ -192,10 +200,13 @@ final class ClientTransaction implements TransactionSession {
 
     private Future<Answer> commitHere() {
         return HiddenQuery.ask(session.backend(), HAS_WRITTEN).compose(rows -> {
-            boolean hasWritten = rows.getFirst().getFirst().equals("t");
-            return hasWritten
-                    ? end("ROLLBACK").map(ended -> Answer.refused(WROTE_UNSEEN))
-                    : end(commitSql).map(Answer::of);
+            if (rows.getFirst().getFirst().equals("t")) {
+                return refuse(WROTE_UNSEEN);
+            }
+            return gid == null
+                    ? end(commitSql).map(Answer::of)
+                    : admit(true)
+                            .compose(ignored -> commit(commitSql), failure -> refuse(LeaderSession.refusal(failure)));
         });
     }
 
@@ -206,7 +217,7 @@ final class ClientTransaction implements TransactionSession {
     private Future<Answer> commitEverywhere(OpenTransaction open, RequestId id, List<StatementResult> results) {
         SessionState state = session.state();
         var request = new CommitRequest(
-                id, false, state.sessionUser(), results, state.settings().timeout());
+                id, false, state.sessionUser(), results, state.settings().timeout(), gid);
         return onLoop(coordinator.commit(open, request)).compose(outcome -> switch (outcome) {
             case TransactionOutcome.Committed(long appliedIndex) -> {
                 admitted = null;
@@ -245,20 +256,11 @@ final class ClientTransaction implements TransactionSession {
 
     @Override
     public CompletionStage<Prepared> prepare(byte[] token, long fence) {
-        return run(() -> {
-            Future<?> checked = // The client gets the notices of its deferred triggers.
-                    HiddenCall.send(session.backend(), CHECK_CONSTRAINTS, List.of(), List.of(), session::reply);
-            Future<List<List<String>>> prepared = HiddenCall.send(
-                    session.backend(), PREPARE, List.of(BYTEA, INT8), List.of(bytea(token), Long.toString(fence)));
-            session.backend().flush();
-            // If the check fails, the error of the second statement only says that the transaction has failed.
-            return checked.compose(ignored -> prepared)
-                    .map(PrepareCommitResult::new)
-                    .compose(result -> result.isSerializable()
-                            ? detach(fence, result)
-                            : Future.succeededFuture(result.toPrepared(null)))
-                    .recover(this::refused);
-        });
+        return run(() -> PrepareCommitResult.ask(session, token, fence)
+                .compose(result -> gid != null || result.isSerializable()
+                        ? detach(fence, result)
+                        : Future.succeededFuture(result.toPrepared(null)))
+                .recover(this::refused));
     }
 
     /** Takes the transaction out of the session by PREPARE TRANSACTION. Afterwards PostgreSQL cannot refuse its COMMIT. */
@@ -269,11 +271,6 @@ final class ClientTransaction implements TransactionSession {
             isDetached = error == null;
             return error == null ? result.toPrepared(name) : new Prepared.Failed(error);
         });
-    }
-
-    /** Bytes in the text format of PostgreSQL's type bytea. */
-    static String bytea(byte[] bytes) {
-        return "\\x" + HexFormat.of().formatHex(bytes);
     }
 
     private Future<Prepared> refused(Throwable failure) {

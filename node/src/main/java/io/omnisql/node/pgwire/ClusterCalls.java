@@ -77,10 +77,13 @@ final class ClusterCalls {
 
     /** The functions and tables for which a query needs the leader. */
     Future<LeaderObjects> leaderObjects() {
-        return Future.fromCompletionStage(cluster.leaderObjects(), context);
+        return Future.fromCompletionStage(cluster.leaderObjects(), context).map(objects -> {
+            leaderObjects = objects;
+            return objects;
+        });
     }
 
-    /** The same without waiting, so perhaps from before the last DDL statement. */
+    /** The same without waiting, so perhaps from before the last DDL statement, but not older than an earlier result. */
     LeaderObjects knownLeaderObjects() {
         leaderObjects = cluster.leaderObjects().toCompletableFuture().getNow(leaderObjects);
         return leaderObjects;

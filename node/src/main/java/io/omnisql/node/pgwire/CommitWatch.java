@@ -30,7 +30,7 @@ final class CommitWatch {
                 isInBlock = false;
             }
             case READS, SESSION, CONTROLS, REFUSED, EMPTY -> {}
-            case WRITES, DDL, MAINTAINS -> mayCommit |= !isInBlock;
+            case WRITES, DDL, MAINTAINS, FINISHES_PREPARED -> mayCommit |= !isInBlock;
         }
     }
 

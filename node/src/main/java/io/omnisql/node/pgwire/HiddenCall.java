@@ -18,6 +18,7 @@ import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,11 @@ final class HiddenCall {
         this.backend = backend;
         this.endsUnit = endsUnit;
         this.notices = notices;
+    }
+
+    /** Bytes in the text format of PostgreSQL's type bytea. */
+    static String bytea(byte[] bytes) {
+        return "\\x" + HexFormat.of().formatHex(bytes);
     }
 
     /** PostgreSQL refused the statement. */

@@ -196,10 +196,11 @@ final class LeaderQueries {
         Portal portal = names.portal(execute.portal());
         Classified statement = portal == null ? null : portal.statement();
         StatementEffect effect = effect(portal);
-        if (portal == null
-                || statement == null
-                || effect == null
-                || (unit.hasFailed() && !isUnreportedCommit(effect))) {
+        if (effect != null && unit.hasFailed() && !isUnreportedCommit(effect)) {
+            control(effect, bytes); // If it succeeds, the next statements of the unit can write again.
+            return;
+        }
+        if (portal == null || statement == null || effect == null) {
             session.backend().send(bytes, unit.relayed(Reply.Kind.EXECUTE, () -> {}));
             return;
         }
@@ -210,7 +211,9 @@ final class LeaderQueries {
         }
         ClientTransaction open = leader.transaction();
         if (effect.kind() == StatementEffect.Kind.COMMITS && open != null) {
-            unit.commit(open, effect.sql());
+            unit.commit(open, statement);
+        } else if (effect.kind() == StatementEffect.Kind.FINISHES_PREPARED && open == null) {
+            unit.executeAlone(() -> leader.commits().finish(statement));
         } else if (effect.kind() == StatementEffect.Kind.BEGINS || effect.kind() == StatementEffect.Kind.ROLLS_BACK) {
             control(effect, bytes);
         } else if (open != null && open.admitted() == null && effect.writesInBlock()) {
@@ -243,6 +246,11 @@ final class LeaderQueries {
     }
 
     private void run(Portal portal, ByteBuffer bytes) {
+        Classified statement = portal.statement();
+        if (unit.countStatement() && statement != null && leader.indexBuild().appliesTo(statement)) {
+            unit.executeAlone(() -> leader.indexBuild().run(statement));
+            return;
+        }
         Prepared prepared = portal.prepared();
         StatementEffect effect = effect(portal);
         if (prepared != null
@@ -262,7 +270,7 @@ final class LeaderQueries {
                 });
     }
 
-    /** Executes BEGIN or ROLLBACK. Later messages wait, because their handling depends on its success. */
+    /** Executes BEGIN, ROLLBACK, or any statement in a failed block. Later messages wait, because their handling depends on its success. */
     private void control(StatementEffect effect, ByteBuffer bytes) {
         session.hold();
         session.backend()
@@ -273,8 +281,10 @@ final class LeaderQueries {
                             leader.chained(TransactionStatus.IN_TRANSACTION);
                         } else if (effect.endsTransaction()) {
                             leader.status(TransactionStatus.IDLE);
-                        } else {
+                        } else if (effect.beginsTransaction()) {
                             began();
+                        } else if (effect.kind() == StatementEffect.Kind.CONTROLS) {
+                            session.status(TransactionStatus.IN_TRANSACTION);
                         }
                         session.release();
                     }

@@ -37,6 +37,7 @@ final class LeaderSession {
     private final TransactionCoordinator coordinator;
     private final LeaderUnit unit;
     private final LeaderQueries queries;
+    private final LeaderCommits commits;
     private @Nullable ClientTransaction transaction;
     private boolean isCopying;
     private boolean hasReturnedNextval;
@@ -44,6 +45,7 @@ final class LeaderSession {
     LeaderSession(PgSession session, TransactionCoordinator coordinator, PreparedStatements names) {
         this.session = session;
         this.coordinator = coordinator;
+        this.commits = new LeaderCommits(this, session, coordinator);
         this.unit = new LeaderUnit(this, session);
         this.queries = new LeaderQueries(this, session, names, unit);
     }
@@ -145,57 +147,22 @@ final class LeaderSession {
         }
     }
 
-    /** The outcome of a commit for the client. */
-    enum End {
-        COMMITTED,
-        FAILED,
-        /** The outcome is unknown: the client's connection ends. */
-        CLOSED
+    LeaderCommits commits() {
+        return commits;
     }
 
-    /**
-     * Commits the current transaction. The client gets the error, if there is one. Precondition: PostgreSQL has answered all messages.
-     *
-     * @param sql the client's COMMIT, or the node's own
-     */
-    Future<End> commit(ClientTransaction open, String sql) {
-        return open.commit(sql).compose(answer -> {
-            byte[] error = answer.error();
-            if (error != null) {
-                session.reply(error);
-            }
-            if (!answer.isOver()) {
-                session.end();
-                return Future.succeededFuture(End.CLOSED);
-            }
-            if (error != null) {
-                session.status(TransactionStatus.IDLE);
-                ended();
-                return Future.succeededFuture(End.FAILED);
-            }
-            return (EffectClassifier.chains(sql) ? chain() : Future.<Void>succeededFuture(null)).map(ignored -> {
-                ended();
-                if (!session.isIdle()) {
-                    begun(false);
-                }
-                return End.COMMITTED;
-            });
-        });
-    }
-
-    /** Begins the next transaction after COMMIT AND CHAIN, unless PostgreSQL has: it has not after PREPARE TRANSACTION. */
-    private Future<Void> chain() {
-        return session.isIdle()
-                ? HiddenCommit.send(session.backend(), "BEGIN ISOLATION LEVEL SERIALIZABLE READ WRITE")
-                        .map(begun -> {
-                            session.status(begun.status());
-                            return null;
-                        })
-                : Future.succeededFuture();
+    ConcurrentIndexBuild indexBuild() {
+        return new ConcurrentIndexBuild(this, session, coordinator);
     }
 
     /** A ROLLBACK AND CHAIN, or a COMMIT AND CHAIN after an error, has begun the next transaction. */
     void chained(TransactionStatus now) {
+        if (session.status() == TransactionStatus.FAILED
+                && now != TransactionStatus.FAILED
+                && !session.state().readsOnly()) {
+            // The error has reset the access mode to the session's default.
+            var _ = HiddenCall.send(session.backend(), "SET TRANSACTION READ WRITE", List.of(), List.of());
+        }
         ended();
         begun(false);
         session.status(now);
@@ -315,7 +282,7 @@ final class LeaderSession {
                 session.backend(),
                 DdlAnnouncement.SQL,
                 DdlAnnouncement.TYPES,
-                List.of(ClientTransaction.bytea(coordinator.captureToken()), sql),
+                List.of(HiddenCall.bytea(coordinator.captureToken()), sql),
                 unit::failedHidden);
     }
 
@@ -328,7 +295,7 @@ final class LeaderSession {
                         session.backend(),
                         DdlAnnouncement.SQL,
                         DdlAnnouncement.TYPES,
-                        List.of(ClientTransaction.bytea(coordinator.captureToken()), sql))
+                        List.of(HiddenCall.bytea(coordinator.captureToken()), sql))
                 .onFailure(failure -> {
                     if (failure instanceof HiddenCall.Failed failed) {
                         onError.accept(failed.encoded());

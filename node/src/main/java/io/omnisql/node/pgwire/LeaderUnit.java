@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Handles a unit: the messages between two Syncs of the extended query protocol in a {@link LeaderSession}. Opens a transaction for writes
@@ -23,6 +24,8 @@ final class LeaderUnit {
     private boolean isSkipping;
     /** PostgreSQL has reported an error: the rest of the client's unit is skipped, even after a Sync that the node itself sends. */
     private boolean hasError;
+
+    private long statements;
 
     LeaderUnit(LeaderSession leader, PgSession session) {
         this.leader = leader;
@@ -110,24 +113,31 @@ final class LeaderUnit {
     /**
      * Executes the client's COMMIT after the answers to the unit's earlier messages, because after an error there is nothing to commit.
      */
-    void commit(ClientTransaction open, String sql) {
+    void commit(ClientTransaction open, Classified statement) {
+        executeAlone(() -> hasFailed() && !open.isAborted()
+                ? Future.succeededFuture(LeaderCommits.End.FAILED)
+                : leader.commits().commit(open, statement));
+    }
+
+    /** Lets the node execute a statement in PostgreSQL's place, after the answers to the unit's earlier messages and unless one is an error. */
+    void executeAlone(Supplier<Future<LeaderCommits.End>> statement) {
         session.hold();
         syncHidden()
-                .compose(ignored -> isSkipping || (hasFailed() && !open.isAborted())
-                        ? Future.succeededFuture()
-                        : committed(open, sql, true))
+                .compose(ignored -> isSkipping ? Future.succeededFuture() : committed(statement.get()))
                 .onSuccess(ignored -> session.release())
                 .onFailure(session::broken);
     }
 
-    private Future<Void> committed(ClientTransaction open, String sql, boolean isClients) {
-        return leader.commit(open, sql).map(end -> {
-            isSkipping |= end != LeaderSession.End.COMMITTED;
-            if (isClients && !isSkipping) {
-                session.reply(Answers.completed("COMMIT"));
-            }
+    private Future<Void> committed(Future<LeaderCommits.End> commit) {
+        return commit.map(end -> {
+            isSkipping |= end != LeaderCommits.End.COMMITTED;
             return null;
         });
+    }
+
+    /** Notes a statement of the client. Returns whether it is the first one in this unit. */
+    boolean countStatement() {
+        return statements++ == 0;
     }
 
     // ---- ends
@@ -153,7 +163,7 @@ final class LeaderUnit {
                     leader.status(answer.status());
                     return null;
                 })
-                : committed(open, "COMMIT", false);
+                : committed(leader.commits().commit(open, "COMMIT"));
         session.backend().flush();
         over.onSuccess(ignored -> ended()).onFailure(session::broken);
     }
@@ -161,6 +171,7 @@ final class LeaderUnit {
     private void ended() {
         isSkipping = false;
         hasError = false;
+        statements = 0;
         leader.ready();
     }
 

@@ -17,6 +17,11 @@ final class PortalExecution {
             "a statement that was prepared by PREPARE cannot follow a write in one pipeline",
             "Send Sync before it.");
 
+    private static final SqlError NOT_IN_LOCAL_BLOCK = SqlError.withHint(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "this statement needs a transaction on the leader",
+            "End the read-only transaction, and send Sync before the statement.");
+
     private final PgSession session;
     private final Unit unit;
     private final PreparedStatements names;
@@ -31,6 +36,11 @@ final class PortalExecution {
         Portal portal = names.portal(execute.portal());
         Classified statement = portal == null ? null : portal.statement();
         var call = new Call(execute, bytes, portal, statement);
+        Prepared prepared = portal == null ? null : portal.prepared();
+        if (prepared != null && prepared.needsLeaderSession()) {
+            unit.fail(NOT_IN_LOCAL_BLOCK);
+            return;
+        }
         if (session.status() == TransactionStatus.FAILED) {
             unit.passExecute(call);
             return;

@@ -2,12 +2,32 @@ package io.omnisql.node.pgwire;
 
 import io.omnisql.node.changes.Change.SequencePosition;
 import io.omnisql.node.transaction.TransactionSession.Prepared;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The result of the SQL function {@code omnisql.prepare_commit}. It has no rows if the transaction has written nothing. */
 record PrepareCommitResult(List<List<String>> rows) {
+    private static final String CHECK_CONSTRAINTS = "SET CONSTRAINTS ALL IMMEDIATE";
+    private static final String PREPARE = "SELECT * FROM omnisql.prepare_commit($1, $2)";
+    private static final int BYTEA = 17;
+    private static final int INT8 = 20;
+
+    /** Checks deferred constraints and calls the function. Fails with {@link HiddenCall.Failed}. */
+    static Future<PrepareCommitResult> ask(PgSession session, byte[] token, long fence) {
+        // The client gets the notices of its deferred triggers.
+        Future<?> checked = HiddenCall.send(session.backend(), CHECK_CONSTRAINTS, List.of(), List.of(), session::reply);
+        Future<List<List<String>>> prepared = HiddenCall.send(
+                session.backend(),
+                PREPARE,
+                List.of(BYTEA, INT8),
+                List.of(HiddenCall.bytea(token), Long.toString(fence)));
+        session.backend().flush();
+        // If the check fails, the error of the second statement only says that the transaction has failed.
+        return checked.compose(ignored -> prepared).map(PrepareCommitResult::new);
+    }
+
     boolean isSerializable() {
         return !rows.isEmpty() && rows.getFirst().get(6).equals("t");
     }
@@ -15,7 +35,7 @@ record PrepareCommitResult(List<List<String>> rows) {
     /** @param name the transaction's name after PREPARE TRANSACTION; null if it is still open in its session */
     Prepared toPrepared(@Nullable String name) {
         if (rows.isEmpty()) {
-            return new Prepared.Unchanged();
+            return name == null ? new Prepared.Unchanged() : new Prepared.LocksOnly(name);
         }
         List<SequencePosition> sequences = new ArrayList<>();
         for (List<String> row : rows) {

@@ -118,6 +118,15 @@ final class Prepared {
         return new Parse(name, script.sql(), declaredTypes);
     }
 
+    /** Whether a {@link LeaderSession} has prepared it in a form that would let another transaction write without the log. */
+    boolean needsLeaderSession() {
+        Classified only = script.only();
+        return preparedText != null
+                && only != null
+                && (only.refusal() != null
+                        || (only.isTransactionControl() && !only.localSql().equals(preparedText)));
+    }
+
     /** The text that PostgreSQL executes. */
     String text() {
         return preparedText == null ? script.sql() : preparedText;

@@ -9,6 +9,7 @@ import io.omnisql.node.pgprotocol.FrontendMessage.Query;
 import io.omnisql.node.pgprotocol.Piece;
 import io.omnisql.node.sql.StatementEffect;
 import io.omnisql.node.sql.StatementEffect.Kind;
+import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +94,11 @@ final class ScriptRun {
             begin();
         } else if (step.effect.kind() == Kind.COMMITS && open != null && (!isFailed || open.isAborted())) {
             next++;
-            commit(open, step.effect.sql(), true);
+            releaseCompletion();
+            continueAfter(leader.commits().commit(open, step.statement));
+        } else if (step.effect.kind() == Kind.FINISHES_PREPARED && open == null) {
+            next++;
+            continueAfter(leader.endUnit().compose(ignored -> leader.commits().finish(step.statement)));
         } else {
             leader.admit(step.effect)
                     .compose(ignored -> leader.awaitRead(step.statement, step.effect))
@@ -115,6 +120,9 @@ final class ScriptRun {
         }
         if (steps.size() > 1 && step.statement.statement().tokens().is(0, "vacuum")) {
             return SqlError.of("25001", "VACUUM cannot run inside a transaction block");
+        }
+        if (steps.size() > 1 && step.effect.kind() == Kind.FINISHES_PREPARED) {
+            return SqlError.of("25001", step.statement.verb() + " PREPARED cannot run inside a transaction block");
         }
         var refused = step.effect.refusal();
         return refused == null || session.status() == TransactionStatus.FAILED
@@ -139,6 +147,11 @@ final class ScriptRun {
     }
 
     private void send(Step step) {
+        if (steps.size() == 1 && leader.indexBuild().appliesTo(step.statement)) {
+            next++;
+            continueAfter(leader.indexBuild().run(step.statement));
+            return;
+        }
         boolean isDdl = step.effect.kind() == Kind.DDL && session.status() == TransactionStatus.IN_TRANSACTION;
         String text = leader.text(step.effect);
         if (isDdl) {
@@ -163,21 +176,18 @@ final class ScriptRun {
         return leader.isInTransaction() && step.effect.kind() == Kind.WRITES;
     }
 
-    private void commit(ClientTransaction open, String sql, boolean isClients) {
-        leader.commit(open, sql)
-                .onSuccess(end -> {
-                    if (end == LeaderSession.End.CLOSED) {
+    private void continueAfter(Future<LeaderCommits.End> commit) {
+        commit.onSuccess(end -> {
+                    if (end == LeaderCommits.End.CLOSED) {
                         return;
                     }
-                    hasFailed |= end == LeaderSession.End.FAILED;
+                    hasFailed |= end == LeaderCommits.End.FAILED;
                     if (hasFailed) {
                         heldCompletion = null;
                     } else {
                         releaseCompletion();
                     }
-                    if (isClients && !hasFailed) {
-                        session.reply(Answers.completed("COMMIT"));
-                    }
+
                     step();
                 })
                 .onFailure(session::broken);
@@ -212,7 +222,7 @@ final class ScriptRun {
             if (hasFailed || (session.status() == TransactionStatus.FAILED && !open.isAborted())) {
                 rollBack();
             } else {
-                commit(open, "COMMIT", false);
+                continueAfter(leader.commits().commit(open, "COMMIT"));
             }
             return;
         }

@@ -15,7 +15,7 @@ final class SessionTraces {
 
     /** Whether it may leave temporary objects, a LISTEN, a cursor WITH HOLD, session-level locks or a statement prepared by SQL. */
     static boolean mayRemain(Tokens tokens) {
-        if (tokens.isAny(0, "listen", "prepare") || tokens.find(0, "hold") > 0) {
+        if (tokens.is(0, "listen") || (tokens.is(0, "prepare") && prepares(tokens)) || tokens.find(0, "hold") > 0) {
             return true;
         }
         int into = tokens.isAny(0, "select", "with") ? tokens.find(1, "into") : -1;

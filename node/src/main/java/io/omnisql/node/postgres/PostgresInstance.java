@@ -6,6 +6,8 @@ import java.time.Duration;
 
 /** The PostgreSQL instance of this node, embedded or external. Thread-safe. */
 public interface PostgresInstance extends AutoCloseable {
+    /** Maximum number of transactions that clients have prepared. All nodes must use the same value. */
+    int PREPARED_TRANSACTIONS_MAX = 200;
 
     /**
      * The private socket, the only way to connect to PostgreSQL. PostgreSQL trusts the role that a connection names, so only the node

@@ -59,7 +59,10 @@ record ServerSettings(ClusterFolder cluster, Path socketFolder, int clientConnec
         values.put("unix_socket_permissions", "0700");
         values.put("max_connections", Integer.toString(clientConnectionsMax + INTERNAL_SESSIONS));
         // The node prepares every transaction with isolation level SERIALIZABLE.
-        values.put("max_prepared_transactions", Integer.toString(clientConnectionsMax + INTERNAL_SESSIONS));
+        values.put(
+                "max_prepared_transactions",
+                Integer.toString(
+                        clientConnectionsMax + INTERNAL_SESSIONS + PostgresInstance.PREPARED_TRANSACTIONS_MAX));
         values.put("superuser_reserved_connections", "16");
         values.put("shared_buffers", "64MB");
         values.put("wal_level", "logical");

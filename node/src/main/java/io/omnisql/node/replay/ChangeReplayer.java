@@ -105,6 +105,18 @@ public final class ChangeReplayer {
         calls.checkConstraints(slots);
     }
 
+    /** Calls a function of the schema omnisql with the superuser's rights, once for each list of arguments. Fails like {@link #apply(List)}. */
+    public void call(String function, List<List<String>> arguments) throws IOException, DivergenceException {
+        for (List<String> each : arguments) {
+            others.add(
+                    "SELECT omnisql." + function + "(" + SqlText.list(each, (String text) -> SqlText.literal(text))
+                            + ")",
+                    1,
+                    function);
+        }
+        flush();
+    }
+
     /** Whether a DDL statement has defined a setting of the application. RESET cannot remove it, so the session must not be used again. */
     public boolean hasCustomSettings() {
         return hasCustomSettings;

@@ -37,6 +37,7 @@ import io.omnisql.node.transport.Identity;
 import io.omnisql.node.transport.PeerTransport;
 import io.omnisql.node.wal.WalSettings;
 import io.omnisql.node.wal.WriteAheadLog;
+import io.omnisql.node.write.PostgresIndexBuilds;
 import io.omnisql.node.write.PostgresWriter;
 import io.omnisql.node.write.SequenceRecorder;
 import io.omnisql.omnipaxos.Configuration;
@@ -263,6 +264,7 @@ final class NodeRuntime implements AutoCloseable {
                 cluster.identity().self(),
                 captures,
                 closing(new PostgresPreparedTransactions(postgres)),
+                new PostgresIndexBuilds(postgres),
                 entries::encode,
                 ScramVerifier::textOf));
         captures.serve(transactions);

@@ -83,8 +83,16 @@ public final class EffectClassifier {
         return StatementEffect.of(tokens.find(1, "to") > 0 ? Kind.CONTROLS : Kind.ROLLS_BACK, tokens);
     }
 
+    /** The node executes these statements itself. Where they must fail, PostgreSQL gets a text with the same answer, and never the client's name. */
     private static StatementEffect twoPhase(Tokens tokens) {
-        return StatementEffect.refused(TransactionClassifier.twoPhase(), tokens);
+        if (tokens.size() != 3 || tokens.is(0, "end") || Literals.value(tokens, 2) == null) {
+            return StatementEffect.refused(
+                    new Refused("42601", "syntax error in a transaction identifier", "Write it as '...' or E'...'."),
+                    tokens);
+        }
+        return tokens.is(0, "prepare")
+                ? new StatementEffect(Kind.COMMITS, "ROLLBACK", null)
+                : new StatementEffect(Kind.FINISHES_PREPARED, tokens.text(0) + " PREPARED ''", null);
     }
 
     private static StatementEffect set(Tokens tokens) {

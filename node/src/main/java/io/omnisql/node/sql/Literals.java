@@ -6,8 +6,13 @@ import org.jspecify.annotations.Nullable;
 public final class Literals {
     private Literals() {}
 
-    /** The value of a string token, or null when it uses {@code U&} escapes or is not terminated. */
+    /** The value of a string token, or null when it uses {@code U&} escapes, is not terminated, or contains a NUL, which PostgreSQL refuses. */
     public static @Nullable String value(Tokens tokens, int i) {
+        String value = unquoted(tokens, i);
+        return value == null || value.indexOf('\0') >= 0 ? null : value;
+    }
+
+    private static @Nullable String unquoted(Tokens tokens, int i) {
         String text = tokens.text(i);
         return switch (tokens.kind(i)) {
             case STRING -> joined(text, text.indexOf('\''), false);

@@ -26,8 +26,10 @@ public record StatementEffect(
         DDL,
         /** BEGIN. */
         BEGINS,
-        /** COMMIT. */
+        /** COMMIT or PREPARE TRANSACTION. */
         COMMITS,
+        /** COMMIT PREPARED or ROLLBACK PREPARED. */
+        FINISHES_PREPARED,
         /** ROLLBACK of the whole transaction. */
         ROLLS_BACK,
         /** SAVEPOINT, RELEASE, ROLLBACK TO and SET TRANSACTION. */

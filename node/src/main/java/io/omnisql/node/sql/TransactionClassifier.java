@@ -29,7 +29,8 @@ final class TransactionClassifier {
 
     static Refused twoPhase() {
         return Refused.unsupported(
-                "two-phase commit is not available to clients", "A statement is already atomic on all nodes.");
+                "two-phase commit needs a session on the leader",
+                "Use the SQL port of a member, and read level leader if the transaction is READ ONLY.");
     }
 
     private static Act rollback(Tokens tokens) {

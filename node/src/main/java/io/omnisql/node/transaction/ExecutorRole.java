@@ -64,6 +64,7 @@ final class ExecutorRole {
 
     private final NodeId self;
     private final OpenTransactions open;
+    private final PreparedLocks preparedLocks;
     private final Function<EpochChange, CompletionStage<WriteOutcome>> proposer;
     private final SequenceLog sequences;
     private final LongSupplier clock;
@@ -81,6 +82,7 @@ final class ExecutorRole {
     private long highestNumber;
 
     private long proposedNumber = -1;
+    private long claimedNumber = -1;
     private boolean isApplying;
     /** When a transaction that was needed began or ended last. */
     private long usedNanos;
@@ -103,11 +105,13 @@ final class ExecutorRole {
     ExecutorRole(
             NodeId self,
             OpenTransactions open,
+            PreparedLocks preparedLocks,
             Function<EpochChange, CompletionStage<WriteOutcome>> proposer,
             SequenceLog sequences,
             LongSupplier clock) {
         this.self = self;
         this.open = open;
+        this.preparedLocks = preparedLocks;
         this.proposer = proposer;
         this.sequences = sequences;
         this.clock = clock;
@@ -228,15 +232,22 @@ final class ExecutorRole {
         propose(change);
     }
 
+    /** Decides whether this process uses the epoch. That remains so if restoring its locks takes longer than {@link #CHANGE_MAX}. */
+    synchronized boolean claim(EpochChange change) {
+        boolean isOwn = self.equals(change.executor())
+                && change.requestId().sessionHigh() == processId
+                && proposedNumber == change.number()
+                && change.number() > highestNumber;
+        claimedNumber = isOwn ? change.number() : -1;
+        return isOwn;
+    }
+
     void changed(EpochChange applied) {
         TransactionEpoch next = applied.next();
         List<Runnable> answers = List.of();
         EpochChange change;
         synchronized (this) {
-            boolean isOurs = self.equals(next.executor())
-                    && applied.requestId().sessionHigh() == processId
-                    && proposedNumber == next.number()
-                    && next.number() > highestNumber;
+            boolean isOurs = claimedNumber == next.number();
             epoch = next;
             highestNumber = Math.max(highestNumber, next.number());
             changedNanos = clock.getAsLong();
@@ -304,7 +315,7 @@ final class ExecutorRole {
             change = nextIfNeeded();
             if (isReady()) {
                 drainIfIdle(nowNanos);
-                if (isDraining && open.isEmpty() && recordSequences()) {
+                if (isDraining && open.isEmpty() && preparedLocks.isEmpty() && recordSequences()) {
                     open.accept(false);
                     change = change(null);
                 } else if (!isDraining) {
@@ -339,7 +350,7 @@ final class ExecutorRole {
 
     /** Admits no more unneeded transactions if there was no other one for some time. Gives this up if open ones last too long. */
     private void drainIfIdle(long nowNanos) {
-        if (nowNanos - usedNanos <= IDLE_MAX.toNanos()) {
+        if (nowNanos - usedNanos <= IDLE_MAX.toNanos() || !preparedLocks.isEmpty()) {
             isDraining = false;
         } else if (!isDraining) {
             isDraining = open.areBrief(nowNanos - DRAIN_MAX.toNanos());

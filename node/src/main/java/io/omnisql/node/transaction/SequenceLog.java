@@ -9,12 +9,12 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface SequenceLog {
     /** Selects all sequences. */
-    int ALL_SESSIONS = 0;
+    int ALL_SESSIONS = -1;
 
     /**
      * Records the sequences that the open transaction of a session has used. Does not block.
      *
-     * @param backendPid PostgreSQL's process id of the session, or {@link #ALL_SESSIONS}
+     * @param backendPid PostgreSQL's process id of the session, 0 for prepared transactions, or {@link #ALL_SESSIONS}
      * @return whether the positions are decided; never fails
      */
     CompletionStage<Boolean> record(int backendPid);

@@ -1,22 +1,14 @@
 package io.omnisql.node.transaction;
 
-import io.omnisql.node.changes.Change;
-import io.omnisql.node.changes.StoredChanges;
-import io.omnisql.node.changes.TransactionChanges;
 import io.omnisql.node.gateway.SqlError;
-import io.omnisql.node.gateway.StatementResult;
 import io.omnisql.node.gateway.WriteOutcome;
 import io.omnisql.node.sql.ReplicatedCommand;
 import io.omnisql.node.sql.RequestId;
 import io.omnisql.node.sql.RolePasswords;
-import io.omnisql.node.transaction.TransactionEntry.Parts;
-import io.omnisql.node.transaction.TransactionSession.Prepared;
+import io.omnisql.node.transaction.TransactionEntry.Finish;
+import io.omnisql.node.transaction.TransactionEntry.Prepare;
 import io.omnisql.omnipaxos.NodeId;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,19 +44,20 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     private final ChangeCapture capture;
     private final PreparedTransactions preparedTransactions;
+    private final PreparedLocks preparedLocks;
+    private final IndexBuilds indexBuilds;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("transactions").daemon().factory());
     private final EntryEncoder encoder;
     private final UnaryOperator<String> passwordVerifier;
     private final ExecutorRole role;
-    private final PartProposer parts;
+    private final Committer committer;
     private final OpenTransactions open = new OpenTransactions();
     private volatile EntryProposer proposer = (requestId, entry, deadline) -> CompletableFuture.completedFuture(
             new WriteOutcome.NotDone(SqlError.of("57P03", "the node is starting up")));
     private volatile SequenceLog sequences = backendPid -> CompletableFuture.completedFuture(false);
     private final NodeId self;
     private final AtomicLong othersEpochs = new AtomicLong();
-    private final AtomicLong fences = new AtomicLong(new SecureRandom().nextLong() >>> 1);
 
     /** Encodes entries. Fails with {@link IllegalArgumentException} if an entry would be too large. */
     public interface EntryEncoder {
@@ -81,15 +74,17 @@ public final class TransactionCoordinator implements AutoCloseable {
             NodeId self,
             ChangeCapture capture,
             PreparedTransactions preparedTransactions,
+            IndexBuilds indexBuilds,
             EntryEncoder encoder,
             UnaryOperator<String> passwordVerifier) {
-        this(self, capture, preparedTransactions, encoder, passwordVerifier, System::nanoTime);
+        this(self, capture, preparedTransactions, indexBuilds, encoder, passwordVerifier, System::nanoTime);
     }
 
     TransactionCoordinator(
             NodeId self,
             ChangeCapture capture,
             PreparedTransactions preparedTransactions,
+            IndexBuilds indexBuilds,
             EntryEncoder encoder,
             UnaryOperator<String> passwordVerifier,
             LongSupplier roleClock) {
@@ -98,9 +93,19 @@ public final class TransactionCoordinator implements AutoCloseable {
         this.passwordVerifier = passwordVerifier;
         this.capture = capture;
         this.encoder = encoder;
-        this.role = new ExecutorRole(self, open, change -> propose(change), pid -> sequences.record(pid), roleClock);
-        this.parts =
-                new PartProposer(encoder, (requestId, entry, deadline) -> proposer.propose(requestId, entry, deadline));
+        this.indexBuilds = indexBuilds;
+        this.preparedLocks = new PreparedLocks(roleClock);
+        this.role = new ExecutorRole(
+                self, open, preparedLocks, change -> propose(change), pid -> sequences.record(pid), roleClock);
+        this.committer = new Committer(
+                capture,
+                preparedTransactions,
+                preparedLocks,
+                open,
+                role,
+                encoder,
+                (requestId, entry, deadline) -> proposer.propose(requestId, entry, deadline),
+                pid -> sequences.record(pid));
     }
 
     /** From now on transactions may begin. Once only. */
@@ -117,6 +122,9 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     void sweep() {
         try {
+            if (!preparedLocks.isEmpty() && !capture.isReady()) {
+                role.mustRenew(); // The stream can start between two epochs.
+            }
             role.sweep();
         } catch (RuntimeException | Error e) {
             LOG.error("The sweep over waiting transactions failed", e); // The timer must go on.
@@ -159,8 +167,7 @@ public final class TransactionCoordinator implements AutoCloseable {
 
     /** The transaction ended without an entry: it was rolled back, or it had written nothing. */
     public void ended(OpenTransaction transaction) {
-        open.remove(transaction);
-        role.ended(transaction);
+        committer.ended(transaction);
     }
 
     /** Admits a transaction of the node itself without a change of the epoch. Returns null if this node does not run transactions now. */
@@ -177,153 +184,38 @@ public final class TransactionCoordinator implements AutoCloseable {
                 .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Commits the transaction on all nodes, or on none. May block while {@link TransactionSession#prepare} does. */
+    /** Commits or prepares the transaction on all nodes, or on none. May block while {@link TransactionSession#prepare} does. */
     public CompletionStage<TransactionOutcome> commit(OpenTransaction transaction, CommitRequest request) {
-        long deadline = System.nanoTime() + request.timeout().toNanos();
-        long fence = fences.incrementAndGet();
-        return transaction
-                .session()
-                .prepare(capture.token(), fence)
-                .thenCompose(prepared -> switch (prepared) {
-                    case Prepared.Unchanged ignored -> {
-                        ended(transaction);
-                        yield done(new TransactionOutcome.Unchanged());
-                    }
-                    case Prepared.Failed(SqlError error) -> {
-                        ended(transaction);
-                        yield done(new TransactionOutcome.Aborted(error));
-                    }
-                    case Prepared.Written written -> written(transaction, request, fence, written, deadline);
-                })
-                .exceptionallyCompose(lost -> abort(transaction, reason(lost)));
+        return committer.commit(transaction, request);
     }
 
-    private CompletionStage<TransactionOutcome> written(
-            OpenTransaction begun, CommitRequest request, long fence, Prepared.Written written, long deadline) {
-        OpenTransaction transaction = begun;
-        if (written.name() != null) {
-            transaction = begun.in(preparedTransactions.get(written.name()));
-            if (!open.replace(begun, transaction)) {
-                return abort(transaction, EXECUTOR_CHANGED);
-            }
-        }
-        return captured(transaction, request, fence, written, deadline);
-    }
-
-    private CompletionStage<TransactionOutcome> captured(
-            OpenTransaction transaction, CommitRequest request, long fence, Prepared.Written written, long deadline) {
-        open.prepared(transaction, written.xid());
-        return capture.await(fence)
-                .thenCompose(captured -> {
-                    var stored = captured.stored();
-                    var inMemory = withSequences(captured.inMemory(), written);
-                    return stored == null
-                            ? propose(transaction, request, Parts.NONE, inMemory, deadline)
-                            : proposeInParts(transaction, request, stored, inMemory);
-                })
-                .exceptionallyCompose(failure -> abort(transaction, reason(failure)));
-    }
-
-    /** Each part, and then the transaction's own entry, may take as long as the whole commit of a small transaction. */
-    private CompletionStage<TransactionOutcome> proposeInParts(
-            OpenTransaction transaction, CommitRequest request, StoredChanges stored, TransactionChanges inMemory) {
-        var owner = new PartProposer.Owner(
-                request.requestId(), transaction.epoch(), () -> open.contains(transaction), request.timeout());
-        return parts.propose(stored, owner)
-                .thenCompose(proposed -> propose(
-                        transaction,
-                        request,
-                        proposed,
-                        inMemory,
-                        System.nanoTime() + request.timeout().toNanos()))
-                .whenComplete((outcome, failure) -> {
-                    if (failure != null || outcome instanceof TransactionOutcome.Aborted) {
-                        parts.abandon(request.requestId(), transaction.epoch());
-                    }
-                });
-    }
-
-    private static SqlError reason(Throwable failure) {
-        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        return cause instanceof TransactionRefused refused
-                ? refused.error()
-                : SqlError.withHint(
-                        SERIALIZATION_FAILURE,
-                        "the transaction was rolled back: its changes could not be collected: " + cause.getMessage(),
-                        "Try the transaction again.");
-    }
-
-    private static TransactionChanges withSequences(TransactionChanges changes, Prepared.Written written) {
-        if (written.sequences().isEmpty()) {
-            return changes;
-        }
-        List<Change> all = new ArrayList<>(changes.changes());
-        all.addAll(written.sequences());
-        return new TransactionChanges(changes.tables(), all);
-    }
-
-    private CompletionStage<TransactionOutcome> propose(
-            OpenTransaction transaction,
-            CommitRequest request,
-            Parts earlier,
-            TransactionChanges changes,
-            long deadline) {
-        byte[] entry;
-        try {
-            entry = encoder.encode(new TransactionEntry.Transaction(
-                    request.requestId(),
-                    transaction.epoch(),
-                    request.sessionUser(),
-                    ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()),
-                    request.isKeyed(),
-                    request.results(),
-                    earlier,
-                    changes));
-        } catch (IllegalArgumentException tooLarge) {
-            return abort(
-                    transaction,
-                    SqlError.withHint(
-                            "54000",
-                            String.valueOf(tooLarge.getMessage()),
-                            "Split the transaction into smaller ones."));
-        }
-        if (!open.propose(transaction, request.requestId())) {
-            return abort(transaction, EXECUTOR_CHANGED);
-        }
-        return proposer.propose(request.requestId(), entry, deadline)
-                .thenCompose(outcome -> settled(transaction, outcome));
-    }
-
-    private CompletionStage<TransactionOutcome> settled(OpenTransaction transaction, WriteOutcome outcome) {
-        return switch (outcome) {
-            case WriteOutcome.Applied applied
-            when applied.result().results().stream().noneMatch(StatementResult::isError) -> {
-                ended(transaction);
-                yield done(new TransactionOutcome.Committed(applied.result().appliedIndex()));
-            }
-            case WriteOutcome.Applied ignored -> refused(transaction, EXECUTOR_CHANGED);
-            case WriteOutcome.NotDone(SqlError error) -> refused(transaction, error);
-            case WriteOutcome.Unknown(SqlError error) -> {
-                role.inDoubt(transaction);
-                yield done(new TransactionOutcome.Unknown(error));
-            }
-        };
-    }
-
-    private CompletionStage<TransactionOutcome> refused(OpenTransaction transaction, SqlError error) {
-        open.refused(transaction);
-        return abort(transaction, error);
-    }
-
-    private CompletionStage<TransactionOutcome> abort(OpenTransaction transaction, SqlError error) {
-        return transaction.session().abort(error).handle((ended, lost) -> {
-            ended(transaction);
-            return new TransactionOutcome.Aborted(error);
+    /**
+     * Executes COMMIT PREPARED or ROLLBACK PREPARED on all nodes. First this node becomes the executor: it then knows whether the transaction can
+     * still commit. Fails as {@link #admit} does.
+     */
+    public CompletionStage<WriteOutcome> finish(Finish entry, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        TransactionSession placeholder = preparedTransactions.get(TransactionSession.PREPARED_PREFIX);
+        return admit(placeholder, true, deadline).thenCompose(admitted -> {
+            ended(admitted);
+            return proposeFinish(entry, deadline);
         });
     }
 
-    private static CompletionStage<TransactionOutcome> done(TransactionOutcome outcome) {
-        return CompletableFuture.completedFuture(outcome);
+    private CompletionStage<WriteOutcome> proposeFinish(Finish entry, long deadline) {
+        String obstacle = entry.commits() ? preparedLocks.obstacle(entry.gid()) : null;
+        return obstacle == null
+                ? proposer.propose(entry.requestId(), encoder.encode(entry), deadline)
+                : CompletableFuture.completedFuture(new WriteOutcome.NotDone(new SqlError(
+                        "55000",
+                        "the changes of prepared transaction \"" + entry.gid() + "\" cannot be applied any more",
+                        obstacle,
+                        "Use ROLLBACK PREPARED. Or remove the cause, and move the leadership to another node.")));
+    }
+
+    /** The unfinished indexes of this node's sessions. */
+    public IndexBuilds indexBuilds() {
+        return indexBuilds;
     }
 
     // ---- what happens to sessions and in PostgreSQL
@@ -379,7 +271,28 @@ public final class TransactionCoordinator implements AutoCloseable {
      */
     public List<Integer> endAll(Duration timeout) throws InterruptedException {
         role.stop();
+        preparedLocks.clear();
         return open.abortAll(EXECUTOR_CHANGED, timeout);
+    }
+
+    /** Whether this process will run the transactions of the epoch that begins with the entry. Must precede {@link #changed}. */
+    public boolean claim(TransactionEntry.EpochChange change) {
+        return role.claim(change);
+    }
+
+    /** See {@link ChangeCapture#isReady}. */
+    public boolean isCapturing() {
+        return capture.isReady();
+    }
+
+    /** The locks of clients' prepared transactions in this epoch. */
+    public PreparedLocks preparedLocks() {
+        return preparedLocks;
+    }
+
+    /** The access to a transaction that is prepared in this node's PostgreSQL. */
+    public TransactionSession sessionOf(Prepare entry) {
+        return preparedTransactions.get(entry.state().name());
     }
 
     /** Another epoch is in force. */

@@ -1,9 +1,12 @@
 package io.omnisql.node.transaction;
 
+import io.omnisql.node.changes.Change;
+import io.omnisql.node.changes.Change.SequencePosition;
 import io.omnisql.node.changes.TransactionChanges;
 import io.omnisql.node.gateway.StatementResult;
 import io.omnisql.node.sql.RequestId;
 import io.omnisql.omnipaxos.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,35 @@ public sealed interface TransactionEntry {
         public Transaction {
             results = List.copyOf(results);
         }
+
+        /** Whether it changes the catalog. */
+        public boolean hasDdl() {
+            return parts.hasDdl() || changes.changes().stream().anyMatch(Change.DdlStatement.class::isInstance);
+        }
+
+        /** The positions of the sequences that it has used. */
+        public List<SequencePosition> sequences() {
+            List<SequencePosition> sequences = new ArrayList<>();
+            for (Change change : changes.changes()) {
+                if (change instanceof SequencePosition position) {
+                    sequences.add(position);
+                }
+            }
+            return sequences;
+        }
+
+        /** The same transaction with other positions of sequences. */
+        public Transaction withSequences(List<SequencePosition> sequences) {
+            return new Transaction(
+                    requestId,
+                    epoch,
+                    sessionUser,
+                    timeMicros,
+                    isKeyed,
+                    results,
+                    parts,
+                    changes.withSequences(sequences));
+        }
     }
 
     /**
@@ -64,6 +96,25 @@ public sealed interface TransactionEntry {
 
     /** The transaction was rolled back: all nodes delete its parts. */
     record PartsAbandoned(RequestId requestId, long epoch, RequestId transaction) implements TransactionEntry {}
+
+    /**
+     * A client's PREPARE TRANSACTION. All nodes store the entry, and apply its changes at the slot of a {@link Finish} that commits.
+     *
+     * @param gid the client's name for the transaction
+     */
+    record Prepare(Transaction transaction, String gid, PreparedState state) implements TransactionEntry {
+        @Override
+        public RequestId requestId() {
+            return transaction.requestId();
+        }
+    }
+
+    /**
+     * A client's COMMIT PREPARED or ROLLBACK PREPARED. It counts in every epoch.
+     *
+     * @param role the client's current role, which must own the transaction
+     */
+    record Finish(RequestId requestId, String gid, String role, boolean commits) implements TransactionEntry {}
 
     /**
      * Begins an epoch; void unless it is the next one.

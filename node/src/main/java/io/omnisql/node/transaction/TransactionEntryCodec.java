@@ -6,9 +6,11 @@ import io.omnisql.node.codec.ByteWriter;
 import io.omnisql.node.gateway.StatementResult;
 import io.omnisql.node.sql.RequestId;
 import io.omnisql.node.transaction.TransactionEntry.EpochChange;
+import io.omnisql.node.transaction.TransactionEntry.Finish;
 import io.omnisql.node.transaction.TransactionEntry.Part;
 import io.omnisql.node.transaction.TransactionEntry.Parts;
 import io.omnisql.node.transaction.TransactionEntry.PartsAbandoned;
+import io.omnisql.node.transaction.TransactionEntry.Prepare;
 import io.omnisql.node.transaction.TransactionEntry.Transaction;
 import io.omnisql.omnipaxos.NodeId;
 import java.util.ArrayList;
@@ -21,6 +23,8 @@ public final class TransactionEntryCodec {
     private static final byte EPOCH = 4;
     private static final byte PART = 5;
     private static final byte PARTS_ABANDONED = 6;
+    private static final byte PREPARE = 8;
+    private static final byte FINISH = 9;
 
     private final int bytesMax;
 
@@ -31,7 +35,11 @@ public final class TransactionEntryCodec {
 
     /** Whether these are the bytes of such an entry. */
     public static boolean isTransactional(byte[] entry) {
-        return entry.length > 0 && entry[0] >= TRANSACTION && entry[0] <= PARTS_ABANDONED;
+        return entry.length > 0
+                && switch (entry[0]) {
+                    case TRANSACTION, EPOCH, PART, PARTS_ABANDONED, PREPARE, FINISH -> true;
+                    default -> false;
+                };
     }
 
     /**
@@ -44,18 +52,20 @@ public final class TransactionEntryCodec {
         switch (entry) {
             case Transaction transaction -> {
                 out.writeByte(TRANSACTION);
-                write(out, transaction.requestId());
-                out.writeLong(transaction.epoch());
-                out.writeText(transaction.sessionUser());
-                out.writeLong(transaction.timeMicros());
-                out.writeBoolean(transaction.isKeyed());
-                write(out, transaction.results());
-                out.writeVarint(transaction.parts().count());
-                out.writeBoolean(transaction.parts().hasDdl());
-                out.writeInt(transaction.parts().checksum());
-                byte[] changes = ChangesCodec.encode(transaction.changes(), bytesMax);
-                out.writeVarint(changes.length);
-                out.writeBytes(changes);
+                write(out, transaction);
+            }
+            case Prepare prepare -> {
+                out.writeByte(PREPARE);
+                write(out, prepare.transaction());
+                out.writeText(prepare.gid());
+                write(out, prepare.state());
+            }
+            case Finish finish -> {
+                out.writeByte(FINISH);
+                write(out, finish.requestId());
+                out.writeText(finish.gid());
+                out.writeText(finish.role());
+                out.writeBoolean(finish.commits());
             }
             case Part part -> {
                 out.writeByte(PART);
@@ -96,6 +106,12 @@ public final class TransactionEntryCodec {
         RequestId requestId = readRequestId(in);
         TransactionEntry decoded = switch (kind) {
             case TRANSACTION -> readTransaction(in, requestId);
+            case PREPARE ->
+                new Prepare(
+                        readTransaction(in, requestId),
+                        in.readText(),
+                        new PreparedState(in.readText(), in.readText(), in.readLong(), readLocks(in)));
+            case FINISH -> new Finish(requestId, in.readText(), in.readText(), in.readBoolean());
             case PART ->
                 new Part(requestId, in.readLong(), readRequestId(in), in.readVarint(), in.readBytes(in.readVarint()));
             case PARTS_ABANDONED -> new PartsAbandoned(requestId, in.readLong(), readRequestId(in));
@@ -125,6 +141,41 @@ public final class TransactionEntryCodec {
 
     private static RequestId readRequestId(ByteReader in) {
         return new RequestId(in.readLong(), in.readLong(), in.readLong());
+    }
+
+    private static List<PreparedState.Lock> readLocks(ByteReader in) {
+        List<PreparedState.Lock> locks = new ArrayList<>();
+        for (int count = in.readShortCount(); count > 0; count--) {
+            locks.add(new PreparedState.Lock(in.readText(), in.readText(), in.readText()));
+        }
+        return locks;
+    }
+
+    private void write(ByteWriter out, Transaction transaction) {
+        write(out, transaction.requestId());
+        out.writeLong(transaction.epoch());
+        out.writeText(transaction.sessionUser());
+        out.writeLong(transaction.timeMicros());
+        out.writeBoolean(transaction.isKeyed());
+        write(out, transaction.results());
+        out.writeVarint(transaction.parts().count());
+        out.writeBoolean(transaction.parts().hasDdl());
+        out.writeInt(transaction.parts().checksum());
+        byte[] changes = ChangesCodec.encode(transaction.changes(), bytesMax);
+        out.writeVarint(changes.length);
+        out.writeBytes(changes);
+    }
+
+    private static void write(ByteWriter out, PreparedState state) {
+        out.writeText(state.name());
+        out.writeText(state.owner());
+        out.writeLong(state.xid());
+        out.writeVarint(state.locks().size());
+        for (PreparedState.Lock lock : state.locks()) {
+            out.writeText(lock.schema());
+            out.writeText(lock.name());
+            out.writeText(lock.mode());
+        }
     }
 
     private static void write(ByteWriter out, RequestId requestId) {

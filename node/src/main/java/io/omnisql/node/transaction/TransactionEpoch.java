@@ -23,6 +23,8 @@ public record TransactionEpoch(long number, @Nullable NodeId executor) {
     public boolean accepts(TransactionEntry entry) {
         return switch (entry) {
             case TransactionEntry.Transaction transaction -> isTransactional() && transaction.epoch() == number;
+            case TransactionEntry.Prepare prepare -> accepts(prepare.transaction());
+            case TransactionEntry.Finish _ -> true;
             case TransactionEntry.Part part -> isTransactional() && part.epoch() == number;
             case TransactionEntry.PartsAbandoned abandoned -> isTransactional() && abandoned.epoch() == number;
             case TransactionEntry.EpochChange change -> change.number() == number + 1;

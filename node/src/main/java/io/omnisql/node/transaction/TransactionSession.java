@@ -49,6 +49,9 @@ public interface TransactionSession {
         /** The transaction wrote nothing and advanced no sequence: COMMIT needs no log entry. */
         record Unchanged() implements Prepared {}
 
+        /** The transaction wrote nothing, and has left its session because the client sent PREPARE TRANSACTION. */
+        record LocksOnly(String name) implements Prepared {}
+
         /**
          * The fence is written.
          *

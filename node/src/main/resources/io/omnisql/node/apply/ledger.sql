@@ -152,9 +152,10 @@ BEGIN
     FOR found IN SELECT p.seqrelid AS id, p.seqrelid::regclass AS name FROM pg_sequence p JOIN pg_class c ON c.oid = p.seqrelid
                  WHERE c.relpersistence <> 't' LOOP
         EXECUTE format('SELECT last_value, is_called FROM %s', found.name) INTO state;
-        INSERT INTO omnisql.sequences AS s VALUES (found.id, state.last_value, state.is_called)
-        ON CONFLICT (sequence) DO UPDATE SET last_value = excluded.last_value, is_called = excluded.is_called
-        WHERE (s.last_value, s.is_called) IS DISTINCT FROM (excluded.last_value, excluded.is_called);
+        -- ON CONFLICT would also lock an unchanged row, and a prepared transaction would keep the lock.
+        CONTINUE WHEN EXISTS (SELECT FROM omnisql.sequences s WHERE (s.sequence, s.last_value, s.is_called) = (found.id, state.last_value, state.is_called));
+        INSERT INTO omnisql.sequences VALUES (found.id, state.last_value, state.is_called)
+        ON CONFLICT (sequence) DO UPDATE SET last_value = excluded.last_value, is_called = excluded.is_called;
     END LOOP;
 END $$;
 

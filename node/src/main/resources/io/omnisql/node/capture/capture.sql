@@ -49,7 +49,12 @@ BEGIN
     DELETE FROM omnisql.large_object_notes;
     DELETE FROM omnisql.large_object_changes;
     DELETE FROM omnisql.object_ids WHERE skipped_at IS NULL OR skipped_at < now() - interval '1 minute';
-    PERFORM omnisql.refresh_known_roles();
+    BEGIN
+        SET LOCAL lock_timeout = 100;
+        PERFORM omnisql.refresh_known_roles();
+    EXCEPTION WHEN lock_not_available THEN
+        NULL; -- A transaction that has changed a role may wait for the applier. The next call catches up.
+    END;
 END $$;
 REVOKE ALL ON FUNCTION omnisql.prune_capture_tables() FROM PUBLIC;
 
@@ -108,7 +113,7 @@ DECLARE
     used oid;
 BEGIN
     FOR used IN SELECT c.oid FROM pg_sequence p JOIN pg_class c ON c.oid = p.seqrelid
-                WHERE c.relpersistence <> 't' AND (pids IS NULL OR p.seqrelid IN (SELECT l.relation FROM pg_locks l WHERE l.pid = ANY (pids))) LOOP
+                WHERE c.relpersistence <> 't' AND (pids IS NULL OR p.seqrelid IN (SELECT l.relation FROM pg_locks l WHERE coalesce(l.pid, 0) = ANY (pids))) LOOP
         BEGIN
             PERFORM pg_sequence_last_value(used);
         EXCEPTION WHEN lock_not_available OR internal_error THEN -- The second error means that it was dropped.
@@ -227,6 +232,10 @@ BEGIN
         RAISE EXCEPTION 'only the node may call announce_definition' USING ERRCODE = '42501';
     END IF;
     IF current_setting('transaction_read_only') = 'off' THEN -- Else PostgreSQL refuses the statement itself.
+        -- No event trigger fires for roles. Other nodes could not repeat the DDL statements of a role that has lost its rights meanwhile.
+        IF omnisql.without_comments(sql) ~* '^((alter|drop)\s+(role|user|group)|grant|revoke|reassign)\M' THEN
+            PERFORM omnisql.lock_definitions('ALTER ROLE', '');
+        END IF;
         PERFORM omnisql.capture_roles(); -- The statement may use a role that a function has created.
         -- Adds the settings of the application that the statement names. PostgreSQL does not know them, so they need no privileges.
         INSERT INTO omnisql.definitions
@@ -266,6 +275,8 @@ $$;
 CREATE OR REPLACE FUNCTION omnisql.lock_definitions(tag text, statement text) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
+    locking text := format('LOCK TABLE omnisql.definition_lock IN %s MODE',
+                           CASE WHEN tag IN ('CREATE INDEX', 'REFRESH MATERIALIZED VIEW') THEN 'SHARE' ELSE 'SHARE ROW EXCLUSIVE' END);
     target text := CASE tag WHEN 'CREATE INDEX' THEN 'on' ELSE '(?:table|index)' END;
     -- Without a schema, the name of a temporary table or index comes first.
     name text := substring(statement FROM
@@ -274,16 +285,28 @@ BEGIN
     IF statement ~* '^create\s+(local\s+|global\s+)?temp'
        OR (to_regclass('pg_temp.' || name) IS NOT NULL AND (tag <> 'DROP TABLE' OR statement NOT LIKE '%,%')) THEN
         RETURN;
-    ELSIF tag IN ('CREATE INDEX', 'REFRESH MATERIALIZED VIEW') THEN
-        LOCK TABLE omnisql.definition_lock IN SHARE MODE;
+    ELSIF EXISTS (SELECT FROM omnisql.prepared_transactions)
+          AND EXISTS (SELECT FROM pg_locks WHERE pid IS NULL AND relation = 'omnisql.definition_lock'::regclass) THEN
+        PERFORM omnisql.lock_after_prepared(locking);
     ELSE
-        LOCK TABLE omnisql.definition_lock IN SHARE ROW EXCLUSIVE MODE;
+        EXECUTE locking;
     END IF;
     IF NOT omnisql.may_log_in(session_user) THEN
         RAISE EXCEPTION 'role "%" cannot execute DDL statements, because it may not log in any more', session_user
             USING ERRCODE = '42501', DETAIL = 'The other nodes execute them in a new session of this role.';
     END IF;
 END $$;
+
+-- PostgreSQL alone would not wait here, so the same client may intend to finish the prepared transaction later.
+CREATE OR REPLACE FUNCTION omnisql.lock_after_prepared(locking text) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET lock_timeout = '5s' AS $$
+BEGIN
+    EXECUTE locking;
+EXCEPTION WHEN lock_not_available THEN
+    RAISE EXCEPTION 'cannot execute a DDL statement while a prepared transaction contains one'
+        USING ERRCODE = '55P03', HINT = 'Finish that transaction first. The view pg_prepared_xacts shows it.';
+END $$;
+REVOKE ALL ON FUNCTION omnisql.lock_after_prepared FROM PUBLIC;
 
 -- Before a DDL statement. The counter of another node may be ahead, and no node can set its counter back: after a crash PostgreSQL skips
 -- thousands of ids, and an earlier leader may have used some for large values that were rolled back. So this skips more, once a minute. Only
@@ -336,6 +359,10 @@ DECLARE
 BEGIN
     GET DIAGNOSTICS context = PG_CONTEXT;
     sql := omnisql.nested_definition(context);
+    IF sql IS NULL AND omnisql.builds_concurrently(pg_catalog.current_query()) THEN
+        PERFORM omnisql.begin_index_build();
+        RETURN;
+    END IF;
     IF NOT pg_catalog.pg_replication_origin_session_is_setup() THEN
         PERFORM omnisql.capture_roles();
     END IF;
@@ -380,8 +407,8 @@ BEGIN
     END IF;
 END $$;
 
--- After a schema or the value of an enum type was renamed, for which PostgreSQL locks no table. The changes of open transactions may contain the
--- old name. Waits until such transactions are over, so that they come before this statement in the log.
+-- After a schema or the value of an enum type was renamed, or a composite type got other attributes. PostgreSQL locks no table for these, and the
+-- changes of open transactions may have the old form. Waits until such transactions are over, so that they come before this statement in the log.
 CREATE OR REPLACE FUNCTION omnisql.lock_tables_that_use(catalog regclass, renamed oid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET event_triggers = off AS $$
 DECLARE
@@ -461,8 +488,9 @@ BEGIN
             PERFORM omnisql.announce_stored_defaults();
         END IF;
     END IF;
-    IF statement ~* (CASE tg_tag WHEN 'ALTER TYPE' THEN '\mrename\s+value\M' WHEN 'ALTER SCHEMA' THEN '\mrename\M' END) THEN
-        PERFORM omnisql.lock_tables_that_use(c.classid, c.objid) FROM pg_event_trigger_ddl_commands() c;
+    IF statement ~* (CASE tg_tag WHEN 'ALTER TYPE' THEN '\m(rename\s+value|(add|drop)\s+attribute)\M' WHEN 'ALTER SCHEMA' THEN '\mrename\M' END) THEN
+        PERFORM omnisql.lock_tables_that_use(c.classid, coalesce(r.reltype, c.objid))
+        FROM pg_event_trigger_ddl_commands() c LEFT JOIN pg_class r ON c.classid = 'pg_class'::regclass AND r.oid = c.objid;
     END IF;
 END $$;
 

@@ -94,6 +94,9 @@ BEGIN
                 AND NOT EXISTS (SELECT FROM unnest(r.names) n WHERE strpos(lower(d.sql), lower(n)) = 0
                                 AND NOT (n = client AND d.sql ~* '\m(current_user|current_role|session_user)\M'))))
         ORDER BY r.place;
+        IF FOUND THEN
+            PERFORM omnisql.lock_definitions('ALTER ROLE', '');
+        END IF;
         -- For the next transaction. Another one may delete the same rows.
         DELETE FROM omnisql.known_roles WHERE id = ANY (ARRAY(SELECT k.id FROM omnisql.known_roles k
             WHERE NOT EXISTS (SELECT FROM pg_authid a WHERE a.oid = k.id) FOR UPDATE SKIP LOCKED));

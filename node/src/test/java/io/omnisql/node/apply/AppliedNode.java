@@ -8,6 +8,7 @@ import io.omnisql.node.replica.AppliedIndex;
 import io.omnisql.node.settings.Limits;
 import io.omnisql.node.transaction.ChangeCapture;
 import io.omnisql.node.transaction.CollectedChanges;
+import io.omnisql.node.transaction.NoPreparedTransactions;
 import io.omnisql.node.transaction.TransactionCoordinator;
 import io.omnisql.node.transaction.TransactionEntryCodec;
 import io.omnisql.omnipaxos.Entry;
@@ -181,6 +182,11 @@ public final class AppliedNode implements AutoCloseable {
             }
 
             @Override
+            public boolean isReady() {
+                return true;
+            }
+
+            @Override
             public CompletionStage<CollectedChanges> await(long fence) {
                 return CompletableFuture.failedFuture(new IllegalStateException("No transaction runs here"));
             }
@@ -188,8 +194,9 @@ public final class AppliedNode implements AutoCloseable {
         return new TransactionCoordinator(
                 new NodeId(1),
                 noCapture,
-                name -> {
-                    throw new IllegalStateException("No transaction runs here");
+                new NoPreparedTransactions(),
+                pid -> {
+                    throw new AssertionError("No session builds an index");
                 },
                 new TransactionEntryCodec(1 << 20)::encode,
                 password -> password);

@@ -31,7 +31,7 @@ class PreparedTransactionsTest {
 
             assertThat(node.value("SELECT string_agg(k || v, ',' ORDER BY k) FROM t"))
                     .isEqualTo("1b,2a");
-            assertThat(node.value("SELECT count(*) FROM pg_prepared_xacts")).isEqualTo("0");
+            assertThat(node.value("SELECT count(*) FROM pg_prepared_xact()")).isEqualTo("0");
         }
     }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CrashPointsIT {
     private static final Duration REACHED = Duration.ofSeconds(20);
     private static final String WAITS = "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'";
-    private static final String IS_PREPARED = "SELECT count(*) FROM (SELECT FROM pg_prepared_xacts UNION ALL"
+    private static final String IS_PREPARED = "SELECT count(*) FROM (SELECT FROM pg_prepared_xact() UNION ALL"
             + " SELECT FROM pg_stat_activity WHERE usename = 'app' AND query LIKE '%prepare_commit%' AND state LIKE 'idle in%')";
 
     @TempDir

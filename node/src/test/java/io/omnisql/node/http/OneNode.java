@@ -35,6 +35,7 @@ import io.omnisql.node.transaction.TransactionCoordinator;
 import io.omnisql.node.transaction.TransactionEntryCodec;
 import io.omnisql.node.wal.WalSettings;
 import io.omnisql.node.wal.WriteAheadLog;
+import io.omnisql.node.write.PostgresIndexBuilds;
 import io.omnisql.node.write.PostgresWriter;
 import io.omnisql.node.write.SequenceRecorder;
 import io.omnisql.omnipaxos.Configuration;
@@ -120,6 +121,7 @@ final class OneNode implements AutoCloseable {
                 SELF,
                 captures,
                 prepared,
+                new PostgresIndexBuilds(postgres.instance()),
                 new TransactionEntryCodec(limits.entryBytesMax())::encode,
                 ScramVerifier::textOf);
         captures.serve(transactions);

@@ -27,9 +27,15 @@ class ExecutorRoleTest {
     private final Deque<Proposal> proposals = new ArrayDeque<>();
     private final OpenTransactions open = new OpenTransactions();
     private CompletableFuture<Boolean> recording = CompletableFuture.completedFuture(true);
-    private final ExecutorRole role = new ExecutorRole(SELF, open, this::propose, pid -> recording, () -> now);
+    private final ExecutorRole role =
+            new ExecutorRole(SELF, open, new PreparedLocks(() -> now), this::propose, pid -> recording, () -> now);
 
     private record Proposal(EpochChange change, CompletableFuture<WriteOutcome> outcome) {}
+
+    private void apply(EpochChange change) {
+        role.claim(change);
+        role.changed(change);
+    }
 
     private CompletionStage<WriteOutcome> propose(EpochChange change) {
         var proposal = new Proposal(change, new CompletableFuture<>());
@@ -41,7 +47,7 @@ class ExecutorRoleTest {
     private void decide() {
         assertThat(proposals).hasSize(1);
         Proposal proposal = proposals.remove();
-        role.changed(proposal.change);
+        apply(proposal.change);
         proposal.outcome.complete(new WriteOutcome.Applied(new AppliedResult(1, 2, List.of())));
     }
 
@@ -181,7 +187,7 @@ class ExecutorRoleTest {
         CompletableFuture<OpenTransaction> transaction = admit(true);
         proposals.remove();
 
-        role.changed(new EpochChange(new RequestId(1, 2, 1), 1, SELF));
+        apply(new EpochChange(new RequestId(1, 2, 1), 1, SELF));
 
         assertThat(transaction).isNotDone();
         decide();
@@ -198,7 +204,7 @@ class ExecutorRoleTest {
         role.begin(TransactionEpoch.FIRST);
         CompletableFuture<OpenTransaction> after = admit(true);
 
-        role.changed(first);
+        apply(first);
 
         assertThat(after).isNotDone();
         decide();

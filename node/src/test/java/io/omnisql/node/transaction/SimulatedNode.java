@@ -61,11 +61,17 @@ final class SimulatedNode implements ChangeCapture {
         this.process = process;
         this.history = history;
         this.random = random;
-        PreparedTransactions none = name -> {
-            throw new AssertionError("No session prepares its transaction");
+        IndexBuilds none = pid -> {
+            throw new AssertionError("No session builds an index");
         };
         coordinator = new TransactionCoordinator(
-                process.id(), this, none, this::encode, UnaryOperator.identity(), log::nanoTime);
+                process.id(),
+                this,
+                new NoPreparedTransactions(),
+                none,
+                this::encode,
+                UnaryOperator.identity(),
+                log::nanoTime);
         coordinator.connect(
                 (id, bytes, _) -> propose(new Transactional(id, Objects.requireNonNull(encoded.remove(bytes)))),
                 _ -> CompletableFuture.completedFuture(true)); // The model has no sequences.
@@ -202,6 +208,7 @@ final class SimulatedNode implements ChangeCapture {
                 if (history.follows(Rule.R15)) {
                     endTransactions();
                 }
+                coordinator.claim((EpochChange) change);
                 coordinator.changed((EpochChange) change);
             }
         }
@@ -232,6 +239,11 @@ final class SimulatedNode implements ChangeCapture {
     @Override
     public byte[] token() {
         return new byte[0];
+    }
+
+    @Override
+    public boolean isReady() {
+        return true;
     }
 
     @Override

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.omnisql.node.changes.TransactionChanges;
 import io.omnisql.node.sql.RequestId;
 import io.omnisql.node.transaction.TransactionEntry.EpochChange;
+import io.omnisql.node.transaction.TransactionEntry.Finish;
 import io.omnisql.node.transaction.TransactionEntry.Part;
 import io.omnisql.node.transaction.TransactionEntry.Parts;
 import io.omnisql.node.transaction.TransactionEntry.PartsAbandoned;
+import io.omnisql.node.transaction.TransactionEntry.Prepare;
 import io.omnisql.node.transaction.TransactionEntry.Transaction;
 import io.omnisql.omnipaxos.NodeId;
 import java.util.Arrays;
@@ -29,6 +31,20 @@ class TransactionEntryCodecTest {
                 new Transaction(ID, 7, "app", 8, true, List.of(), Parts.NONE, nothing),
                 new Transaction(ID, 7, "app", 8, false, List.of(), new Parts(4_096, true, -9), nothing),
                 new PartsAbandoned(ID, 7, TRANSACTION),
+                new Finish(ID, "gid", "app", true),
+                new Prepare(
+                        new Transaction(
+                                ID,
+                                7,
+                                "app",
+                                1,
+                                false,
+                                List.of(),
+                                Parts.NONE,
+                                new TransactionChanges(List.of(), List.of())),
+                        "gid",
+                        new PreparedState(
+                                "omnisql_1", "owner", 9, List.of(new PreparedState.Lock("public", "t", "ShareLock")))),
                 new EpochChange(ID, 7, new NodeId(3)),
                 new EpochChange(ID, 7, null));
     }
