@@ -14,6 +14,9 @@ import java.util.List;
 final class ApplyPosition {
     private static final long PRUNE_SLOTS = 50_000;
 
+    /** Each DDL statement scans the rows that earlier ones have left in the tables of change capture. */
+    private static final long PRUNE_SLOTS_WITH_DDL = 200;
+
     private final ApplyRun.Context context;
     private final Limits limits;
     private final AppliedLedger ledger;
@@ -110,7 +113,7 @@ final class ApplyPosition {
         for (CommandOutcome outcome : executed) {
             report(outcome.requestId(), new AppliedResult(outcome.slot(), index, outcome.reported()));
         }
-        if (index - prunedBelow > PRUNE_SLOTS) {
+        if (index - prunedBelow > PRUNE_SLOTS || progress.ddlIndex() - prunedBelow > PRUNE_SLOTS_WITH_DDL) {
             ledger.prune(index - limits.requestWindowSlots() - 1);
             duplicates.prune(index, progress.timeMicros());
             prunedBelow = index;

@@ -123,12 +123,11 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION omnisql.read_sequences(int[]) FROM PUBLIC;
 
--- Whether the transaction of a visible row is still running: then it is the present one. Its identifier may have wrapped around.
-CREATE OR REPLACE FUNCTION omnisql.is_own(xmin xid) RETURNS boolean
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT CASE WHEN age(xmin) <= age(pg_current_xact_id()::xid) THEN pg_xact_status(
-        (pg_current_xact_id()::text::bigint + age(pg_current_xact_id()::xid) - age(xmin))::text::xid8) = 'in progress' ELSE false END
-$$;
+-- Whether the transaction of a visible row is still running: then it is the present one. Its identifier may have wrapped around. Callers scan whole
+-- catalogs, so PostgreSQL must be able to inline this: it has no settings of its own, and its body is parsed here.
+CREATE OR REPLACE FUNCTION omnisql.is_own(xmin xid) RETURNS boolean LANGUAGE sql
+RETURN CASE WHEN age(xmin) <= age(pg_current_xact_id()::xid) THEN pg_xact_status(
+    (pg_current_xact_id()::text::bigint + age(pg_current_xact_id()::xid) - age(xmin))::text::xid8) = 'in progress' ELSE false END;
 
 -- Copies or refuses what change capture does not see. The counters are cheap but may count earlier transactions, so the rows decide.
 CREATE OR REPLACE FUNCTION omnisql.check_catalog_changes() RETURNS void
