@@ -243,7 +243,8 @@ final class TableStatements {
                 + texts + "]::pg_catalog.text[]) AS k (texts)"
                 + " WHERE k.texts OPERATOR(pg_catalog.=) ANY (SELECT old.texts FROM old)),"
                 + " found AS (SELECT present.place" + values + " FROM present JOIN old ON present.texts"
-                + " OPERATOR(pg_catalog.=) old.texts AND present.number OPERATOR(pg_catalog.=) old.number) ";
+                + " OPERATOR(pg_catalog.=) old.texts AND present.number OPERATOR(pg_catalog.=) old.number"
+                + " ORDER BY present.place) "; // Updated rows then mostly keep the order that they have on the leader.
     }
 
     /**
