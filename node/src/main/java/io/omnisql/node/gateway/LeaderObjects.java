@@ -28,6 +28,8 @@ public record LeaderObjects(Map<String, Need> functions, Set<String> unloggedTab
             "pg_xact_status",
             "pg_backend_pid",
             "pg_blocking_pids",
+            "pg_safe_snapshot_blocking_pids",
+            "pg_isolation_test_session_is_blocked",
             "pg_locks",
             "pg_stat_activity");
 
