@@ -19,14 +19,14 @@ use_postgresql_17() {
   PATH=$own/bin:$PATH
 }
 
-# start_plain_postgresql FOLDER PORT: a server for tests, which listens only on a socket in FOLDER. PostgreSQL refuses to run as root; in a user
+# start_plain_postgresql FOLDER PORT [OPTIONS]: a server for tests, which listens only on a socket in FOLDER. PostgreSQL refuses to run as root; in a user
 # namespace of its own it is not.
 as_postgres=()
 [ "$(id -u)" != 0 ] || as_postgres=(unshare -U)
 start_plain_postgresql() {
   "${as_postgres[@]}" initdb -D "$1/data" -U postgres -A trust --no-sync \
     -E UTF8 --locale=C --locale-provider=builtin --builtin-locale=C.UTF-8 >"$1/initdb.log"
-  "${as_postgres[@]}" pg_ctl -s -D "$1/data" -l "$1/postgres.log" -o "-k $1 -p $2 -c listen_addresses= -c fsync=off" start
+  "${as_postgres[@]}" pg_ctl -s -D "$1/data" -l "$1/postgres.log" -o "-k $1 -p $2 -c listen_addresses= -c fsync=off ${3:-}" start
 }
 
 stop_plain_postgresql() {
