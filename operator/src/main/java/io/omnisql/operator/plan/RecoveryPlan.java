@@ -28,6 +28,10 @@ final class RecoveryPlan {
 
     private static Optional<Action> order(ClusterView view) {
         var record = RecoveryRecord.after(view);
+        if (record != null && record.phase() == Phase.CarriedOut && !isWritten(view, record)) {
+            // The record counts all other volumes as former ones, so no new member may join before it is written.
+            return Optional.of(new Await(Subject.QUORUM, record.message()));
+        }
         if (record == null || record.phase() != Phase.Chosen || view.recovery().order() == null) {
             return Optional.empty();
         }
@@ -51,11 +55,11 @@ final class RecoveryPlan {
         return pod.answer() != null && record.clusterUid().equals(pod.answer().clusterUid());
     }
 
-    /** Whether the status already names the survivor. The survivor is changed only after that. */
+    /** Whether the status already names the survivor and the phase. The operator acts only after that. */
     private static boolean isWritten(ClusterView view, RecoveryStatus record) {
         var written = view.recovery().record();
         return written != null
-                && written.phase() == Phase.Chosen
+                && written.phase() == record.phase()
                 && written.since().equals(record.since())
                 && Objects.equals(written.survivor(), record.survivor());
     }

@@ -244,6 +244,15 @@ class RecoveryPlanTest {
     }
 
     @Test
+    void noMemberJoinsBeforeTheStatusNamesTheFormerVolumes() {
+        var view = ordered(afterwards(), ORDER, chosen(3), LONG);
+
+        assertThat(NextStep.of(view))
+                .isEqualTo(new Action.Await(
+                        Action.Subject.QUORUM, recordAfter(view).message()));
+    }
+
+    @Test
     void volumesOfFormerMembersAreDeletedAfterRecovery() {
         // given
         var carriedOut = recordAfter(ordered(afterwards(), ORDER, chosen(3), LONG));

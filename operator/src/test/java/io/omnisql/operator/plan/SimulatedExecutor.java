@@ -91,7 +91,7 @@ final class SimulatedExecutor {
         }
         assertThat(kubernetes.configurationOrFail().members().stream()
                         .anyMatch(member -> member.incarnation().equals(disk.incarnation)))
-                .as("the disk of a voter is deleted")
+                .as("the disk of a voter is deleted: %s", kubernetes.history)
                 .isFalse();
         disk.terminating = true;
     }
