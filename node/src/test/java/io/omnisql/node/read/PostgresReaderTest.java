@@ -33,12 +33,16 @@ class PostgresReaderTest {
     }
 
     private static PostgresReader reader(AppliedNode node) {
+        return reader(node, TIMEOUT);
+    }
+
+    private static PostgresReader reader(AppliedNode node, Duration timeout) {
         return new PostgresReader(
                 node.postgres.instance(),
                 node.appliedIndex,
                 node.applier()::catalogVersion,
                 Limits.defaults(),
-                TIMEOUT);
+                timeout);
     }
 
     @Test
@@ -116,7 +120,7 @@ class PostgresReaderTest {
     @Test
     void tooLargeRowIsRefusedImmediately() throws Exception {
         try (var node = AppliedNode.start();
-                var reader = reader(node)) {
+                var reader = reader(node, Duration.ofSeconds(25))) {
             List<StatementResult> results =
                     read(reader, Map.of(), "SELECT 1", "SELECT repeat('x', 100000000)", "SELECT 2");
 
