@@ -308,14 +308,15 @@ END $$;
 REVOKE ALL ON FUNCTION omnisql.lock_after_prepared FROM PUBLIC;
 
 -- Before a DDL statement. The counter of another node may be ahead, and no node can set its counter back: after a crash PostgreSQL skips
--- thousands of ids, and an earlier leader may have used some for large values that were rolled back. So this skips more, once a minute. Only
--- this session has its temporary objects, so they can have any id.
+-- thousands of ids, and an earlier leader may have used some for large values that were rolled back. So this skips more, once a minute.
+-- Otherwise it skips a few, because each node also uses ids for the large values of its own statistics and ledger. Only this session has its
+-- temporary objects, so they can have any id.
 CREATE OR REPLACE FUNCTION omnisql.record_object_id() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF current_query() ~* '^\s*create\s+(local\s+|global\s+)?temp'
        OR EXISTS (SELECT FROM omnisql.object_ids i WHERE i.skipped_at > clock_timestamp() - interval '1 minute') THEN
-        INSERT INTO omnisql.object_ids VALUES (omnisql.draw_object_ids(1));
+        INSERT INTO omnisql.object_ids VALUES (omnisql.draw_object_ids(100));
     ELSE
         INSERT INTO omnisql.object_ids VALUES (omnisql.draw_object_ids(20000), clock_timestamp());
     END IF;

@@ -309,6 +309,12 @@ class DdlIT {
         run(follower, "CREATE TYPE mood AS ENUM ('sad', 'happy')", "/* for names */ CREATE EXTENSION citext");
         cluster.assertEqualDatabases(IDS);
 
+        try (PostgresSession session = cluster.node(follower).connectToPostgres()) {
+            session.rows("SELECT omnisql.draw_object_ids(10)"); // As autovacuum does for large statistics.
+        }
+        run(follower, "CREATE TYPE weather AS ENUM ('rain')");
+        cluster.assertEqualDatabases(IDS);
+
         cluster.node(follower).kill(); // After a crash, PostgreSQL skips ids.
         cluster.node(follower).start();
         cluster.awaitReady();
