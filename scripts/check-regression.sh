@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Runs the scripts of PostgreSQL's own regression tests on a plain PostgreSQL 17, at the leader of a cluster and at a follower, and compares what
-# psql prints. Writes the differences to results/regression. It takes about 15 minutes.
+# Runs PostgreSQL's own isolation tests and regression scripts on a plain PostgreSQL 17, at the leader of a cluster and at a follower, and compares
+# their output. Writes the differences to results/regression. It needs a C compiler, and takes more than half an hour on two cores.
 # Usage: scripts/check-regression.sh FOLDER [NAME...]
 #   FOLDER  PostgreSQL's sources (Debian: apt-get source postgresql-17)
-#   NAME    a script of src/test/regress/sql; default: all
+#   NAME    a script of src/test/regress/sql, or a test of src/test/isolation/specs; default: all
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -16,10 +16,13 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
   echo "check-regression.sh: '${1:-}' is no folder with PostgreSQL's sources" >&2
   exit 2
 }
-sources=$(cd "$1" && pwd)/src/test/regress
+sources=$(cd "$1" && pwd)/src/test
 names=("${@:2}")
 find_jdk25
 use_postgresql_17
+
+ISOLATION_TESTER=$(dirname "$(pg_config --pgxs)")/../test/isolation/isolationtester
+[ -x "$ISOLATION_TESTER" ] || { echo "check-regression.sh: $ISOLATION_TESTER is missing (Debian: postgresql-client-17)" >&2 && exit 1; }
 
 results=$root/results/regression
 rm -rf "$results"
@@ -33,10 +36,26 @@ cleanup() {
 }
 trap cleanup EXIT
 
+export ISOLATION_TESTER ISOLATION_PRELOAD=$work/leader-pid.so
+cc -shared -fPIC -o "$ISOLATION_PRELOAD" "$root/scripts/leader-pid.c"
+suites=(isolation regress) # The regression scripts leave their objects.
+
 # run WHERE URL
 run() {
-  echo "Running the scripts: $1 ..."
-  "$root/scripts/regression.py" run "$sources" "$results/$1" "$2" "${names[@]}"
+  local suite
+  for suite in "${suites[@]}"; do
+    echo "Running src/test/$suite: $1 ..."
+    "$root/scripts/regression.py" run "$sources/$suite" "$results/$suite/$1" "$2" "${names[@]}"
+  done
+}
+
+# run_at WHERE NODE
+run_at() {
+  run "$1" "$(cluster url "$2")"
+  if grep -h "data differ" "$work"/cluster/node-*/node.log >&2; then
+    echo "check-regression.sh: a node could not apply a change" >&2
+    exit 1
+  fi
 }
 
 cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
@@ -44,7 +63,7 @@ cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; ex
 PATH=$(dirname "$(cut -d ' ' -f 1 "$work/cluster/node-1/postgresql/pgdata/postmaster.opts")"):$PATH
 
 # The role has the same rights as the first role of a cluster.
-start_plain_postgresql "$work" 5432
+start_plain_postgresql "$work" 5432 "-c max_prepared_transactions=200"
 psql -X -q -v ON_ERROR_STOP=1 -h "$work" -U postgres postgres <<'SQL'
 CREATE ROLE app LOGIN CREATEROLE;
 CREATE DATABASE omnisql;
@@ -53,13 +72,10 @@ GRANT CREATE ON DATABASE omnisql TO app;
 ALTER SCHEMA public OWNER TO app;
 SQL
 run plain "postgresql:///omnisql?host=$work&user=app"
-run leader "$(cluster url 1)"
+run_at leader 1
 cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
-run follower "$(cluster url 2)"
-for node in 1 2 3; do
-  if grep -h "data differ" "$work/cluster/node-$node/node.log" >&2; then
-    echo "check-regression.sh: node $node could not apply a change" >&2
-    exit 1
-  fi
+run_at follower 2
+for suite in "${suites[@]}"; do
+  echo "== src/test/$suite"
+  "$root/scripts/regression.py" compare "$sources/$suite" "$results/$suite"
 done
-"$root/scripts/regression.py" compare "$sources" "$results"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs PostgreSQL's regression scripts with psql, and compares the outputs of several runs. Used by check-regression.sh."""
+"""Runs PostgreSQL's regression scripts and isolation tests, and compares the outputs of several runs. Used by check-regression.sh."""
 
 import difflib
 import os
@@ -16,14 +16,22 @@ LEFT_OUT = {"tablespace", "event_trigger", "publication", "subscription", "misc"
 LOAD = re.compile(r"\\set filename :abs_srcdir '([^']*)'\nCOPY ([^;]*?) FROM :'filename'([^;]*);", re.IGNORECASE)
 # Numbers that differ from run to run.
 NUMBERS = re.compile(r"(?<=<unnamed portal )\d+|(?<=ConstraintTrigger_[ac]_)\d+|(?<=pg_temp_)\d+")
+SETTINGS = {"PGTZ": "America/Los_Angeles", "PGDATESTYLE": "Postgres, MDY", "PGOPTIONS": "-c intervalstyle=postgres_verbose"}
+# The tester cancels a step after twice this time.
+ISOLATION_SETTINGS = {"PG_TEST_TIMEOUT_DEFAULT": "3"}
+# An isolation test that was stopped leaves its objects.
+CLEAN_UP = """
+SET client_min_messages = warning;
+SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts \\gexec
+SELECT format('DROP SCHEMA %I CASCADE', nspname) FROM pg_namespace WHERE nspowner = current_user::regrole \\gexec
+SELECT format('DROP ROLE %I', rolname) FROM pg_roles WHERE rolname LIKE 'regress%' \\gexec
+CREATE SCHEMA public;
+GRANT USAGE ON SCHEMA public TO PUBLIC;
+"""
 
 
-def schedule(sources):
-    names = ["test_setup"]
-    for line in (sources / "parallel_schedule").read_text().splitlines():
-        if line.startswith("test:"):
-            names += [name for name in line[5:].split() if name not in names]
-    return [name for name in names if name not in LEFT_OUT]
+def schedule(file):
+    return [name for line in file.read_text().splitlines() if line.startswith("test:") for name in line[5:].split() if name not in LEFT_OUT]
 
 
 def await_server(url):
@@ -35,30 +43,41 @@ def await_server(url):
         time.sleep(0.2)
 
 
-def run(sources, results, url, names):
-    results.mkdir(parents=True)
-    settings = {
-        "PG_ABS_SRCDIR": str(sources),
-        "PG_ABS_BUILDDIR": str(results),
-        "PG_LIBDIR": str(sources),
-        "PG_DLSUFFIX": ".so",
-        "PGAPPNAME": "pg_regress",
-        "PGTZ": "America/Los_Angeles",
-        "PGDATESTYLE": "Postgres, MDY",
-        "PGOPTIONS": "-c intervalstyle=postgres_verbose",
-    }
-    for name in ["test_setup", *names] if names else schedule(sources):
+def execute(command, text, output, settings):
+    """Returns whether the command succeeded."""
+    with open(output, "w") as out:
+        try:
+            environment = os.environ | SETTINGS | settings
+            return subprocess.run(command, input=text, text=True, stdout=out, stderr=out, cwd=output.parent, env=environment, timeout=SECONDS_MAX).returncode == 0
+        except subprocess.TimeoutExpired:
+            out.write(f"stopped after {SECONDS_MAX} s\n")
+            return False
+
+
+def run_scripts(sources, results, url, names):
+    settings = {"PG_ABS_SRCDIR": str(sources), "PG_ABS_BUILDDIR": str(results), "PG_LIBDIR": str(sources), "PG_DLSUFFIX": ".so", "PGAPPNAME": "pg_regress"}
+    for name in schedule(sources / "parallel_schedule"):
+        if names and name not in ["test_setup", *names]:
+            continue
         await_server(url)
         text = (sources / "sql" / f"{name}.sql").read_text(errors="replace")
         text = LOAD.sub(lambda load: f"\\copy {load[2]} FROM '{sources}{load[1]}'{load[3]}", text)
         if name == "test_setup":
             text = text.replace(" leakproof", "")  # It needs a superuser, and many scripts call these functions.
         command = ["psql", "-X", "-a", "-q", "-v", "HIDE_TABLEAM=on", "-v", "HIDE_TOAST_COMPRESSION=on", url]
-        with open(results / f"{name}.out", "w") as out:
-            try:
-                subprocess.run(command, input=text, text=True, stdout=out, stderr=out, cwd=results, env=os.environ | settings, timeout=SECONDS_MAX)
-            except subprocess.TimeoutExpired:
-                out.write(f"stopped after {SECONDS_MAX} s\n")
+        execute(command, text, results / f"{name}.out", settings)
+
+
+def run_isolation(sources, results, url, names):
+    """ISOLATION_TESTER is PostgreSQL's program, and ISOLATION_PRELOAD the compiled leader-pid.c."""
+    for name in schedule(sources / "isolation_schedule"):
+        if names and name not in names:
+            continue
+        await_server(url)
+        settings = ISOLATION_SETTINGS | {"PGAPPNAME": f"isolation/{name}", "LD_PRELOAD": os.environ["ISOLATION_PRELOAD"]}
+        text = (sources / "specs" / f"{name}.spec").read_text()
+        if not execute([os.environ["ISOLATION_TESTER"], url], text, results / f"{name}.out", settings):
+            subprocess.run(["psql", "-X", "-q", url], input=CLEAN_UP, text=True, timeout=SECONDS_MAX, check=True)
 
 
 def lines(file):
@@ -89,7 +108,9 @@ def compare(sources, results):
 
 
 if __name__ == "__main__":
+    suite, folder = pathlib.Path(sys.argv[2]), pathlib.Path(sys.argv[3])
     if sys.argv[1] == "run":
-        run(pathlib.Path(sys.argv[2]), pathlib.Path(sys.argv[3]), sys.argv[4], sys.argv[5:])
+        folder.mkdir(parents=True)
+        (run_isolation if suite.name == "isolation" else run_scripts)(suite, folder, sys.argv[4], sys.argv[5:])
     else:
-        compare(pathlib.Path(sys.argv[2]), pathlib.Path(sys.argv[3]))
+        compare(suite, folder)
