@@ -260,8 +260,6 @@
             </execution>
           </executions>
           <configuration>
-            <groups>${test.groups}</groups>
-            <excludedGroups>${test.excludedGroups}</excludedGroups>
             <argLine>-Xmx1g -Dtest.fork=${surefire.forkNumber} ${test.jvmArguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

@@ -11,8 +11,7 @@ usage() {
 Usage: ./run-tests.sh [WHAT] [OPTION...] [-Dkey=value...]
 
 WHAT
-  standard     fast, simulate, cluster, random-sql, tour, terraform and helm, without the tests of the next line (default)
-  long         cluster tests that take long, the operator's tests with a Kubernetes API server, and applications
+  all          everything except e2e, compose, vm and regression (default)
   fast         unit tests and style checks; takes up to a few minutes
   simulate     random runs of the simulator of the protocol and of transactions
   cluster      tests with three real nodes
@@ -43,10 +42,10 @@ repeats it.
 TEXT
 }
 
-what=standard
+what=all
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
-  standard | long | fast | simulate | cluster | random-sql | e2e | terraform | helm | compose | vm | tour | applications | regression) what=$1 && shift ;;
+  all | fast | simulate | cluster | random-sql | e2e | terraform | helm | compose | vm | tour | applications | regression) what=$1 && shift ;;
   -D* | "") ;;
   *)
     usage >&2
@@ -95,25 +94,16 @@ commit=$(git rev-parse HEAD 2>/dev/null || echo 0)
 # The operator does not depend on the other modules, so Maven tests it beside them.
 maven=(mvn -B -T 2 "-Dseed.base=${commit:0:12}")
 
-# side_by_side SCRIPT COMMAND...: each of them uses about one core. The script's nodes end before the optimising compiler pays off.
-side_by_side() {
-  local status=0
-  OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} "$1" &
-  "${@:2}" || status=$?
-  wait $! && return "$status"
-}
-
-check_deployment() { scripts/check-terraform.sh && scripts/check-helm.sh; }
-
 case "$what" in
-  standard)
+  all)
     rm -rf ./*/target/classes # A build with -Dquick may have compiled them without static analysis.
-    "${maven[@]}" verify -Dtest.excludedGroups=benchmark,long "$@"
-    side_by_side scripts/tour.sh check_deployment
-    ;;
-  long)
-    "${maven[@]}" -pl node -am verify -DskipUnitTests=true -Dtest.groups=long "$@"
-    side_by_side scripts/check-applications.sh "${maven[@]}" -pl operator verify -Dtest.groups=long "$@"
+    "${maven[@]}" verify "$@"
+    export OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} # The nodes below end before the optimising compiler pays off.
+    # These checks use about one core each, and their clusters have different ports.
+    scripts/check-applications.sh &
+    status=0
+    scripts/check-terraform.sh && scripts/check-helm.sh && scripts/tour.sh || status=$?
+    wait $! && exit "$status"
     ;;
   fast) "${maven[@]}" verify -DskipITs "$@" ;;
   simulate) "${maven[@]}" -pl node -am test -Dtest="$simulation" -Dsurefire.failIfNoSpecifiedTests=false "$@" ;;

@@ -19,13 +19,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.xa.PGXADataSource;
 
 /** Prepared transactions keep their changes and their locks when nodes fail. {@link RoutingIT} compares their errors with PostgreSQL's. */
-@Tag("long")
 class TwoPhaseCommitIT {
     private static final String LOCKED = "55P03";
 
