@@ -8,7 +8,9 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.DateTimeException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -79,10 +81,19 @@ record Outcome(@Nullable String state, String message, List<String> rows) {
             while (result.next()) {
                 var line = new StringBuilder();
                 for (int column = 1; column <= columns; column++) {
-                    line.append(column == 1 ? "" : "|").append(result.getString(column));
+                    line.append(column == 1 ? "" : "|").append(text(result, column));
                 }
                 rows.add(line.toString());
             }
+        }
+    }
+
+    /** The driver cannot convert every binary value to text, for example the time 24:00. Then the bytes are compared. */
+    private static @Nullable String text(ResultSet result, int column) throws SQLException {
+        try {
+            return result.getString(column);
+        } catch (DateTimeException notInJava) {
+            return HexFormat.of().formatHex(result.getBytes(column));
         }
     }
 
