@@ -95,22 +95,31 @@ final class PreparedSteps {
                 LOG.warnf(
                         "Prepared transactions lock whole tables until they are finished: count=%d cause=%s",
                         gids.size(), e.getMessage());
-                guardAll(gids);
-                if (e instanceof LocalFailureException) {
-                    locks.cannotCommit(gid, String.valueOf(e.getMessage()));
-                }
+                guardAll(gids, epoch, slot);
                 return;
             }
         }
         LOG.infof("Prepared transactions restored: count=%d", gids.size());
     }
 
-    /** Applying changes can need more locks than the client did. The restored transactions would then block the commits of the others. */
-    private void guardAll(List<String> gids) throws IOException {
+    /**
+     * Applying changes can need more locks than the client did. The restored transactions would then block the commits of the others. So each one
+     * is only tried, alone: the commit of one that cannot be applied would stop all appliers.
+     */
+    private void guardAll(List<String> gids, TransactionEpoch epoch, long slot) throws IOException {
         locks.clear();
         ledger.settlePrepared();
         for (String gid : gids) {
-            locks.notRestored(ledger.prepared().get(gid));
+            Prepare entry = read(gid, epoch);
+            locks.notRestored(entry);
+            try {
+                replay.prepare(entry, slot);
+            } catch (LocalFailureException e) {
+                locks.cannotCommit(gid, String.valueOf(e.getMessage()));
+            } catch (PostgresError e) {
+                LOG.warnf("A prepared transaction could not be tried: cause=%s", e.getMessage());
+            }
+            ledger.settlePrepared();
         }
     }
 }

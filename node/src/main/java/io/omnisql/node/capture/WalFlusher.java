@@ -141,7 +141,8 @@ final class WalFlusher implements AutoCloseable {
         }
         blockedChecks = blockers.isEmpty() ? 0 : blockedChecks + 1;
         if (blockedChecks > BLOCKED_CHECKS_MAX) {
-            throw new IOException("Logical decoding waits for a lock of a transaction that does not end");
+            LOG.warn("Change capture waits for a lock of a transaction that does not end, so it starts again");
+            throw new IOException("Logical decoding is blocked");
         }
         checkedPosition = receivedPosition;
         checkedNanos = System.nanoTime();

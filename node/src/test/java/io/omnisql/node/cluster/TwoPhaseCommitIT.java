@@ -19,11 +19,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.xa.PGXADataSource;
 
 /** Prepared transactions keep their changes and their locks when nodes fail. {@link RoutingIT} compares their errors with PostgreSQL's. */
+@Tag("long")
 class TwoPhaseCommitIT {
     private static final String LOCKED = "55P03";
 
@@ -261,6 +263,42 @@ class TwoPhaseCommitIT {
                     "COMMIT PREPARED 'one'",
                     "INSERT INTO checked VALUES (3)");
             assertThat(query(client, "TABLE checked ORDER BY id")).containsExactly("1", "2", "3");
+        }
+    }
+
+    @Test
+    void noTransactionCommitsThatTheNewLeaderCannotApply() throws Exception {
+        try (Connection client = atFollower()) {
+            execute(client, "CREATE TABLE damaged (id int PRIMARY KEY)", "INSERT INTO damaged VALUES (1), (2)");
+            prepare(client, "one", "DELETE FROM damaged WHERE id = 1");
+            prepare(client, "two", "DELETE FROM damaged WHERE id = 2");
+            cluster.awaitReady();
+            List<Integer> followers = cluster.ids().stream()
+                    .filter(id -> id != cluster.awaitLeader())
+                    .toList();
+            executeWithoutTheLog(followers, "DELETE FROM damaged");
+            moveLeadership();
+
+            for (String gid : List.of("'one'", "'two'")) {
+                assertThat(Outcome.of(client, "COMMIT PREPARED " + gid).state()).isEqualTo("55000");
+                execute(client, "ROLLBACK PREPARED " + gid);
+            }
+            executeWithoutTheLog(followers, "INSERT INTO damaged VALUES (1), (2)");
+            assertThat(logs.newLines(Pattern.compile("data differ")))
+                    .allMatch(line -> line.contains("Prepared transactions lock whole tables"));
+        }
+    }
+
+    /** Change capture does not report the changes of a replication origin. */
+    private static void executeWithoutTheLog(List<Integer> nodes, String sql) throws Exception {
+        for (int node : nodes) {
+            try (PostgresSession direct = cluster.node(node).connectToPostgres()) {
+                direct.execute("SET default_transaction_read_only = off");
+                direct.execute(
+                        "SELECT pg_replication_origin_create('test'), pg_replication_origin_session_setup('test')");
+                direct.execute(sql);
+                direct.execute("SELECT pg_replication_origin_session_reset(), pg_replication_origin_drop('test')");
+            }
         }
     }
 
