@@ -145,6 +145,8 @@ final class HiddenCall {
         backend.send(encoded(new Bind(NAME, NAME, List.of(), values, List.of())), new Part(Reply.Kind.BIND));
         backend.send(encoded(new Execute(NAME, 0)), new Part(Reply.Kind.EXECUTE));
         backend.send(encoded(new Close(Target.PORTAL, NAME)), new Part(Reply.Kind.CLOSE));
+        // Clients must not see it in pg_prepared_statements.
+        backend.send(encoded(new Close(Target.STATEMENT, NAME)), new Part(Reply.Kind.CLOSE));
     }
 
     private static ByteBuffer encoded(FrontendMessage message) {

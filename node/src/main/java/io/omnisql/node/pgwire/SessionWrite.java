@@ -129,6 +129,7 @@ final class SessionWrite {
         send(new Describe(Target.PORTAL, NAME), collected.new Part(Reply.Kind.DESCRIBE));
         send(new Execute(NAME, 0), collected.new Part(Reply.Kind.EXECUTE));
         send(new Close(Target.PORTAL, NAME), collected.new Part(Reply.Kind.CLOSE));
+        send(new Close(Target.STATEMENT, NAME), collected.new Part(Reply.Kind.CLOSE));
     }
 
     private void send(FrontendMessage message, Reply reply) {
