@@ -64,6 +64,11 @@ public final class CapturedChanges implements ChangeCapture, TransactionListener
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(refusal(failure)));
     }
 
+    @Override
+    public CompletionStage<Void> catchUp() {
+        return stream.catchUp();
+    }
+
     private static Throwable refusal(Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         return cause instanceof CaptureException capture

@@ -109,6 +109,14 @@ public final class ChangeStream implements AutoCloseable {
     }
 
     /**
+     * Returns a stage that completes when the stream has read all changes that PostgreSQL has made so far, or has lost its connection.
+     * Dependent actions must not block.
+     */
+    public CompletionStage<Void> catchUp() {
+        return fences.catchUp();
+    }
+
+    /**
      * The secret that the node passes to {@code omnisql.prepare_commit} and {@code omnisql.announce_definition} as a statement parameter.
      * Clients do not know it and so cannot call these functions. It is valid while the stream is ready.
      */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Fences {
     private final Map<Long, Waiter> waiting = new HashMap<>();
     private final Queue<Waiter> byFlush = new ArrayDeque<>();
+    private final Queue<Barrier> barriers = new ArrayDeque<>();
     /** Fences that arrived before a caller waited for them. This can happen because other commits flush the WAL, too. */
     private final Map<Long, Outcome> unclaimed = new HashMap<>();
 
@@ -28,6 +29,9 @@ final class Fences {
 
     /** @param flush number of the first flush that certainly includes the fence */
     private record Waiter(long fence, long flush, CompletableFuture<CapturedTransaction> future) {}
+
+    /** A caller that waits for all WAL before a flush. */
+    private record Barrier(long flush, CompletableFuture<Void> future) {}
 
     /** The result for the transaction of a fence. Exactly one of the components is null. */
     private record Outcome(
@@ -69,16 +73,32 @@ final class Fences {
         return future;
     }
 
+    /** Completes when all WAL that exists now has arrived, or when the stream is not connected. */
+    synchronized CompletionStage<Void> catchUp() {
+        if (!isConnected) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var barrier = new Barrier(nextFlush, new CompletableFuture<>());
+        barriers.add(barrier);
+        isFlushWanted = true;
+        notifyAll();
+        return barrier.future();
+    }
+
     /** Waits until a caller needs a flush. Returns the number of the flush, or 0 if callers still wait for earlier ones after the timeout. */
     synchronized long awaitFlush(Duration timeout) throws InterruptedException {
         while (!isFlushWanted) {
-            wait(waiting.isEmpty() ? 0 : timeout.toMillis());
-            if (!isFlushWanted && !waiting.isEmpty()) {
+            wait(isAwaited() ? timeout.toMillis() : 0);
+            if (!isFlushWanted && isAwaited()) {
                 return 0;
             }
         }
         isFlushWanted = false;
         return nextFlush++;
+    }
+
+    private boolean isAwaited() {
+        return !waiting.isEmpty() || !barriers.isEmpty();
     }
 
     void captured(CapturedTransaction captured) {
@@ -114,6 +134,17 @@ final class Fences {
             }
         }
         fail(missing, Reason.TRANSACTION_ENDED, "the transaction ended before it was replicated");
+        passBarriers(flush);
+    }
+
+    private void passBarriers(long flush) {
+        var passed = new ArrayList<Barrier>();
+        synchronized (this) {
+            while (!barriers.isEmpty() && barriers.element().flush() <= flush) {
+                passed.add(barriers.remove());
+            }
+        }
+        passed.forEach(barrier -> barrier.future().complete(null));
     }
 
     synchronized void connected() {
@@ -136,6 +167,7 @@ final class Fences {
             unclaimed.clear();
         }
         failed.forEach(waiter -> lost().complete(waiter.future()));
+        passBarriers(Long.MAX_VALUE);
         return wasConnected;
     }
 

@@ -38,6 +38,7 @@ final class LeaderSession {
     private final LeaderUnit unit;
     private final LeaderQueries queries;
     private final LeaderCommits commits;
+    private final CopyThrottle throttle;
     private @Nullable ClientTransaction transaction;
     private boolean isCopying;
     private boolean hasReturnedNextval;
@@ -46,6 +47,7 @@ final class LeaderSession {
         this.session = session;
         this.coordinator = coordinator;
         this.commits = new LeaderCommits(this, session, coordinator);
+        this.throttle = new CopyThrottle(session, coordinator);
         this.unit = new LeaderUnit(this, session);
         this.queries = new LeaderQueries(this, session, names, unit);
     }
@@ -89,6 +91,11 @@ final class LeaderSession {
         return isCopying;
     }
 
+    /** Whether the client's COPY data must wait for change capture. */
+    boolean isThrottled() {
+        return isCopying && throttle.isFull();
+    }
+
     /** PostgreSQL waits for COPY data from the client. */
     void copyBegan() {
         isCopying = true;
@@ -98,7 +105,10 @@ final class LeaderSession {
 
     private void copy(Piece.Frame frame) {
         switch (frame.type()) {
-            case 'd' -> session.backend().sendPlain(frame.bytes());
+            case 'd' -> {
+                throttle.sent(frame.bytes().remaining());
+                session.backend().sendPlain(frame.bytes());
+            }
             case 'c', 'f' -> {
                 isCopying = false;
                 session.backend().sendPlain(frame.bytes());

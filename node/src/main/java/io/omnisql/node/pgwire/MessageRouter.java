@@ -343,9 +343,9 @@ final class MessageRouter {
         return session.backend().owesNothing() && (relay == null || relay.link().owesNothing());
     }
 
-    /** Whether the send buffer to the leader is full. */
-    boolean isRelayFull() {
-        return relay != null && relay.link().socket().writeQueueFull();
+    /** Whether the send buffer to the leader is full, or COPY data must wait. */
+    boolean isFull() {
+        return (relay != null && relay.link().socket().writeQueueFull()) || (leader != null && leader.isThrottled());
     }
 
     /** Cancels the statement that the leader executes for the client. */

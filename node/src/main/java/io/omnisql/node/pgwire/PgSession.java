@@ -274,7 +274,7 @@ final class PgSession {
 
     /** Pauses reading from the client while PostgreSQL, the leader or this node cannot accept more bytes. */
     void regulateClient() {
-        input.regulate((backend != null && backend.isFull()) || (router != null && router.isRelayFull()));
+        input.regulate((backend != null && backend.isFull()) || (router != null && router.isFull()));
     }
 
     /** Pauses reading from {@code source} (PostgreSQL or the leader) while the client cannot accept more bytes. */

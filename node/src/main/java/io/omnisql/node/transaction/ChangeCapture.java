@@ -15,4 +15,7 @@ public interface ChangeCapture {
      * or changed too much, or if the stream of changes broke.
      */
     CompletionStage<CollectedChanges> await(long fence);
+
+    /** Completes when all changes that PostgreSQL has made so far are collected, or when the stream of changes breaks. */
+    CompletionStage<Void> catchUp();
 }

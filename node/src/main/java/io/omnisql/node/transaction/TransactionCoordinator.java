@@ -184,6 +184,11 @@ public final class TransactionCoordinator implements AutoCloseable {
                 .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
+    /** Like {@link ChangeCapture#catchUp}, but completes at the latest after the timeout. */
+    public CompletionStage<Void> awaitCapture(Duration timeout) {
+        return capture.catchUp().toCompletableFuture().completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
     /** Commits or prepares the transaction on all nodes, or on none. May block while {@link TransactionSession#prepare} does. */
     public CompletionStage<TransactionOutcome> commit(OpenTransaction transaction, CommitRequest request) {
         return committer.commit(transaction, request);

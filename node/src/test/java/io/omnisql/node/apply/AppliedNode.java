@@ -187,6 +187,11 @@ public final class AppliedNode implements AutoCloseable {
             }
 
             @Override
+            public CompletionStage<Void> catchUp() {
+                return CompletableFuture.completedFuture(null);
+            }
+
+            @Override
             public CompletionStage<CollectedChanges> await(long fence) {
                 return CompletableFuture.failedFuture(new IllegalStateException("No transaction runs here"));
             }

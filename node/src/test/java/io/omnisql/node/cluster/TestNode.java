@@ -237,9 +237,17 @@ final class TestNode {
 
     /** Stops the sessions that apply the log with SIGSTOP. Closing the result continues them. */
     AutoCloseable pauseApplier() throws SQLException {
+        return pauseSessions("application_name = 'omnisql applier'");
+    }
+
+    /** The same for the session that decodes changes. */
+    AutoCloseable pauseChangeCapture() throws SQLException {
+        return pauseSessions("backend_type = 'walsender'");
+    }
+
+    private AutoCloseable pauseSessions(String condition) throws SQLException {
         try (PostgresSession connection = connectToPostgres()) {
-            List<String> pids = TestCluster.query(
-                    connection, "SELECT pid FROM pg_stat_activity WHERE application_name = 'omnisql applier'");
+            List<String> pids = TestCluster.query(connection, "SELECT pid FROM pg_stat_activity WHERE " + condition);
             pids.forEach(pid -> signal("STOP", Long.parseLong(pid)));
             return () -> pids.forEach(pid -> signal("CONT", Long.parseLong(pid)));
         }

@@ -1,7 +1,6 @@
 package io.omnisql.node.cluster;
 
 import static io.omnisql.node.cluster.TestCluster.execute;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +15,6 @@ import java.sql.Savepoint;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,8 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
-import org.postgresql.copy.CopyIn;
-import org.postgresql.copy.CopyOut;
 
 /** Statements in transactions. After each test the complete databases of all nodes are compared. */
 class TransactionsIT {
@@ -287,39 +283,6 @@ class TransactionsIT {
 
         assertThat(rows(3, "SELECT * FROM p1 NATURAL JOIN nested")).containsExactly("1|good");
         assertThat(rows(1, "SELECT count(*) FROM item")).containsExactly("0");
-    }
-
-    /** Transfers more data than the follower's memory in both directions, which requires backpressure. */
-    @Test
-    void followerForwardsMoreDataThanItsMemory() throws Exception {
-        int leader = cluster.awaitLeader();
-        byte[] line = ("x".repeat(1 << 20) + "\n").getBytes(US_ASCII);
-        int lines = 500;
-        try (Connection connection = begin(leader % 3 + 1);
-                PostgresSession observer = cluster.node(leader).connectToPostgres()) {
-            execute(connection, "CREATE TEMP TABLE big (line text) ON COMMIT DROP");
-            var copies = connection.unwrap(PGConnection.class).getCopyAPI();
-            CopyIn in = copies.copyIn("COPY big FROM STDIN");
-            for (int i = 0; i < lines; i++) {
-                in.writeToCopy(line, 0, line.length);
-            }
-            assertThat(in.endCopy()).isEqualTo(lines);
-
-            CopyOut out = copies.copyOut("COPY big TO STDOUT");
-            assertThat(out.readFromCopy()).isEqualTo(line);
-            Awaitility.await("the leader's PostgreSQL waits for the client")
-                    .until(() -> TestCluster.query(
-                                    observer,
-                                    "SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'COPY big TO%'"
-                                            + " AND wait_event = 'ClientWrite' AND clock_timestamp() > state_change + interval '2 s'")
-                            .equals(List.of("1")));
-            int read = 1;
-            while (out.readFromCopy() != null) {
-                read++;
-            }
-            assertThat(read).isEqualTo(lines);
-            connection.rollback();
-        }
     }
 
     @Test

@@ -247,6 +247,11 @@ final class SimulatedNode implements ChangeCapture {
     }
 
     @Override
+    public CompletionStage<Void> catchUp() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
     public CompletionStage<CollectedChanges> await(long fence) {
         Update update = Objects.requireNonNull(fences.remove(fence));
         var changes = new CompletableFuture<CollectedChanges>();
