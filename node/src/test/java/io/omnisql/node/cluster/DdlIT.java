@@ -14,6 +14,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -45,7 +46,8 @@ class DdlIT {
 
     @BeforeAll
     static void startThreeNodes() throws IOException {
-        cluster = TestCluster.start(folder, 3);
+        // Autovacuum takes object ids for large statistics. Then ids can differ between nodes (decision 18).
+        cluster = TestCluster.start(folder, 3, Map.of("omnisql.postgres.parameters.autovacuum_naptime", "1h"));
     }
 
     @BeforeEach
