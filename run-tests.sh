@@ -11,7 +11,8 @@ usage() {
 Usage: ./run-tests.sh [WHAT] [OPTION...] [-Dkey=value...]
 
 WHAT
-  all          everything except e2e, compose, vm and regression (default)
+  standard     like all, but without the cluster tests with the tag long (default)
+  all          everything except e2e, compose, vm and regression
   fast         unit tests and style checks; takes up to a few minutes
   simulate     random runs of the simulator of the protocol and of transactions
   cluster      tests with three real nodes
@@ -42,10 +43,10 @@ repeats it.
 TEXT
 }
 
-what=all
+what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
-  all | fast | simulate | cluster | random-sql | e2e | terraform | helm | compose | vm | tour | applications | regression) what=$1 && shift ;;
+  standard | all | fast | simulate | cluster | random-sql | e2e | terraform | helm | compose | vm | tour | applications | regression) what=$1 && shift ;;
   -D* | "") ;;
   *)
     usage >&2
@@ -95,7 +96,8 @@ commit=$(git rev-parse HEAD 2>/dev/null || echo 0)
 maven=(mvn -B -T 2 "-Dseed.base=${commit:0:12}")
 
 case "$what" in
-  all)
+  standard | all)
+    [ "$what" = all ] || set -- -DexcludedGroups=long "$@"
     rm -rf ./*/target/classes # A build with -Dquick may have compiled them without static analysis.
     "${maven[@]}" verify "$@"
     export OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} # The nodes below end before the optimising compiler pays off.

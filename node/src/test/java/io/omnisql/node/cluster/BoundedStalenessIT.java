@@ -19,12 +19,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Local reads with {@code omnisql.max_staleness} respect this limit during all failures. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class BoundedStalenessIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String READ = "SELECT n FROM clock";

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Unmodified drivers and tools connected to a follower. */
+@Tag("long")
 class DriversIT {
     private static final Path SCRIPTS = Path.of("src", "test", "drivers").toAbsolutePath();
     private static final Duration INSTALL = Duration.ofMinutes(4);

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Adds, removes, replaces and restarts members through the admin API while clients write. No acknowledged write may be
  * lost or repeated, and all databases must be equal in the end. Prints the longest gap between writes for each step.
  */
+@Tag("long")
 class MembershipIT {
     private static final Duration NOTIFICATION_MAX = Duration.ofSeconds(20); // Shorter than the timeout of a write.
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The three partial partitions of the OmniPaxos paper with real processes. Writes must continue within four election
  * timeouts, no acknowledged write may be lost, and all databases must be equal after the partition.
  */
+@Tag("long")
 class PartialPartitionIT {
     /** Longer than the default, so that pauses of a busy machine do not cause elections. */
     private static final Duration TICK = Duration.ofMillis(80);

@@ -20,6 +20,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code -Dseed=N} repeats the statements of the first part exactly. The second part depends on timing; {@code -Drepeat=N} tries it N times. {@code -Dhours=N} runs seed after seed, also
  * after failures.
  */
+@Tag("long")
 class RandomSqlIT {
     /** Fixed seeds for normal test runs, so that a commit does not fail because of an older defect. */
     private static final long[] SEEDS = {442_072_131, 892_705_998, 93_693_557};

@@ -18,10 +18,12 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that needs trimmed entries installs a snapshot of another node while clients write. */
+@Tag("long")
 class SnapshotIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int ROW_CHARS = 20_000;
