@@ -58,7 +58,10 @@ public final class PostgresParameters {
 
     /** Returns the settings sorted by name. Throws {@link IllegalArgumentException} with the key's name if one is not allowed. */
     public static Map<String, String> checked(Map<String, String> chosen) {
-        chosen.forEach((name, value) -> {
+        var parameters = new TreeMap<String, String>();
+        // The name of an environment variable arrives with dots for its underscores.
+        chosen.forEach((name, value) -> parameters.put(name.replace('.', '_'), value));
+        parameters.forEach((name, value) -> {
             if (!ALLOWED.contains(name)) {
                 throw new IllegalArgumentException(
                         KEY + name + ": not among the settings of PostgreSQL that may be chosen, " + ALLOWED);
@@ -67,6 +70,6 @@ public final class PostgresParameters {
                 throw new IllegalArgumentException(KEY + name + ": a value is one line");
             }
         });
-        return new TreeMap<>(chosen);
+        return parameters;
     }
 }

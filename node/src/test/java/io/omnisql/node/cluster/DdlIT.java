@@ -47,7 +47,7 @@ class DdlIT {
     @BeforeAll
     static void startThreeNodes() throws IOException {
         // Autovacuum takes object ids for large statistics. Then ids can differ between nodes (decision 18).
-        cluster = TestCluster.start(folder, 3, Map.of("omnisql.postgres.parameters.autovacuum_naptime", "1h"));
+        cluster = TestCluster.start(folder, 3, Map.of("OMNISQL_POSTGRES_PARAMETERS_AUTOVACUUM_NAPTIME", "1h"));
     }
 
     @BeforeEach
