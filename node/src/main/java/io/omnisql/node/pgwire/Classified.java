@@ -125,6 +125,14 @@ record Classified(SqlStatement statement, Classification kind, StatementEffect e
         return (kind instanceof Read && !showsOnly) || kind instanceof CopyOut;
     }
 
+    /** Whether it reads tables, or looks up objects that another client may have just created. The read level applies to both. */
+    boolean needsReadLevel() {
+        Tokens tokens = statement.tokens();
+        int name = tokens.is(1, "session") ? 2 : 1;
+        boolean setsRole = tokens.is(0, "set") && tokens.is(name, "role") && tokens.find(name, "none") < 0;
+        return readsTables() || setsRole || tokens.isAny(0, "explain", "prepare", "reindex", "cluster");
+    }
+
     /** Whether another node's PostgreSQL would answer the same. */
     boolean isPortable() {
         return kind instanceof Read read

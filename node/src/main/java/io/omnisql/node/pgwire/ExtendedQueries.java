@@ -326,7 +326,7 @@ final class ExtendedQueries {
     /** Whether the portal reads tables on this node. The portal of a captured statement never runs here. */
     private boolean takesSnapshot(@Nullable Classified statement) {
         boolean isCaptured = unit.isCapturing() || (statement != null && executions.isLogged(statement));
-        boolean reads = statement == null || statement.readsTables();
+        boolean reads = statement == null || statement.needsReadLevel();
         return reads && !isCaptured && session.status() != TransactionStatus.FAILED;
     }
 

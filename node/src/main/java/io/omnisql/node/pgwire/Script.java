@@ -129,6 +129,10 @@ record Script(String sql, List<Classified> statements, Need need) {
         return statements.stream().anyMatch(Classified::readsTables);
     }
 
+    boolean needsReadLevel() {
+        return statements.stream().anyMatch(Classified::needsReadLevel);
+    }
+
     boolean isPortable() {
         return statements.stream().allMatch(Classified::isPortable);
     }

@@ -149,7 +149,7 @@ final class SimpleQueries {
                 session.state().change(setting);
             }
         }
-        if (!script.readsTables() || session.status() == TransactionStatus.FAILED) {
+        if (!script.needsReadLevel() || session.status() == TransactionStatus.FAILED) {
             pass(frame, script);
             return;
         }

@@ -26,7 +26,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
@@ -109,6 +112,34 @@ class RoutingIT {
 
     private static int follower() {
         return cluster.awaitLeader() % 2 + 1;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET ROLE %s", "REINDEX TABLE %s", "EXPLAIN TABLE %s", "PREPARE rows AS TABLE %s"})
+    void followerKnowsTheObjectsOfOtherClients(String template) throws Exception {
+        for (String protocol : List.of("simple", "extended")) {
+            String name = protocol + "_" + template.substring(0, 3);
+            String url = cluster.node(follower()).jdbcUrl() + "?preferQueryMode=" + protocol;
+            try (Connection creator = cluster.connect(cluster.awaitLeader(), "leader");
+                    Connection client = DriverManager.getConnection(url, "app", TestCluster.PASSWORD)) {
+                TestCluster.execute(client, "SET search_path = public");
+                var answer = new CompletableFuture<Outcome>();
+                try (var _ = cluster.node(follower()).pauseApplier()) {
+                    TestCluster.execute(
+                            creator,
+                            "BEGIN; CREATE ROLE %1$s; GRANT %1$s TO app; CREATE TABLE public.%1$s (); COMMIT"
+                                    .formatted(name));
+                    answer.completeAsync(
+                            () -> Outcome.of(client, template.formatted(name)), Thread::startVirtualThread);
+                    Awaitility.await("the follower waits")
+                            .until(() -> answer.isDone()
+                                    || cluster.node(follower())
+                                            .get("/q/metrics")
+                                            .contains("omnisql_reads_waiting 1"));
+                }
+                assertThat(answer.get(1, TimeUnit.MINUTES).state()).as(protocol).isNull();
+            }
+        }
     }
 
     @Test
