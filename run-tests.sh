@@ -11,7 +11,7 @@ usage() {
 Usage: ./run-tests.sh [WHAT] [OPTION...] [-Dkey=value...]
 
 WHAT
-  standard     like all, but without the cluster tests with the tag long (default)
+  standard     like all, but without applications and the cluster tests with the tag long (default)
   all          everything except e2e, compose, vm and regression
   fast         unit tests and style checks; takes up to a few minutes
   simulate     random runs of the simulator of the protocol and of transactions
@@ -95,17 +95,30 @@ commit=$(git rev-parse HEAD 2>/dev/null || echo 0)
 # The operator does not depend on the other modules, so Maven tests it beside them.
 maven=(mvn -B -T 2 "-Dseed.base=${commit:0:12}")
 
+build_and_test() {
+  rm -rf ./*/target/classes # A build with -Dquick may have compiled them without static analysis.
+  "${maven[@]}" verify "$@"
+}
+
+check_deployment() { scripts/check-terraform.sh && scripts/check-helm.sh; }
+
+# side_by_side FIRST OTHER...: runs the first check beside the others. Each uses about one core, and their clusters have different ports.
+side_by_side() {
+  export OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} # Their nodes end before the optimising compiler pays off.
+  local check status=0
+  "$1" &
+  for check in "${@:2}"; do "$check" || status=$?; done
+  wait $! && return "$status"
+}
+
 case "$what" in
-  standard | all)
-    [ "$what" = all ] || set -- -DexcludedGroups=long "$@"
-    rm -rf ./*/target/classes # A build with -Dquick may have compiled them without static analysis.
-    "${maven[@]}" verify "$@"
-    export OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} # The nodes below end before the optimising compiler pays off.
-    # These checks use about one core each, and their clusters have different ports.
-    scripts/check-applications.sh &
-    status=0
-    scripts/check-terraform.sh && scripts/check-helm.sh && scripts/tour.sh || status=$?
-    wait $! && exit "$status"
+  standard)
+    build_and_test -DexcludedGroups=long "$@"
+    side_by_side scripts/tour.sh check_deployment
+    ;;
+  all)
+    build_and_test "$@"
+    side_by_side scripts/check-applications.sh check_deployment scripts/tour.sh
     ;;
   fast) "${maven[@]}" verify -DskipITs "$@" ;;
   simulate) "${maven[@]}" -pl node -am test -Dtest="$simulation" -Dsurefire.failIfNoSpecifiedTests=false "$@" ;;

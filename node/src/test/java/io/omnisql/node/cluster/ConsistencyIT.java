@@ -28,6 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks the histories of clients while nodes and their PostgreSQL are killed, paused and isolated. No acknowledged
  * write may be lost or repeated.
  */
+@Tag("long")
 class ConsistencyIT {
     private static final Duration FAULTS_FOR = Duration.ofSeconds(25);
     private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(4);

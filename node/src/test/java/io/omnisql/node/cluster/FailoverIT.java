@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A three-node cluster from the view of an application, also during failures. */
+@Tag("long")
 class FailoverIT {
     @TempDir
     static Path folder;

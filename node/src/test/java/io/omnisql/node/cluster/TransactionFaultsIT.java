@@ -24,9 +24,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Concurrent transactions while nodes, PostgreSQL servers, sessions and connections fail. */
+@Tag("long")
 class TransactionFaultsIT {
     private static final int CANCELLED = 300;
     /** The node ends a session whose own statements are cancelled 20 times in a row. */
