@@ -12,8 +12,6 @@ import time
 SECONDS_MAX = 120
 # They concern the server's files, need a superuser throughout, or print statistics.
 LEFT_OUT = {"tablespace", "event_trigger", "publication", "subscription", "misc", "copy", "sysviews", "stats", "conversion"}
-# Its index reads a setting of the session, so the followers need a snapshot: a known defect in docs/compatibility.md.
-LEFT_OUT.add("insert-conflict-specconflict")
 # \copy does not replace variables, and COPY FROM a file of the server needs a superuser.
 LOAD = re.compile(r"\\set filename :abs_srcdir '([^']*)'\nCOPY ([^;]*?) FROM :'filename'([^;]*);", re.IGNORECASE)
 # Numbers that differ from run to run.
