@@ -14,7 +14,9 @@ import io.vertx.core.net.NetSocket;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,8 @@ final class BackendLink {
     private final FrameSplitter splitter = FrameSplitter.ofBackend(MESSAGE_BYTES_MAX, PASSING_TYPES);
     private final ArrayDeque<Reply> owed = new ArrayDeque<>();
     private final List<Promise<Void>> drained = new ArrayList<>();
+    private final Map<String, ByteBuffer> heldSettings = new LinkedHashMap<>();
+    private boolean holdsSettings;
     private boolean skipsUntilSync;
     private boolean isUnitOpen;
 
@@ -46,7 +50,7 @@ final class BackendLink {
         /** A notification, a changed setting, or a notice or error that answers no request. It goes to the client at once. */
         void unasked(ByteBuffer message);
 
-        /** A reported setting has changed. {@link #unasked} has already got the message. */
+        /** A reported setting has changed. {@link #unasked} has already got the message, unless it is held back. */
         void parameterStatus(String name, String value);
 
         /** All bytes that have arrived are handled. */
@@ -123,6 +127,21 @@ final class BackendLink {
             send(new FrontendMessage.Sync(), new HiddenReply(Reply.Kind.SYNC));
         }
         flush();
+    }
+
+    /**
+     * Holds back the reports of changed settings until {@link #reportSettings}. PostgreSQL reports them before each ReadyForQuery, also before
+     * those that only the node gets. The client must not see values that have ended by the time of its own.
+     */
+    void holdSettings() {
+        holdsSettings = true;
+    }
+
+    /** Reports the last value of each setting that has changed since {@link #holdSettings}. */
+    void reportSettings() {
+        holdsSettings = false;
+        heldSettings.values().forEach(listener::unasked);
+        heldSettings.clear();
     }
 
     /** Asks PostgreSQL to send the answers that it has buffered. */
@@ -231,7 +250,12 @@ final class BackendLink {
 
     private void parameterStatus(Piece.Frame frame) {
         var status = (ParameterStatus) BackendDecoder.UTF_8.decode(frame.type(), frame.body());
-        listener.unasked(ReportedSettings.forClient(status, frame.bytes(), isReader));
+        ByteBuffer report = ReportedSettings.forClient(status, frame.bytes(), isReader);
+        if (holdsSettings) {
+            heldSettings.put(status.name(), report);
+        } else {
+            listener.unasked(report);
+        }
         listener.parameterStatus(status.name(), status.value());
     }
 

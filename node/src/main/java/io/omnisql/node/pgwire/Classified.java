@@ -108,6 +108,30 @@ record Classified(SqlStatement statement, Classification kind, StatementEffect e
         return statement.tokens().isAny(0, "lock", "notify");
     }
 
+    /** Whether it sets, releases or returns to a savepoint. */
+    boolean usesSavepoint() {
+        return effect.kind() == StatementEffect.Kind.CONTROLS
+                && !statement.tokens().is(0, "set");
+    }
+
+    /**
+     * PostgreSQL's error for this statement outside a transaction block; null if it needs no block. PostgreSQL cannot report it in the node's
+     * implicit transaction, because it takes the node's BEGIN for the client's.
+     */
+    @Nullable
+    SqlError outsideBlock() {
+        Tokens tokens = statement.tokens();
+        String name = switch (verb()) {
+            case "LOCK" -> "LOCK TABLE";
+            case "DECLARE" -> tokens.are(tokens.find(2, "cursor") + 1, "with", "hold") ? null : "DECLARE CURSOR";
+            case "SAVEPOINT" -> "SAVEPOINT";
+            case "RELEASE" -> "RELEASE SAVEPOINT";
+            case "ROLLBACK" -> usesSavepoint() ? "ROLLBACK TO SAVEPOINT" : null;
+            default -> null;
+        };
+        return name == null ? null : SqlError.of("25P01", name + " can only be used in transaction blocks");
+    }
+
     /** Whether it goes through the log. */
     boolean isLogged() {
         return StatementClassifier.isLogged(kind);

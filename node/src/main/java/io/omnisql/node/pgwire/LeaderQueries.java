@@ -204,12 +204,13 @@ final class LeaderQueries {
             session.backend().send(bytes, unit.relayed(Reply.Kind.EXECUTE, () -> {}));
             return;
         }
-        SqlError wrongSetting = leader.noteSetting(statement, effect);
-        if (wrongSetting != null) {
-            unit.fail(wrongSetting);
+        ClientTransaction open = leader.transaction();
+        SqlError noBlock = open != null && open.isImplicit() ? statement.outsideBlock() : null;
+        SqlError refusal = noBlock != null ? noBlock : leader.noteSetting(statement, effect);
+        if (refusal != null) {
+            unit.fail(refusal);
             return;
         }
-        ClientTransaction open = leader.transaction();
         if (effect.kind() == StatementEffect.Kind.COMMITS && open != null) {
             unit.commit(open, statement);
         } else if (effect.kind() == StatementEffect.Kind.FINISHES_PREPARED && open == null) {

@@ -137,6 +137,9 @@ final class LeaderSession {
     ClientTransaction begun(boolean isImplicit) {
         var begun = new ClientTransaction(session, coordinator, unit::endFailed, isImplicit);
         transaction = begun;
+        if (isImplicit) {
+            session.backend().holdSettings();
+        }
         return begun;
     }
 
@@ -251,6 +254,7 @@ final class LeaderSession {
      * log contains them (rule R19): clients use such values also after the transaction was lost with the leader.
      */
     void ready() {
+        session.backend().reportSettings();
         ClientTransaction open = transaction;
         OpenTransaction admitted = open == null ? null : open.admitted();
         boolean mustRecord = hasReturnedNextval && session.status() == TransactionStatus.IN_TRANSACTION;

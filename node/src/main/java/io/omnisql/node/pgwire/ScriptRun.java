@@ -89,8 +89,7 @@ final class ScriptRun {
             releaseCompletion(); // PostgreSQL would warn, but it takes the node's BEGIN for the client's.
             session.reply(Answers.warning(SqlError.of("25P01", "there is no transaction in progress")));
         }
-        if (open == null
-                && (step.effect.needsTransaction() || (next + 1 < steps.size() && step.statement.setsLocally()))) {
+        if (open == null && needsImplicitTransaction(step)) {
             begin();
         } else if (step.effect.kind() == Kind.COMMITS && open != null && (!isFailed || open.isAborted())) {
             next++;
@@ -113,8 +112,19 @@ final class ScriptRun {
         }
     }
 
+    /** A single statement that needs a transaction block gets none, so that PostgreSQL refuses it. */
+    private boolean needsImplicitTransaction(Step step) {
+        if (steps.size() == 1 && step.statement.outsideBlock() != null) {
+            return false;
+        }
+        return step.effect.needsTransaction() || (next + 1 < steps.size() && step.statement.setsLocally());
+    }
+
     private @Nullable SqlError refusal(Step step) {
         ClientTransaction open = leader.transaction();
+        if (open != null && open.isImplicit() && step.statement.usesSavepoint()) {
+            return step.statement.outsideBlock();
+        }
         if (step.effect.chains() && open != null && open.isImplicit()) {
             return SqlError.of("25P01", step.statement.verb() + " AND CHAIN can only be used in transaction blocks");
         }

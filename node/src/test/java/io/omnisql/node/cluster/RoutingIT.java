@@ -143,6 +143,16 @@ class RoutingIT {
     }
 
     @Test
+    void driverLearnsTheSettingThatAWriteHasChanged() throws SQLException {
+        try (Connection client = cluster.connect(follower(), "leader")) {
+            TestCluster.execute(client, "DO $$ BEGIN SET application_name = changed; END $$");
+
+            assertThat(client.unwrap(PGConnection.class).getParameterStatus("application_name"))
+                    .isEqualTo("changed");
+        }
+    }
+
+    @Test
     void notificationOfAFunctionReachesTheListener() throws SQLException {
         try (Connection listener = cluster.connect(cluster.awaitLeader(), "leader");
                 Connection client = cluster.connect(follower(), "leader")) {
