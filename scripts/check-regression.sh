@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # Runs PostgreSQL's own isolation tests and regression scripts on a plain PostgreSQL 17, at the leader of a cluster and at a follower, and compares
 # their output. Writes the differences to results/regression. It needs a C compiler, and takes more than half an hour on two cores.
+# A run of all tests also updates the lists in docs/compatibility.md. It fails if a difference has no reason there, or if a node had to repair itself.
 # Usage: scripts/check-regression.sh FOLDER [NAME...]
 #   FOLDER  PostgreSQL's sources (Debian: apt-get source postgresql-17)
 #   NAME    a script of src/test/regress/sql, or a test of src/test/isolation/specs; default: all
+# WHERE=leader or WHERE=follower uses only this node, which halves the time.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -16,6 +18,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
   echo "check-regression.sh: '${1:-}' is no folder with PostgreSQL's sources" >&2
   exit 2
 }
+[[ ${WHERE:-} =~ ^(leader|follower|)$ ]] || { echo "check-regression.sh: WHERE is 'leader' or 'follower'" >&2 && exit 2; }
 sources=$(cd "$1" && pwd)/src/test
 names=("${@:2}")
 find_jdk25
@@ -49,12 +52,16 @@ run() {
   done
 }
 
+status=0
+
 # run_at WHERE NODE
 run_at() {
+  [ "${WHERE:-$1}" = "$1" ] || return 0
+  cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
   run "$1" "$(cluster url "$2")"
   if grep -h "data differ" "$work"/cluster/node-*/node.log >&2; then
     echo "check-regression.sh: a node could not apply a change" >&2
-    exit 1
+    status=1
   fi
 }
 
@@ -73,9 +80,13 @@ ALTER SCHEMA public OWNER TO app;
 SQL
 run plain "postgresql:///omnisql?host=$work&user=app"
 run_at leader 1
-cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
 run_at follower 2
 for suite in "${suites[@]}"; do
   echo "== src/test/$suite"
-  "$root/scripts/regression.py" compare "$sources/$suite" "$results/$suite"
+  if [ ${#names[@]} -gt 0 ]; then
+    "$root/scripts/regression.py" compare "$sources/$suite" "$results/$suite"
+  else
+    "$root/scripts/regression.py" document "$sources/$suite" "$results/$suite" "$root/docs/compatibility.md" || status=1
+  fi
 done
+[ "$status" = 0 ]
