@@ -272,4 +272,4 @@ done
 
 echo
 echo "$(nproc) cores, $(awk '/MemTotal/ {print int($2/1048576)}' /proc/meminfo) GiB, $(uname -sr), $workload, pgbench -M $mode, $rounds rounds of $seconds s, each after ${RUN_IN:-3} s of the same load${FLUSH_MICROS:+, each flush $FLUSH_MICROS µs longer}"
-python3 "$root/benchmarks/writes_report.py" "$work" "$rival"
+python3 "$root/benchmarks/report.py" "$work" "$rival"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints the table of writes.sh. Ratios compare figures of the same round, because the speed of a machine changes within minutes."""
+"""Prints the table of writes.sh and reads.sh. Ratios compare figures of the same round, because the speed of a machine changes within minutes."""
 
 import statistics
 import sys
@@ -18,7 +18,7 @@ def main():
         name, connections, number, rate = line.split("|")
         rates[name, int(connections)][number] = float(rate)
     systems = list(dict.fromkeys(name for name, _ in rates))
-    print("| system | connections | transactions/s | p50 ms | p99 ms | relative to the primary with standbys: median (each round) |")
+    print(f"| system | connections | transactions/s | p50 ms | p99 ms | relative to {rival}: median (each round) |")
     print("|---|--:|--:|--:|--:|--:|")
     for (name, connections), of_rounds in sorted(rates.items(), key=lambda each: (systems.index(each[0][0]), each[0][1])):
         times = sorted(int(time) for time in (work / f"times-{name}-{connections}").read_text().split())

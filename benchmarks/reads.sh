@@ -1,0 +1,69 @@
+#!/usr/bin/env bash
+# Measures reads by primary key (pgbench's script select-only) at a follower of a local cluster, at each read level, and on a single PostgreSQL.
+# All clients connect by TCP. Prints the same table as writes.sh; the last column is relative to the single PostgreSQL.
+#
+# Environment variables and their defaults:
+#   CONNECTIONS="1 16 64"   numbers of connections to measure
+#   ROUNDS=3                how often each system is measured
+#   SECONDS_PER_RUN=5       duration of one measurement
+#   WARM_UP=15              seconds of load for each read level before the first round
+set -euo pipefail
+
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+# shellcheck source=scripts/postgresql.sh
+. "$root/scripts/postgresql.sh"
+use_postgresql_17
+read -r -a connections <<<"${CONNECTIONS:-1 16 64}"
+levels=(local leader linearizable)
+rival="PostgreSQL, alone"
+port=${BENCH_PORT:-25440}
+work=$(mktemp -d)
+cluster() { "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset 9300 "$@"; }
+cleanup() {
+  cluster stop >/dev/null 2>&1 || true
+  stop_plain_postgresql "$work" >/dev/null 2>&1 || true
+  rm -rf "$work"
+}
+trap cleanup EXIT
+
+bench() {
+  pgbench "$@" >"$work/out" 2>&1 || { tail "$work/out" >&2 && exit 1; }
+}
+
+# load URL CONNECTIONS SECONDS [OPTION...]
+load() { bench -n -S -M prepared -j 2 -c "$2" -T "$3" "${@:4}" "$1"; }
+
+# measure NAME URL CONNECTIONS ROUND
+measure() {
+  load "$2" "$3" "${SECONDS_PER_RUN:-5}" -l --sampling-rate=0.1 --log-prefix="$work/log"
+  echo "$1|$3|$4|$(awk '/^tps/ { print $3 }' "$work/out")" | tee -a "$work/rounds" >&2
+  awk '{ print $3 }' "$work"/log.* >>"$work/times-$1-$3"
+  rm "$work"/log.*
+}
+
+cluster start >&2
+PGPASSWORD=$(cat "$work/cluster/password")
+export PGPASSWORD
+start_plain_postgresql "$work" "$port" "-c listen_addresses=127.0.0.1"
+plain=postgresql://postgres@127.0.0.1:$port/postgres
+bench -i "$plain"
+# The URI has no password, because all users of the machine can see the arguments of commands. Node 1 leads.
+follower=$(cluster url 2 | sed 's/:[^:@]*@/@/')
+bench -i "$follower"
+at_level() { echo "$follower?options=-c%20omnisql.read_level%3D$1"; }
+
+for level in "${levels[@]}"; do
+  load "$(at_level "$level")" "${connections[-1]}" "${WARM_UP:-15}"
+done
+for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
+  for c in "${connections[@]}"; do
+    for level in "${levels[@]}"; do
+      measure "OmniSQL, $level at a follower" "$(at_level "$level")" "$c" "$round"
+    done
+    measure "$rival" "$plain" "$c" "$round"
+  done
+done
+[[ $(cluster status) == *'node 2  follower '* ]] || { echo "reads.sh: node 2 is not a follower" >&2 && exit 1; }
+
+echo "$(nproc) cores, $(awk '/MemTotal/ { print int($2 / 1048576) }' /proc/meminfo) GiB, $(uname -sr)"
+python3 "$root/benchmarks/report.py" "$work" "$rival"
