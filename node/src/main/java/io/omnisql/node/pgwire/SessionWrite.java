@@ -76,7 +76,10 @@ final class SessionWrite {
                 })
                 .compose(ignored -> executed(id, statements))
                 .recover(this::refused)
-                .onComplete(ended -> session.router().transactionEnded());
+                .onComplete(ended -> {
+                    session.backend().reportSettings();
+                    session.router().transactionEnded();
+                });
     }
 
     private Future<WriteOutcome> refused(Throwable failure) {

@@ -153,6 +153,20 @@ class RoutingIT {
     }
 
     @Test
+    void driverLearnsASettingAfterAWriteInItsOwnSession() throws SQLException {
+        try (Connection client = cluster.connect(cluster.awaitLeader(), "leader")) {
+            TestCluster.execute(
+                    client,
+                    "CREATE TABLE public.drawn (v float8)",
+                    "INSERT INTO public.drawn SELECT random()",
+                    "SET application_name = later");
+
+            assertThat(client.unwrap(PGConnection.class).getParameterStatus("application_name"))
+                    .isEqualTo("later");
+        }
+    }
+
+    @Test
     void notificationOfAFunctionReachesTheListener() throws SQLException {
         try (Connection listener = cluster.connect(cluster.awaitLeader(), "leader");
                 Connection client = cluster.connect(follower(), "leader")) {
