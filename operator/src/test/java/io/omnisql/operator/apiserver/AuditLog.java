@@ -67,8 +67,12 @@ final class AuditLog implements AutoCloseable {
 
     private List<String> requests(String user, String namespace, boolean reads) {
         String quoted = '"' + namespace + '"';
-        try (var lines = Files.lines(log)) {
-            return lines.filter(line -> line.contains(quoted))
+        try {
+            String text = Files.readString(log);
+            // The API server may be writing the last line.
+            return text.substring(0, text.lastIndexOf('\n') + 1)
+                    .lines()
+                    .filter(line -> line.contains(quoted))
                     .map(this::parse)
                     .filter(entry ->
                             entry.at("/impersonatedUser/username").asText().equals(user))

@@ -190,11 +190,11 @@ class ClusterRulesTest {
                 .getOpenAPIV3Schema()
                 .setXKubernetesValidations(List.of());
         Definitions.install(client, earlier);
-        await().until(() -> isAccepted("old-ro"));
+        await().atMost(RunningOperator.TIMEOUT).until(() -> isAccepted("old-ro"));
 
         // when
         Definitions.install(client);
-        await().until(() -> !isAccepted("new-ro"));
+        await().atMost(RunningOperator.TIMEOUT).until(() -> !isAccepted("new-ro"));
 
         // then
         assertThat(apply("old-ro", "{replicas: 5, storage: {size: 1Gi}}")

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -84,9 +85,10 @@ class EdgeCasesTest {
 
         // then
         await().atMost(RunningOperator.TIMEOUT)
-                .until(() -> claim.get() != null
-                        && !claim.require().getMetadata().getUid().equals(wrong)
-                        && "fast".equals(claim.require().getSpec().getStorageClassName()));
+                .until(() -> Optional.ofNullable(claim.get())
+                        .filter(found -> !found.getMetadata().getUid().equals(wrong))
+                        .filter(found -> "fast".equals(found.getSpec().getStorageClassName()))
+                        .isPresent());
         operator.awaitReady(1);
     }
 }

@@ -87,14 +87,10 @@ class IdleClusterTest {
         int writes = writes();
 
         // when
-        operator.cluster().edit(found -> {
-            found.getMetadata().getAnnotations().put("example.org/touched", "1");
-            return found;
-        });
-        client.pods().inNamespace(operator.namespace()).withName("db-1").edit(found -> {
-            found.getMetadata().getAnnotations().put("example.org/touched", "1");
-            return found;
-        });
+        String annotation = """
+                {"metadata": {"annotations": {"example.org/touched": "1"}}}""";
+        MergePatch.apply(operator.cluster(), annotation);
+        MergePatch.apply(client.pods().inNamespace(operator.namespace()).withName("db-1"), annotation);
         var versions = operator.versions();
         awaitReconciliations(2);
 

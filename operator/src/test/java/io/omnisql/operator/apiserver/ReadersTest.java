@@ -107,10 +107,8 @@ class ReadersTest {
                 .inNamespace(operator.namespace())
                 .list()
                 .getItems()
-                .forEach(claim -> client.resource(claim).editStatus(found -> {
-                    found.getStatus().setPhase("Bound");
-                    return found;
-                }));
+                .forEach(claim -> MergePatch.apply(client.resource(claim).subresource("status"), """
+                        {"status": {"phase": "Bound"}}"""));
     }
 
     private boolean exists(String name) {

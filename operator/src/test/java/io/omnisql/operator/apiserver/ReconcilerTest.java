@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -257,12 +255,8 @@ class ReconcilerTest {
     void clusterCanBeDeletedWithoutTheOperator() {
         // given
         operator.apply("{replicas: 1, storage: {size: 1Gi, retention: {whenDeleted: Delete}}}");
-        // Earlier releases added this finalizer. A merge patch cannot conflict with the operator's change of the
-        // status.
-        operator.cluster()
-                .patch(
-                        PatchContext.of(PatchType.JSON_MERGE),
-                        "{\"metadata\":{\"finalizers\":[\"omnisql.io/farewell\"]}}");
+        // Earlier releases added this finalizer.
+        MergePatch.apply(operator.cluster(), "{\"metadata\":{\"finalizers\":[\"omnisql.io/farewell\"]}}");
         operator.awaitReady(1);
 
         // when

@@ -105,10 +105,8 @@ class RolesTest {
         awaitPassword("app", owner(PASSWORD));
 
         // when
-        operator.secret("db-app").edit(found -> {
-            found.setStringData(Map.of(PASSWORD, "new & better"));
-            return found;
-        });
+        MergePatch.apply(operator.secret("db-app"), """
+                {"stringData": {"password": "new & better"}}""");
 
         // then
         awaitPassword("app", "new & better");
