@@ -95,9 +95,16 @@ commit=$(git rev-parse HEAD 2>/dev/null || echo 0)
 # The operator does not depend on the other modules, so Maven tests it beside them.
 maven=(mvn -B -T 2 "-Dseed.base=${commit:0:12}")
 
+# Maven goes on with the other modules after a failure, so the failed test can be thousands of lines before the end of the output.
+print_failed_tests() {
+  echo "Failed tests:"
+  grep -h -A 12 -E '<<< (FAILURE|ERROR)!$' ./*/target/{surefire,failsafe}-reports/*.txt 2>/dev/null | cut -c 1-400 | head -n 60
+}
+
 build_and_test() {
   rm -rf ./*/target/classes # A build with -Dquick may have compiled them without static analysis.
-  "${maven[@]}" verify "$@"
+  rm -rf ./*/target/{surefire,failsafe}-reports
+  "${maven[@]}" verify "$@" || { print_failed_tests >&2 || true; exit 1; }
 }
 
 check_deployment() { scripts/check-terraform.sh && scripts/check-helm.sh; }
