@@ -8,11 +8,13 @@ import io.omnisql.node.changes.Value;
 import io.omnisql.node.replay.TableDescription.ColumnDescription;
 import io.omnisql.node.replay.TableDescription.Protection;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Builds the statements for the changes of one table, in their order. Consecutive rows share a statement if PostgreSQL may change them in
@@ -21,6 +23,8 @@ import java.util.stream.Collectors;
 final class TableStatements {
     private static final int ROWS_MAX = 500;
     private static final int CHARACTERS_MAX = 1 << 18;
+
+    private static final Set<String> TEXT_TYPES = Set.of("text", "character varying");
 
     private static final String OLD_ROWS =
             "WITH old AS (SELECT *, pg_catalog.row_number() OVER (PARTITION BY v.texts)" + " AS number FROM (VALUES ";
@@ -249,15 +253,15 @@ final class TableStatements {
 
     /**
      * A condition for one of the rows with these values. It compares texts, because not every type has an equality operator, and equal
-     * values may have different texts.
+     * values may have different texts. Short values come first, so that PostgreSQL need not read the large values of most other rows.
      */
     private String oneOfEqual(List<Value> old) {
-        var conditions = new ArrayList<String>();
-        for (int i = 0; i < old.size(); i++) {
-            if (!(old.get(i) instanceof Value.Unchanged)) {
-                conditions.add(hasValue(i, old.get(i)));
-            }
-        }
+        List<String> conditions = IntStream.range(0, old.size())
+                .boxed()
+                .filter(i -> !(old.get(i) instanceof Value.Unchanged))
+                .sorted(Comparator.comparingInt(i -> old.get(i) instanceof Value.Text(String text) ? text.length() : 0))
+                .map(i -> hasValue(i, old.get(i)))
+                .toList();
         String where = conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions);
         return "ctid OPERATOR(pg_catalog.=) (SELECT t.ctid FROM ONLY " + name + " AS t" + where + " LIMIT 1)";
     }
@@ -271,6 +275,9 @@ final class TableStatements {
         String byIndex = column(i).equality() == null
                 ? ""
                 : column(i).isEqual(column, literal + "::" + column(i).type()) + " AND ";
+        if (TEXT_TYPES.contains(column(i).type())) { // PostgreSQL compares the lengths before it reads the value.
+            return byIndex + column + "::pg_catalog.text COLLATE pg_catalog.\"C\" OPERATOR(pg_catalog.=) " + literal;
+        }
         String notNull = text.text().isEmpty() ? column + " IS DISTINCT FROM NULL AND " : "";
         return byIndex + notNull + "pg_catalog.format('%s', " + column
                 + ") COLLATE pg_catalog.\"C\" OPERATOR(pg_catalog.=) " + literal;

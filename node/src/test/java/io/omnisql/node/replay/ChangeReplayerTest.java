@@ -170,6 +170,46 @@ class ChangeReplayerTest {
         assertThat(node.rows("t")).containsExactly("(0,x0)");
     }
 
+    /** An index that does not tell the rows apart leads to a search for each row. */
+    @Test
+    void searchesRowsWithoutAKeyByTheirShortValues() throws Exception {
+        int count = 100;
+        String text = "long ".repeat(1000);
+        node.owned(
+                "CREATE TABLE t (body xml, kind int, number int)",
+                "ALTER TABLE t ALTER body SET STORAGE EXTERNAL",
+                "CREATE INDEX ON t (kind)",
+                "INSERT INTO t SELECT '" + text + "', 1, i FROM generate_series(1, " + count + ") i");
+        var changes = new ChangesBuilder().full("t", "body, kind, number");
+        for (int i = count; i > 1; i--) {
+            changes.delete(text, "1", Integer.toString(i));
+        }
+
+        node.apply(changes);
+
+        assertThat(node.value("SELECT number FROM t")).isEqualTo("1");
+        assertThat(node.largeValuesRead("t")).isBetween(count - 1L, 4L * count);
+    }
+
+    @Test
+    void doesNotReadTextsOfAnotherLength() throws Exception {
+        int count = 100;
+        node.owned(
+                "CREATE TABLE t (body text, kind int)",
+                "ALTER TABLE t ALTER body SET STORAGE EXTERNAL",
+                "CREATE INDEX ON t (kind)",
+                "INSERT INTO t SELECT repeat('x', 5000 + i), 1 FROM generate_series(1, " + count + ") i");
+        var changes = new ChangesBuilder().full("t", "body, kind");
+        for (int i = count; i > 1; i--) {
+            changes.delete("x".repeat(5000 + i), "1");
+        }
+
+        node.apply(changes);
+
+        assertThat(node.value("SELECT octet_length(body) FROM t")).isEqualTo("5001");
+        assertThat(node.largeValuesRead("t")).isBetween(count - 1L, 4L * count);
+    }
+
     @Test
     void acceptsSwappedUniqueValues() throws Exception {
         node.owned(

@@ -60,6 +60,14 @@ final class ReplayNode implements AutoCloseable {
         return superuser.rows(query).stream().map(row -> String.join(",", row)).collect(Collectors.joining(";"));
     }
 
+    /** Returns how often the replaying session has looked up a value that the table stores outside its rows. */
+    long largeValuesRead(String table) throws IOException {
+        session.execute("SELECT pg_stat_force_next_flush()");
+        return Long.parseLong(
+                value("SELECT s.idx_scan FROM pg_stat_all_tables s JOIN pg_class c ON c.reltoastrelid = s.relid"
+                        + " WHERE c.oid = '" + table + "'::regclass"));
+    }
+
     /** Returns the sorted rows of a table as text. */
     List<String> rows(String table) throws IOException {
         return superuser.rows("SELECT (r.*)::text FROM " + table + " r ORDER BY 1").stream()
