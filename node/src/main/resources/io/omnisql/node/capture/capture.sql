@@ -357,6 +357,10 @@ DECLARE
     names pg_catalog.text[];
     settings pg_catalog.text[];
 BEGIN
+    -- The node refuses SET, but does not see the settings of a function. The other nodes would read the statement's backslashes differently.
+    IF pg_catalog.current_setting('standard_conforming_strings') OPERATOR(pg_catalog.=) 'off' THEN
+        RAISE EXCEPTION 'standard_conforming_strings must be on for DDL statements' USING ERRCODE = '0A000';
+    END IF;
     GET DIAGNOSTICS context = PG_CONTEXT;
     sql := omnisql.nested_definition(context);
     IF sql IS NULL AND omnisql.builds_concurrently(pg_catalog.current_query()) THEN

@@ -148,6 +148,25 @@ class PrepareCommitTest {
         session.execute("COMMIT");
     }
 
+    /** The other nodes would read the backslashes of the statement differently. PostgreSQL does not report a function's own settings. */
+    @Test
+    void ddlWithOtherRulesForStringsIsRefused() throws IOException {
+        session.execute("""
+                BEGIN;
+                CREATE FUNCTION define() RETURNS void LANGUAGE plpgsql SET standard_conforming_strings = off
+                AS $$ BEGIN CREATE TABLE paths (path text DEFAULT 'C:\\\\'); END $$""");
+        assertFails("0A000", () -> session.execute("SELECT define()"));
+        session.execute("ROLLBACK");
+    }
+
+    @Test
+    void rulesForStringsOfAClientDoNotApplyToTheNodesFunctions() throws IOException {
+        session.execute(
+                "BEGIN; CREATE TABLE copied AS SELECT set_config('standard_conforming_strings', 'off', true) AS value");
+        assertThat(session.single("TABLE copied")).isEqualTo("off");
+        session.execute("ROLLBACK");
+    }
+
     @Test
     void onlyTheNodeMayCallItsFunctions() {
         assertFails("42501", () -> session.rows("SELECT * FROM omnisql.prepare_commit('\\x00', 1)"));
