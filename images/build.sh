@@ -70,8 +70,10 @@ for image in "${images[@]}"; do
     node)
       cp "$root/images/node/psql" "$context/"
       application node "$context"
-      # The embedded PostgreSQL is for machines without containers.
-      rm -f "$context"/app/lib/main/io.zonky.test.postgres.*.jar
+      # The embedded PostgreSQL is for machines without containers. Here only the training for the ahead-of-time cache uses it.
+      mkdir -p "$context/training"
+      cp "$root/images/node/train" "$context/training/"
+      mv "$context"/app/lib/main/io.zonky.test.postgres.*.jar "$context/training/"
       runtime "$context"
       ;;
     operator)

@@ -1,5 +1,5 @@
-# One node of OmniSQL. The context is made by images/build.sh: runtime/ (a Java runtime of the modules that are needed) and app/.
-FROM debian:trixie-slim
+# One node of OmniSQL. The context is made by images/build.sh: runtime/ (a Java runtime of the modules that are needed), app/ and training/.
+FROM debian:trixie-slim AS base
 RUN groupadd --gid 10001 omnisql \
     && useradd --uid 10001 --gid 10001 --no-create-home --home-dir /tmp --shell /usr/sbin/nologin omnisql \
     && install -d -o 10001 -g 10001 -m 0700 /var/lib/omnisql /run/omnisql
@@ -23,7 +23,14 @@ ENV JAVA_HOME=/opt/java \
     OMNISQL_POSTGRES_SOCKET_FOLDER=/run/omnisql/socket \
     OMNISQL_POSTGRES_CONTROL_FOLDER=/run/omnisql/control
 USER 10001:10001
+
+FROM base AS training
+COPY training /opt/training
+RUN /opt/training/train
+
+FROM base
+COPY --from=training /tmp/node.aot /opt/omnisql/node.aot
 EXPOSE 5432 8080 7000 9000
 # The heap is a share of the container's memory limit; JDK_JAVA_OPTIONS adds to these options and overrides them.
 ENTRYPOINT ["/opt/java/bin/java", "-XX:+UseSerialGC", "-XX:InitialRAMPercentage=10", "-XX:MaxRAMPercentage=50", \
-    "-XX:MaxMetaspaceSize=128m", "-XX:+ExitOnOutOfMemoryError", "-jar", "/opt/omnisql/quarkus-run.jar"]
+    "-XX:MaxMetaspaceSize=128m", "-XX:+ExitOnOutOfMemoryError", "-XX:AOTCache=/opt/omnisql/node.aot", "-jar", "/opt/omnisql/quarkus-run.jar"]

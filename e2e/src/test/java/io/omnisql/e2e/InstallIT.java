@@ -34,6 +34,9 @@ class InstallIT {
                     .as("a client that trusts other authorities")
                     .contains("certificate");
             for (String pod : cluster.pods()) {
+                assertThat(cluster.nodes().exec(pod, "node", "sh", "-c", "grep -hs node.aot /proc/[0-9]*/maps || true"))
+                        .as("the JVM ignores an ahead-of-time cache that does not fit")
+                        .contains("/opt/omnisql/node.aot");
                 try (SqlSession session = cluster.connect(pod)) {
                     session.execute("SET omnisql.read_level = 'linearizable'");
                     assertThat(session.query("SELECT count(*) || ' ' || sum(price) FROM item"))
