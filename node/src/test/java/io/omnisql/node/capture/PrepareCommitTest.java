@@ -1,6 +1,7 @@
 package io.omnisql.node.capture;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.node.apply.DatabaseBootstrap;
@@ -161,9 +162,10 @@ class PrepareCommitTest {
 
     @Test
     void rulesForStringsOfAClientDoNotApplyToTheNodesFunctions() throws IOException {
-        session.execute(
-                "BEGIN; CREATE TABLE copied AS SELECT set_config('standard_conforming_strings', 'off', true) AS value");
-        assertThat(session.single("TABLE copied")).isEqualTo("off");
+        session.execute("BEGIN");
+        String announce = "SELECT set_config('standard_conforming_strings', 'off', true), omnisql.announce_definition('"
+                + database.token() + "', 'DROP TABLE t', 'app', '{}', '{}')";
+        assertThatCode(() -> session.execute(announce)).doesNotThrowAnyException();
         session.execute("ROLLBACK");
     }
 
