@@ -91,7 +91,13 @@ load_writes() {
 # warm_up URL: runs the load with the most connections. On few cores the Java compiler needs some time to compile the hot code.
 warm_up() {
   if [ "$workload" = tpcb ]; then
-    [ -n "$(psql -qtA "$1" -c "SELECT 1 FROM pg_tables WHERE tablename = 'pgbench_accounts'")" ] || pgbench -i -s 20 "$1" >"$work/out" 2>&1 || { tail "$work/out" >&2; exit 1; }
+    # A follower refuses the query while it is still applying the rows of the tables.
+    local exists deadline=$((SECONDS + 600))
+    until exists=$(psql -qtA "$1" -c "SELECT 1 FROM pg_tables WHERE tablename = 'pgbench_accounts'"); do
+      [ $SECONDS -lt $deadline ] || exit 1
+      sleep 1
+    done
+    [ -n "$exists" ] || pgbench -i -s 20 "$1" >"$work/out" 2>&1 || { tail "$work/out" >&2; exit 1; }
   else
     psql -q "$1" -c "$create"
   fi
