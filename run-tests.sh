@@ -97,7 +97,7 @@ maven=(mvn -B -T 2 "-Dseed.base=${commit:0:12}")
 
 # Maven goes on with the other modules after a failure, so the failed test can be thousands of lines before the end of the output.
 print_failed_tests() {
-  echo "Failed tests:"
+  echo "The build failed. Failed tests, if any:"
   grep -h -A 12 -E '<<< (FAILURE|ERROR)!$' ./*/target/{surefire,failsafe}-reports/*.txt 2>/dev/null | cut -c 1-400 | head -n 60
 }
 
