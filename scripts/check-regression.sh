@@ -5,7 +5,7 @@
 # Usage: scripts/check-regression.sh FOLDER [NAME...]
 #   FOLDER  PostgreSQL's sources (Debian: apt-get source postgresql-17)
 #   NAME    a script of src/test/regress/sql, or a test of src/test/isolation/specs; default: all
-# WHERE=leader or WHERE=follower uses only this node, which halves the time.
+# WHERE=leader or WHERE=follower uses only this node, which halves the time. SUITE=regress or SUITE=isolation runs only this suite.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -19,6 +19,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
   exit 2
 }
 [[ ${WHERE:-} =~ ^(leader|follower|)$ ]] || { echo "check-regression.sh: WHERE is 'leader' or 'follower'" >&2 && exit 2; }
+[[ ${SUITE:-} =~ ^(regress|isolation|)$ ]] || { echo "check-regression.sh: SUITE is 'regress' or 'isolation'" >&2 && exit 2; }
 sources=$(cd "$1" && pwd)/src/test
 names=("${@:2}")
 find_jdk25
@@ -41,7 +42,7 @@ trap cleanup EXIT
 
 export ISOLATION_TESTER ISOLATION_PRELOAD=$work/leader-pid.so
 cc -shared -fPIC -o "$ISOLATION_PRELOAD" "$root/scripts/leader-pid.c"
-suites=(isolation regress) # The regression scripts leave their objects.
+read -r -a suites <<<"${SUITE:-isolation regress}" # The regression scripts leave their objects.
 
 # run WHERE URL
 run() {

@@ -57,14 +57,17 @@ def execute(command, text, output, settings):
             return False
 
 
+def with_client_loads(text, sources):
+    return LOAD.sub(lambda load: f"\\copy {load[2]} FROM '{sources}{load[1]}'{load[3]}", text)
+
+
 def run_scripts(sources, results, url, names):
     settings = {"PG_ABS_SRCDIR": str(sources), "PG_ABS_BUILDDIR": str(results), "PG_LIBDIR": str(sources), "PG_DLSUFFIX": ".so", "PGAPPNAME": "pg_regress"}
     for name in schedule(sources / "parallel_schedule"):
         if names and name not in ["test_setup", *names]:
             continue
         await_server(url)
-        text = (sources / "sql" / f"{name}.sql").read_text(errors="replace")
-        text = LOAD.sub(lambda load: f"\\copy {load[2]} FROM '{sources}{load[1]}'{load[3]}", text)
+        text = with_client_loads((sources / "sql" / f"{name}.sql").read_text(errors="replace"), sources)
         if name == "test_setup":
             text = text.replace(" leakproof", "")  # It needs a superuser, and many scripts call these functions.
         command = ["psql", "-X", "-a", "-q", "-v", "HIDE_TABLEAM=on", "-v", "HIDE_TOAST_COMPRESSION=on", url]
@@ -84,14 +87,15 @@ def run_isolation(sources, results, url, names):
             subprocess.run(["psql", "-X", "-q", url], input=CLEAN_UP, text=True, timeout=SECONDS_MAX, check=True)
 
 
-def lines(file):
-    return NUMBERS.sub("N", file.read_text(errors="replace")).splitlines()
+def lines(file, sources):
+    """The expected outputs echo the original COPY statements, so they need the same replacement as the scripts."""
+    return NUMBERS.sub("N", with_client_loads(file.read_text(errors="replace"), sources)).splitlines()
 
 
 def is_expected(sources, output):
     """Whether PostgreSQL's own test would pass. Many scripts need a superuser for that."""
     expected = sources / "expected"
-    return any(lines(file) == lines(output) for file in [expected / output.name, *expected.glob(f"{output.stem}_[0-9].out")])
+    return any(lines(file, sources) == lines(output, sources) for file in [expected / output.name, *expected.glob(f"{output.stem}_[0-9].out")])
 
 
 def compare(sources, results):
@@ -102,7 +106,8 @@ def compare(sources, results):
     for where in [name for name in ["leader", "follower"] if (results / name).is_dir()]:
         different = set()
         for plain in outputs:
-            difference = list(difflib.unified_diff(lines(plain), lines(results / where / plain.name), "PostgreSQL", where, n=3, lineterm=""))
+            both = lines(plain, sources), lines(results / where / plain.name, sources)
+            difference = list(difflib.unified_diff(*both, "PostgreSQL", where, n=3, lineterm=""))
             if difference:
                 different.add(plain.stem)
                 (results / where / f"{plain.stem}.diff").write_text("\n".join(difference) + "\n")
