@@ -30,6 +30,11 @@ final class PartTable {
     private static final int BYTEA = 17;
     private static final int[] TYPES = {INT8, INT8, INT8, INT4, BYTEA};
 
+    private static final String INSERT = """
+            INSERT INTO omnisql.transaction_parts (session_high, session_low, sequence, number, slice, bytes)
+            SELECT $1, $2, $3, $4, slice, substr($5, slice * 8000 + 1, 8000) FROM generate_series(0, length($5) / 8000) AS slice
+            ON CONFLICT DO NOTHING""";
+
     private static final String OF_TRANSACTION =
             " FROM omnisql.transaction_parts WHERE session_high = $1::bigint AND session_low = $2::bigint AND sequence = $3::bigint";
 
@@ -44,7 +49,7 @@ final class PartTable {
         RequestId id = part.transaction();
         pipeline.control(
                 0,
-                "INSERT INTO omnisql.transaction_parts VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING",
+                INSERT,
                 TYPES,
                 LedgerRecord.int8(id.sessionHigh()),
                 LedgerRecord.int8(id.sessionLow()),
@@ -134,7 +139,8 @@ final class PartTable {
         List<String> values = new ArrayList<>(List.of(key(transaction)));
         values.add(Integer.toString(number));
         var rows = session.rows(
-                "SELECT encode(bytes, 'hex')" + OF_TRANSACTION + " AND number = $4::int",
+                "SELECT encode(string_agg(bytes, '' ORDER BY slice), 'hex')" + OF_TRANSACTION
+                        + " AND number = $4::int GROUP BY number",
                 values.toArray(String[]::new));
         if (rows.isEmpty()) {
             throw new IOException("Part " + number + " of a large transaction is missing");

@@ -88,7 +88,7 @@ public record WriteCommand(
 
         /** For a statement that is already parsed. */
         public WriteStatement(SqlStatement parsed, List<Parameter> parameters, List<Integer> resultFormats) {
-            this(parsed.sql(), parameters, resultFormats, parsed);
+            this(parsed.sql() + parsed.terminator(), parameters, resultFormats, parsed);
         }
 
         /** The statements of the text. Parses it only if necessary. */

@@ -61,7 +61,9 @@ public final class PostgresSession implements AutoCloseable {
             var parameters = new LinkedHashMap<String, String>(options);
             parameters.put("user", user);
             parameters.put("database", database);
+            // The node's texts depend on these two, so a default of the role must not change them.
             parameters.put("client_encoding", "UTF8");
+            parameters.put("standard_conforming_strings", "on");
             session.out.startup(parameters);
             session.awaitStart();
             session.deadline(null);

@@ -13,6 +13,7 @@ public record ErrorFields(Map<Character, String> byCode) {
     private static final char MESSAGE = 'M';
     private static final char DETAIL = 'D';
     private static final char HINT = 'H';
+    private static final char CONTEXT = 'W';
 
     public ErrorFields {
         byCode = Collections.unmodifiableMap(new TreeMap<>(byCode));
@@ -46,6 +47,13 @@ public record ErrorFields(Map<Character, String> byCode) {
     /** Returns a copy with this HINT; null changes nothing. */
     public ErrorFields withHint(@Nullable String hint) {
         return with(HINT, hint);
+    }
+
+    /** Returns a copy without the call stack of functions. */
+    public ErrorFields withoutContext() {
+        var fewer = new TreeMap<>(byCode);
+        fewer.remove(CONTEXT);
+        return new ErrorFields(fewer);
     }
 
     private ErrorFields with(char code, @Nullable String value) {

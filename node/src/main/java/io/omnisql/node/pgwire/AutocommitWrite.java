@@ -45,13 +45,24 @@ final class AutocommitWrite {
         boolean isBoundToSession =
                 state.mayHaveTemporaryTables() && !usesUpKey && !session.calls().isLedElsewhere();
         return state.facts(session.backend())
-                .compose(facts -> isBoundToSession ? inOwnSession(facts, true) : anywhere(facts, ATTEMPTS_MAX))
+                .compose(facts -> {
+                    if (isMisread()) {
+                        return Future.succeededFuture(new WriteOutcome.NotDone(WriteRefusals.STRING_RULES_CHANGED));
+                    }
+                    return isBoundToSession ? inOwnSession(facts, true) : anywhere(facts, ATTEMPTS_MAX);
+                })
                 .onSuccess(ignored -> {
                     if (usesUpKey) {
                         state.forgetIdempotencyKey();
                         var _ = HiddenQuery.ask(session.backend(), SessionState.forgetIdempotencyKeySql());
                     }
                 });
+    }
+
+    /** These writes are executed with standard strings. A session gets here without them only if it has changed the setting after Parse. */
+    private boolean isMisread() {
+        return session.backend().hasBackslashEscapes()
+                && statements.stream().anyMatch(statement -> statement.sql().indexOf('\\') >= 0);
     }
 
     private Future<WriteOutcome> anywhere(ClientFacts facts, int attemptsLeft) {

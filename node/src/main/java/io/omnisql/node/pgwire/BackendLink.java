@@ -44,6 +44,7 @@ final class BackendLink {
     private boolean holdsSettings;
     private boolean skipsUntilSync;
     private boolean isUnitOpen;
+    private boolean hasBackslashEscapes;
 
     /** Receives the messages that do not answer a request. */
     interface Listener {
@@ -170,6 +171,14 @@ final class BackendLink {
         return isUnitOpen;
     }
 
+    /**
+     * Whether {@code standard_conforming_strings} is off. PostgreSQL reports a change before ReadyForQuery, so the answer is certain only while
+     * no unit is open.
+     */
+    boolean hasBackslashEscapes() {
+        return hasBackslashEscapes;
+    }
+
     boolean skipsUntilSync() {
         return skipsUntilSync;
     }
@@ -250,6 +259,9 @@ final class BackendLink {
 
     private void parameterStatus(Piece.Frame frame) {
         var status = (ParameterStatus) BackendDecoder.UTF_8.decode(frame.type(), frame.body());
+        if (status.name().equals("standard_conforming_strings")) {
+            hasBackslashEscapes = status.value().equals("off");
+        }
         ByteBuffer report = ReportedSettings.forClient(status, frame.bytes(), isReader);
         if (holdsSettings) {
             heldSettings.put(status.name(), report);

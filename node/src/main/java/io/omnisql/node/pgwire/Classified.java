@@ -1,6 +1,7 @@
 package io.omnisql.node.pgwire;
 
 import io.omnisql.node.gateway.SqlError;
+import io.omnisql.node.pgprotocol.SqlState;
 import io.omnisql.node.pgwire.ClientSettings.InvalidSetting;
 import io.omnisql.node.sql.Classification;
 import io.omnisql.node.sql.Classification.CopyOut;
@@ -32,6 +33,11 @@ record Classified(SqlStatement statement, Classification kind, StatementEffect e
             "pg_|information_schema|current_setting|currval|lastval|regclass|regtype|regproc|ctid|tableoid",
             Pattern.CASE_INSENSITIVE);
 
+    private static final Refused ESCAPES_IN_DDL = new Refused(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "a DDL statement cannot contain a backslash while standard_conforming_strings is off",
+            "Turn the setting on, and write backslash escapes as E'...'.");
+
     String sql() {
         return statement.sql();
     }
@@ -42,6 +48,24 @@ record Classified(SqlStatement statement, Classification kind, StatementEffect e
                 ? new Transactional()
                 : new Classification.Write();
         return new Classified(statement, write, new StatementEffect(StatementEffect.Kind.WRITES, effect.sql(), null));
+    }
+
+    /** This statement in a session with {@code standard_conforming_strings} off. No other session may execute its text. */
+    Classified withBackslashEscapes() {
+        if (effect.kind() == StatementEffect.Kind.DDL && dependsOnStringRules()) {
+            var refused = new StatementEffect(StatementEffect.Kind.REFUSED, sql(), ESCAPES_IN_DDL);
+            return new Classified(statement, ESCAPES_IN_DDL, refused);
+        }
+        return switch (kind) {
+            case Read read -> new Classified(statement, new Read(false, read.changesSettings()), effect);
+            case Classification.Write() -> new Classified(statement, new Transactional(), effect);
+            default -> this;
+        };
+    }
+
+    /** Whether {@code standard_conforming_strings} may change the meaning of its text. */
+    boolean dependsOnStringRules() {
+        return sql().indexOf('\\') >= 0;
     }
 
     /** Whether it changes a setting until the end of the transaction, so that the next statements must run in the same one. */

@@ -28,7 +28,7 @@ final class ClientTransaction implements TransactionSession {
     private static final SqlError WROTE_UNSEEN = SqlError.withHint(
             SqlState.SERIALIZATION_FAILURE,
             "the transaction was rolled back: a query in it wrote, which its text did not show",
-            "Try the transaction again: from now on it is known.");
+            "Try the transaction again in this session.");
 
     private final PgSession session;
     private final TransactionCoordinator coordinator;
@@ -201,6 +201,7 @@ final class ClientTransaction implements TransactionSession {
     private Future<Answer> commitHere() {
         return HiddenQuery.ask(session.backend(), HAS_WRITTEN).compose(rows -> {
             if (rows.getFirst().getFirst().equals("t")) {
+                session.state().wroteUnseen();
                 return refuse(WROTE_UNSEEN);
             }
             return gid == null

@@ -64,10 +64,18 @@ final class ExtendedQueries {
         names.close();
     }
 
-    /** Executes the captured statements before a simple query that arrives without a preceding Sync. */
+    /**
+     * Ends the unit before a simple query that arrives without a preceding Sync. Only then PostgreSQL reports the settings by which it will split
+     * the text.
+     */
     void beforeQuery(Runnable query) {
         names.endUnnamed();
-        if (!unit.isSkipping()) {
+        if (unit.isSkipping()) {
+            return;
+        }
+        if (session.backend().isUnitOpen()) {
+            unit.endThen(query);
+        } else {
             unit.flushThen(query);
         }
     }

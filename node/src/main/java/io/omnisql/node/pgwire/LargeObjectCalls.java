@@ -25,7 +25,7 @@ final class LargeObjectCalls {
     private static final Set<Integer> OTHERS = Set.of(953, 954, 955, 956, 958, 964, 1004, 3170, 3171, 3172, 3458, 3459);
 
     /** The node treats every such call like this statement. */
-    static final Script SCRIPT = Script.of("SELECT lo_create(0)", ignored -> false);
+    static final Script SCRIPT = Script.of("SELECT lo_create(0)");
 
     static final Classified STATEMENT = SCRIPT.statements().getFirst();
 

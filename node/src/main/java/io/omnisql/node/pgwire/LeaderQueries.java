@@ -217,7 +217,7 @@ final class LeaderQueries {
             unit.executeAlone(() -> leader.commits().finish(statement));
         } else if (effect.kind() == StatementEffect.Kind.BEGINS || effect.kind() == StatementEffect.Kind.ROLLS_BACK) {
             control(effect, bytes);
-        } else if (open != null && open.admitted() == null && effect.writesInBlock()) {
+        } else if (open != null && open.admitted() == null && leader.writesInBlock(effect)) {
             admit(open, portal, bytes);
         } else {
             run(portal, bytes);
@@ -248,8 +248,9 @@ final class LeaderQueries {
 
     private void run(Portal portal, ByteBuffer bytes) {
         Classified statement = portal.statement();
-        if (unit.countStatement() && statement != null && leader.indexBuild().appliesTo(statement)) {
-            unit.executeAlone(() -> leader.indexBuild().run(statement));
+        var special = unit.countStatement() && statement != null ? leader.withoutBlock(statement) : null;
+        if (special != null) {
+            unit.executeAlone(special);
             return;
         }
         Prepared prepared = portal.prepared();

@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,13 +67,24 @@ final class LeaderSession {
         }
     }
 
-    /** Executes a simple query or a FunctionCall. The next message waits until the query is answered completely. */
-    void query(Piece.Frame frame) {
+    /**
+     * Executes a simple query or a FunctionCall. The next message waits until the query is answered completely. Earlier messages get a Sync
+     * first, because only then PostgreSQL reports the settings by which it will split the text.
+     */
+    private void query(Piece.Frame frame) {
         session.hold();
-        run(frame);
+        endUnit()
+                .onSuccess(ignored -> {
+                    if (unit.isSkipping()) {
+                        session.release();
+                    } else {
+                        run(frame);
+                    }
+                })
+                .onFailure(session::broken);
     }
 
-    /** The same, but the caller already holds the session. */
+    /** The same, but the caller already holds the session, and no unit is open. */
     void run(Piece.Frame frame) {
         queries.endUnnamed();
         new ScriptRun(this, session).run(frame);
@@ -82,7 +94,7 @@ final class LeaderSession {
      * Sends a Sync to PostgreSQL if the client's extended-protocol messages have no Sync yet, because they have opened an implicit
      * transaction.
      */
-    Future<Void> endUnit() {
+    private Future<Void> endUnit() {
         return session.backend().isUnitOpen() ? unit.syncHidden() : Future.succeededFuture();
     }
 
@@ -164,8 +176,14 @@ final class LeaderSession {
         return commits;
     }
 
-    ConcurrentIndexBuild indexBuild() {
-        return new ConcurrentIndexBuild(this, session, coordinator);
+    /** How to execute a statement that needs write access outside a transaction block, and is alone in its query; null for other statements. */
+    @Nullable
+    Supplier<Future<LeaderCommits.End>> withoutBlock(Classified statement) {
+        var build = new ConcurrentIndexBuild(this, session, coordinator);
+        if (build.appliesTo(statement)) {
+            return () -> build.run(statement);
+        }
+        return DatabaseDrop.appliesTo(statement, this, session) ? () -> DatabaseDrop.run(statement, session) : null;
     }
 
     /** A ROLLBACK AND CHAIN, or a COMMIT AND CHAIN after an error, has begun the next transaction. */
@@ -190,7 +208,13 @@ final class LeaderSession {
     Future<Void> admit(StatementEffect effect) {
         ClientTransaction open = transaction;
         boolean isFailed = session.status() == TransactionStatus.FAILED;
-        return open == null || isFailed || !effect.writesInBlock() ? Future.succeededFuture() : open.admit(true);
+        return open == null || isFailed || !writesInBlock(effect) ? Future.succeededFuture() : open.admit(true);
+    }
+
+    /** Whether the statement may write when it runs in a transaction block of this session. */
+    boolean writesInBlock(StatementEffect effect) {
+        return effect.writesInBlock()
+                || (effect.kind() == Kind.READS && session.state().mayWriteUnseen());
     }
 
     /** Waits until this node satisfies the read level. Returns an error if that takes too long. */

@@ -304,10 +304,11 @@ final class MessageRouter {
             statementClosed(deallocated);
             return;
         }
-        state.ran(statement.sql(), tokens);
+        String sql = statement.sql() + statement.statement().terminator();
+        state.ran(sql, tokens);
         if (relay != null && (SessionTraces.prepares(tokens) || ReadOnlyDefault.of(tokens) != null)) {
             relay.statements().executes(tokens);
-            relay.repeat(statement.sql());
+            relay.repeat(sql);
         }
         if (state.changed().areTooMany()) {
             session.endWhenFree(SessionEnd.TOO_MANY_SETTINGS);

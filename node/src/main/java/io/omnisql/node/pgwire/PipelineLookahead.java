@@ -69,7 +69,7 @@ final class PipelineLookahead {
         return switch (frame.type() == 'P' || frame.type() == 'B'
                 ? ClientMessages.decode(frame, reportedLater -> {})
                 : null) {
-            case Parse parse -> ScriptClassifier.classifyNow(parse.sql(), session);
+            case Parse parse -> ScriptClassifier.classifyNow(parse.sql(), session, session.backend());
             case Bind bind
             when !bind.statement().isEmpty() -> {
                 Prepared prepared = names.statement(bind.statement());

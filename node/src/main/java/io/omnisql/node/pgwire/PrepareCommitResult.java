@@ -25,7 +25,9 @@ record PrepareCommitResult(List<List<String>> rows) {
                 List.of(HiddenCall.bytea(token), Long.toString(fence)));
         session.backend().flush();
         // If the check fails, the error of the second statement only says that the transaction has failed.
-        return checked.compose(ignored -> prepared).map(PrepareCommitResult::new);
+        return checked.compose(ignored -> prepared.recover(failure -> Future.failedFuture(
+                        failure instanceof HiddenCall.Failed failed ? failed.withoutContext() : failure)))
+                .map(PrepareCommitResult::new);
     }
 
     boolean isSerializable() {

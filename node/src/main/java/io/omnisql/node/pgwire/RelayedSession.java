@@ -150,7 +150,8 @@ final class RelayedSession implements BackendLink.Listener {
                 names.endUnnamed();
                 statements.closedHere("");
                 var query = (Query) FrontendDecoder.UTF_8.decode(frame.type(), frame.body());
-                StatementSplitter.split(query.sql()).forEach(each -> executes(each, EffectClassifier.classify(each)));
+                StatementSplitter.split(query.sql(), leader.hasBackslashEscapes())
+                        .forEach(each -> executes(each, EffectClassifier.classify(each)));
                 leader.send(frame.bytes(), new Ready(Reply.Kind.QUERY));
             }
             case 'F' -> {
@@ -180,7 +181,7 @@ final class RelayedSession implements BackendLink.Listener {
     private void unit(FrontendMessage message, ByteBuffer bytes) {
         switch (message) {
             case Parse parse -> {
-                var known = new Prepared(ScriptClassifier.classifyNow(parse.sql(), session), parse);
+                var known = new Prepared(ScriptClassifier.classifyNow(parse.sql(), session, leader), parse);
                 leader.send(bytes, relayed(Reply.Kind.PARSE, statements.parsed(parse.statement(), known)));
             }
             case Bind bind -> {

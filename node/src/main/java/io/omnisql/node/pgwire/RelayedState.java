@@ -34,6 +34,7 @@ final class RelayedState {
         settings.executed(tokens, session.state().changed());
         if (SessionTraces.updatesStatistics(tokens)
                 && maintenance.size() < MAINTENANCE_MAX
+                && tokens.sql().indexOf('\\') < 0 // This node's session may have other rules for strings.
                 && tokens.sql().length() <= MAINTENANCE_LENGTH_MAX) {
             maintenance.add(tokens.sql());
         }

@@ -28,16 +28,26 @@ record Script(String sql, List<Classified> statements, Need need) {
         statements = List.copyOf(statements);
     }
 
-    /** Splits and classifies a text. A statement that {@code knownWriters} contains counts as a write even if it looks like a read. */
-    static Script of(String sql, Predicate<String> knownWriters) {
+    /** Splits and classifies a text with standard strings. */
+    static Script of(String sql) {
+        return of(sql, false, ignored -> false);
+    }
+
+    /**
+     * Splits and classifies a text. A statement that {@code knownWriters} contains counts as a write even if it looks like a read.
+     *
+     * @param backslashEscapes whether {@code standard_conforming_strings} is off
+     */
+    static Script of(String sql, boolean backslashEscapes, Predicate<String> knownWriters) {
         List<Classified> statements = new ArrayList<>();
-        for (SqlStatement statement : StatementSplitter.split(sql)) {
+        for (SqlStatement statement : StatementSplitter.split(sql, backslashEscapes)) {
             Classification kind = StatementClassifier.classify(statement);
             boolean writes = kind instanceof Classification.Read read
                     && read.mayBeLogged()
                     && knownWriters.test(statement.sql());
-            statements.add(new Classified(
-                    statement, writes ? new Classification.Write() : kind, EffectClassifier.classify(statement)));
+            var classified = new Classified(
+                    statement, writes ? new Classification.Write() : kind, EffectClassifier.classify(statement));
+            statements.add(backslashEscapes ? classified.withBackslashEscapes() : classified);
         }
         return new Script(sql, statements, Need.NOTHING);
     }

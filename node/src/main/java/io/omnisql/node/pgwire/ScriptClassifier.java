@@ -14,17 +14,19 @@ final class ScriptClassifier {
 
     static Future<Script> classify(String sql, PgSession session) {
         KnownWriters known = session.parts().knownWriters();
+        boolean escapes = session.backend().hasBackslashEscapes();
         Future<Script> byText = sql.length() <= LARGE_TEXT_BYTES
-                ? Future.succeededFuture(Script.of(sql, known::contains))
+                ? Future.succeededFuture(Script.of(sql, escapes, known::contains))
                 : session.context()
-                        .executeBlocking(() -> Script.of(sql, known::contains), false)
+                        .executeBlocking(() -> Script.of(sql, escapes, known::contains), false)
                         .map(script -> Objects.requireNonNull(script));
         return byText.compose(script -> byCatalog(script, session));
     }
 
-    /** Classifies without waiting for the catalog. */
-    static Script classifyNow(String sql, PgSession session) {
-        return Script.of(sql, ignored -> false).with(session.calls().knownLeaderObjects(), false);
+    /** Classifies a text for the session behind {@code link}, without waiting for the catalog. */
+    static Script classifyNow(String sql, PgSession session, BackendLink link) {
+        return Script.of(sql, link.hasBackslashEscapes(), ignored -> false)
+                .with(session.calls().knownLeaderObjects(), false);
     }
 
     private static Future<Script> byCatalog(Script script, PgSession session) {

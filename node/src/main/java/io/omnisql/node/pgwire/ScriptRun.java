@@ -23,10 +23,8 @@ final class ScriptRun {
     private final LeaderSession leader;
     private final PgSession session;
     private final List<Step> steps = new ArrayList<>();
+    private final boolean hadBackslashEscapes;
     private int next;
-    /** Whether the text is one statement with a semicolon. PostgreSQL gets it too: clients see the text in errors and in pg_cursors. */
-    private boolean isTerminated;
-
     private boolean hasFailed;
     /** The last CommandComplete or FunctionCallResponse of an implicit transaction. The client gets it after the commit. */
     private @Nullable ByteBuffer heldCompletion;
@@ -42,6 +40,7 @@ final class ScriptRun {
     ScriptRun(LeaderSession leader, PgSession session) {
         this.leader = leader;
         this.session = session;
+        this.hadBackslashEscapes = session.backend().hasBackslashEscapes();
     }
 
     /** Executes a simple query or a FunctionCall. The session is held until the last answer. */
@@ -56,7 +55,6 @@ final class ScriptRun {
     }
 
     private void start(Script script) {
-        isTerminated = script.only() != null && script.sql().stripTrailing().endsWith(";");
         for (Classified statement : script.statements()) {
             steps.add(new Step(statement, statement.effect(), null));
         }
@@ -97,7 +95,7 @@ final class ScriptRun {
             continueAfter(leader.commits().commit(open, step.statement));
         } else if (step.effect.kind() == Kind.FINISHES_PREPARED && open == null) {
             next++;
-            continueAfter(leader.endUnit().compose(ignored -> leader.commits().finish(step.statement)));
+            continueAfter(leader.commits().finish(step.statement));
         } else {
             leader.admit(step.effect)
                     .compose(ignored -> leader.awaitRead(step.statement, step.effect))
@@ -120,7 +118,15 @@ final class ScriptRun {
         return step.effect.needsTransaction() || (next + 1 < steps.size() && step.statement.setsLocally());
     }
 
+    /** Whether an earlier statement has changed the rules for strings. PostgreSQL could then find a COMMIT in what is a literal for the node. */
+    private boolean isMisread(Step step) {
+        return session.backend().hasBackslashEscapes() != hadBackslashEscapes && step.statement.dependsOnStringRules();
+    }
+
     private @Nullable SqlError refusal(Step step) {
+        if (isMisread(step)) {
+            return WriteRefusals.STRING_RULES_CHANGED;
+        }
         ClientTransaction open = leader.transaction();
         if (open != null && open.isImplicit() && step.statement.usesSavepoint()) {
             return step.statement.outsideBlock();
@@ -142,8 +148,7 @@ final class ScriptRun {
 
     /** Begins an implicit transaction for statements outside a block. */
     private void begin() {
-        leader.endUnit()
-                .compose(ignored -> HiddenCommit.send(session.backend(), leader.beginning()))
+        HiddenCommit.send(session.backend(), leader.beginning())
                 .onSuccess(answer -> {
                     session.status(answer.status());
                     if (answer.failure() == null) {
@@ -157,9 +162,10 @@ final class ScriptRun {
     }
 
     private void send(Step step) {
-        if (steps.size() == 1 && leader.indexBuild().appliesTo(step.statement)) {
+        var special = steps.size() == 1 ? leader.withoutBlock(step.statement) : null;
+        if (special != null) {
             next++;
-            continueAfter(leader.indexBuild().run(step.statement));
+            continueAfter(special.get());
             return;
         }
         boolean isDdl = step.effect.kind() == Kind.DDL && session.status() == TransactionStatus.IN_TRANSACTION;
@@ -174,7 +180,7 @@ final class ScriptRun {
             sql.append(';').append(steps.get(next).effect.sql());
             next++;
         }
-        sql.append(isTerminated ? ";" : "");
+        sql.append(steps.get(next - 1).statement.statement().terminator());
         ByteBuffer message =
                 step.call != null ? step.call : ByteBuffer.wrap(FrontendEncoder.encode(new Query(sql.toString())));
         session.backend().send(message, new Passed(step.effect));
@@ -183,7 +189,7 @@ final class ScriptRun {
 
     /** Whether it can go to PostgreSQL together with adjacent statements. */
     private boolean isPlain(Step step) {
-        return leader.isInTransaction() && step.effect.kind() == Kind.WRITES;
+        return leader.isInTransaction() && step.effect.kind() == Kind.WRITES && !isMisread(step);
     }
 
     private void continueAfter(Future<LeaderCommits.End> commit) {

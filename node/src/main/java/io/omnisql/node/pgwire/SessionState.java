@@ -63,6 +63,7 @@ final class SessionState {
     private long writes;
     private @Nullable String usedKey;
     private boolean mayHaveTemporaryTables;
+    private boolean hasWrittenUnseen;
     /** See {@link #boundToLeader}; -1 if there is nothing to lose. */
     private long boundSince = -1;
 
@@ -87,6 +88,18 @@ final class SessionState {
     /** Whether only the session itself knows which table a name means. */
     boolean mayHaveTemporaryTables() {
         return mayHaveTemporaryTables;
+    }
+
+    /** A query that seemed to read has written, for example by a function behind a view. */
+    void wroteUnseen() {
+        hasWrittenUnseen = true;
+    }
+
+    /** Whether every query in a transaction block counts as a write. With pg_temp first in the search path, one may create that schema. */
+    boolean mayWriteUnseen() {
+        return hasWrittenUnseen
+                || (facts != null
+                        && facts.settings().getOrDefault("search_path", "").startsWith("pg_temp"));
     }
 
     /**

@@ -117,7 +117,10 @@ final class SessionWrite {
         List<Parameter> parameters = statement.parameters();
         send(new Close(Target.STATEMENT, NAME), collected.new Part(Reply.Kind.CLOSE)); // Left by a failed write.
         send(
-                new Parse(NAME, sql, parameters.stream().map(Parameter::type).toList()),
+                new Parse(
+                        NAME,
+                        sql + part.terminator(),
+                        parameters.stream().map(Parameter::type).toList()),
                 collected.new Part(Reply.Kind.PARSE));
         List<byte @Nullable []> values = new ArrayList<>();
         parameters.forEach(parameter -> values.add(parameter.value()));

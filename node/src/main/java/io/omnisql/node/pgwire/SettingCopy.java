@@ -15,7 +15,7 @@ final class SettingCopy {
             + " FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON n.oid OPERATOR(pg_catalog.=) p.pronamespace,"
             + " pg_catalog.regexp_matches(CASE WHEN p.prosqlbody IS NULL THEN p.prosrc"
             + " ELSE pg_catalog.pg_get_function_sqlbody(p.oid) END,"
-            + " '(?:set_config\\s*\\(\\s*''|\\mset\\s+(?:session\\s+)?(?!local\\M))([[:alnum:]_.]+)', 'gi') AS found (name)"
+            + " $$(?:set_config\\s*\\(\\s*'|\\mset\\s+(?:session\\s+)?(?!local\\M))([[:alnum:]_.]+)$$, 'gi') AS found (name)"
             + " WHERE p.oid OPERATOR(pg_catalog.>=) 16384"
             + " AND n.nspname OPERATOR(pg_catalog.!~) '^(omnisql|pg_catalog|information_schema)$' LIMIT "
             + ChangedSettings.NAMES_MAX;

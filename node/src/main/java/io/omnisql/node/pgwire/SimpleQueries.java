@@ -175,13 +175,9 @@ final class SimpleQueries {
     }
 
     private void readAtLeader(Script script, ClientSettings settings) {
-        // A single statement keeps its semicolon, which PostgreSQL's syntax errors refer to.
-        List<WriteStatement> statements = script.only() == null
-                ? statements(script)
-                : List.of(new WriteStatement(script.sql(), List.of(), List.of()));
         session.state()
                 .facts(session.backend())
-                .compose(facts -> session.calls().readAtLeader(facts, settings, statements))
+                .compose(facts -> session.calls().readAtLeader(facts, settings, statements(script)))
                 .onSuccess(answer -> readThere(answer, script, settings))
                 .onFailure(session::broken);
     }

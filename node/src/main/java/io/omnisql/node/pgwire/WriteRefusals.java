@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
  *     writes
  */
 record WriteRefusals(boolean isReader, boolean hasTransactions) {
+    /** For a statement that the node has read with another value of the setting than PostgreSQL has now. */
+    static final SqlError STRING_RULES_CHANGED = SqlError.withHint(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "standard_conforming_strings has changed since the statement was parsed",
+            "Change the setting in a query of its own, before statements with backslashes are prepared.");
+
     /** PostgreSQL's error for a write in a READ ONLY transaction. */
     static ErrorFields readOnly(@Nullable Classified statement) {
         String verb = statement == null ? "a write" : statement.verb();
@@ -45,7 +51,7 @@ record WriteRefusals(boolean isReader, boolean hasTransactions) {
         if (!session.state().readsOnly()) {
             return null;
         }
-        Classified statement = Script.of(first.sql(), ignored -> false).only();
+        Classified statement = Script.of(first.sql()).only();
         return SqlError.of(
                 SqlState.READ_ONLY_SQL_TRANSACTION, readOnly(statement).message());
     }

@@ -223,6 +223,9 @@ public final class EffectClassifier {
         if (refused != null) {
             return StatementEffect.refused(refused, tokens);
         }
+        if (tokens.are(0, "drop", "database")) {
+            return StatementEffect.of(Kind.MAINTAINS, tokens); // No client owns a database, so it changes nothing.
+        }
         if (!PasswordRewriter.isReadable(tokens)) {
             return StatementEffect.refused(
                     Refused.unsupported("a password in U&'...' cannot be read", "Write it as '...' or E'...'."),
@@ -254,7 +257,7 @@ public final class EffectClassifier {
         if (tokens.are(0, "alter", "system")) {
             return Refused.unsupported("ALTER SYSTEM would change one node only", "Use the node's settings.");
         }
-        if (tokens.isAny(1, "database") && tokens.isAny(0, "create", "drop")) {
+        if (tokens.are(0, "create", "database")) {
             return Refused.unsupported("a cluster has one database", "Use a schema, or a cluster of its own.");
         }
         return tokens.isAny(1, "tablespace", "subscription", "publication")

@@ -3,7 +3,7 @@ package io.omnisql.node.sql;
 import java.util.Arrays;
 
 /**
- * Splits a text into tokens by PostgreSQL's lexical rules with {@code standard_conforming_strings} on (the node refuses to turn it off).
+ * Splits a text into tokens by PostgreSQL's lexical rules.
  * The time is linear in the length of the text. The scanner accepts invalid texts, because PostgreSQL reports their errors. It fails only
  * if there are too many tokens, because they need several times the memory of the text.
  */
@@ -16,6 +16,7 @@ public final class Scanner {
 
     private final String sql;
     private final int length;
+    private final TokenKind plainString;
     private int at;
     private boolean unterminated;
     private TokenKind[] kinds = new TokenKind[32];
@@ -23,18 +24,24 @@ public final class Scanner {
     private int[] ends = new int[32];
     private int count;
 
-    private Scanner(String sql) {
+    private Scanner(String sql, boolean backslashEscapes) {
         this.sql = sql;
+        this.plainString = backslashEscapes ? TokenKind.ESCAPE_STRING : TokenKind.STRING;
         this.length = sql.length();
     }
 
     /**
-     * All tokens of the text.
+     * All tokens of the text, with {@code standard_conforming_strings} on.
      *
      * @throws TooManyTokens when there are more than {@value #TOKENS_MAX}
      */
     public static Tokens scan(String sql) {
-        return new Scanner(sql).scan();
+        return scan(sql, false);
+    }
+
+    /** @param backslashEscapes whether {@code standard_conforming_strings} is off, so that {@code '...'} means {@code E'...'} */
+    static Tokens scan(String sql, boolean backslashEscapes) {
+        return new Scanner(sql, backslashEscapes).scan();
     }
 
     private Tokens scan() {
@@ -77,7 +84,7 @@ public final class Scanner {
             return number();
         }
         return switch (c) {
-            case '\'' -> quotedString(TokenKind.STRING);
+            case '\'' -> quotedString(plainString);
             case '"' -> quotedName(TokenKind.QUOTED_NAME);
             case '$' -> dollar();
             case ',', '(', ')', '[', ']', ';' -> symbol(1);
@@ -103,7 +110,7 @@ public final class Scanner {
         TokenKind kind = switch (prefix) {
             case 'e', 'E' -> TokenKind.ESCAPE_STRING;
             case 'b', 'B', 'x', 'X' -> TokenKind.BIT_STRING;
-            case 'n', 'N' -> TokenKind.STRING;
+            case 'n', 'N' -> plainString;
             default -> TokenKind.WORD;
         };
         if (kind == TokenKind.WORD) {

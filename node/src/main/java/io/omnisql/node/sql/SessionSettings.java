@@ -51,7 +51,7 @@ public final class SessionSettings {
             + "']::pg_catalog.text[])"
             + " UNION ALL SELECT 'role', current_user UNION ALL SELECT 'session_user', session_user";
 
-    /** Settings that do not change what statements do. */
+    /** Settings that do not change what statements do. A session without standard strings executes all its statements itself. */
     private static final List<String> WITHOUT_EFFECT = List.of(
             "application_name", "client_encoding", "client_min_messages", "role", "standard_conforming_strings");
 
@@ -88,11 +88,6 @@ public final class SessionSettings {
     public static @Nullable Refused refusal(String name, @Nullable String value) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "transaction_read_only", "default_transaction_read_only" -> isOn(value) ? null : readOnly();
-            case "standard_conforming_strings" ->
-                isOn(value)
-                        ? null
-                        : Refused.unsupported(
-                                "standard_conforming_strings must stay on", "Write backslash escapes as E'...'.");
             case "client_encoding" ->
                 isUtf8(value)
                         ? null
@@ -106,11 +101,9 @@ public final class SessionSettings {
         };
     }
 
-    /** Like {@link #refusal}, but only for settings with which PostgreSQL would split a text into other statements than the node does. */
+    /** Like {@link #refusal}, but only for a setting with which PostgreSQL would split a text into other statements than the node does. */
     public static @Nullable Refused lexicalRefusal(String name, @Nullable String value) {
-        boolean isLexical =
-                name.equalsIgnoreCase("client_encoding") || name.equalsIgnoreCase("standard_conforming_strings");
-        return isLexical ? refusal(name, value) : null;
+        return name.equalsIgnoreCase("client_encoding") ? refusal(name, value) : null;
     }
 
     private static Refused readOnly() {

@@ -11,8 +11,9 @@ import java.util.TreeMap;
  * @param offset where its text begins in the client's text, in UTF-16 units
  * @param tokens its tokens; their positions are relative to {@code offset}
  * @param hints the values from a leading comment {@code /* omnisql: name=value *}{@code /}, by lower-case name
+ * @param isTerminated whether a semicolon follows
  */
-public record SqlStatement(int offset, Tokens tokens, SortedMap<String, String> hints) {
+public record SqlStatement(int offset, Tokens tokens, SortedMap<String, String> hints, boolean isTerminated) {
     private static final int HINTS_MAX = 16;
     /** PostgreSQL has no more than 65535 parameters. */
     private static final int PARAMETER_DIGITS_MAX = 9;
@@ -24,13 +25,18 @@ public record SqlStatement(int offset, Tokens tokens, SortedMap<String, String> 
     }
 
     /** Creates a statement with the hints in its leading comment. */
-    static SqlStatement of(int offset, Tokens tokens) {
-        return new SqlStatement(offset, tokens, hintsBefore(tokens));
+    static SqlStatement of(int offset, Tokens tokens, boolean isTerminated) {
+        return new SqlStatement(offset, tokens, hintsBefore(tokens), isTerminated);
     }
 
     /** The statement's text, without the semicolon. */
     public String sql() {
         return tokens.sql();
+    }
+
+    /** The semicolon, or nothing. PostgreSQL must get it too: clients see it in syntax errors, pg_cursors and pg_prepared_statements. */
+    public String terminator() {
+        return isTerminated ? ";" : "";
     }
 
     /** Whether the text has only white space and comments. PostgreSQL sends EmptyQueryResponse when the client's whole text is empty. */

@@ -27,10 +27,19 @@ public final class StatementSplitter {
      * many tokens or statements gives a single statement, which the classifiers refuse.
      */
     public static List<SqlStatement> split(String sql) {
+        return split(sql, false);
+    }
+
+    /**
+     * Like {@link #split(String)}, for a session that may have changed the rules for strings.
+     *
+     * @param backslashEscapes whether {@code standard_conforming_strings} is off
+     */
+    public static List<SqlStatement> split(String sql, boolean backslashEscapes) {
         try {
-            return new StatementSplitter(Scanner.scan(sql)).split();
+            return new StatementSplitter(Scanner.scan(sql, backslashEscapes)).split();
         } catch (TooManyTokens e) {
-            return List.of(SqlStatement.of(0, Tokens.tooMany(sql)));
+            return List.of(SqlStatement.of(0, Tokens.tooMany(sql), false));
         }
     }
 
@@ -76,7 +85,8 @@ public final class StatementSplitter {
             if (statements.size() == STATEMENTS_MAX) {
                 throw new TooManyTokens();
             }
-            statements.add(SqlStatement.of(textStart, tokens.slice(first, end, textStart, textEnd)));
+            statements.add(
+                    SqlStatement.of(textStart, tokens.slice(first, end, textStart, textEnd), end < tokens.size()));
         }
     }
 }

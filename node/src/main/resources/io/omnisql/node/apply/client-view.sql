@@ -69,14 +69,16 @@ INSERT INTO pg_depend (classid, objid, objsubid, refclassid, refobjid, refobjsub
 SELECT m.class, m.object, 0, 'pg_extension'::regclass, e.oid, 0, 'e' FROM members m, pg_extension e WHERE e.extname = 'plpgsql';
 
 -- PostgreSQL parses a function when a session first uses it, with the settings of that moment. A client must not change what the backslashes in
--- the node's functions mean. These are the functions through which a client's session enters them; before_definition checks the setting itself.
+-- the node's functions mean. So the setting is fixed for functions with backslashes, and for those through which a client's session enters them.
+-- Only before_definition needs the client's value.
 DO $$
 DECLARE
     entry regprocedure;
 BEGIN
     FOR entry IN SELECT oid FROM pg_catalog.pg_proc
                  WHERE pronamespace IN ('omnisql'::regnamespace, 'pg_catalog'::regnamespace)
-                   AND (prosecdef OR prorettype = 'event_trigger'::regtype) AND proname NOT IN ('before_definition', 'event_trigger_in') LOOP
+                   AND (prosecdef OR prorettype = 'event_trigger'::regtype OR pronamespace = 'omnisql'::regnamespace AND prosrc LIKE '%\\%')
+                   AND proname NOT IN ('before_definition', 'event_trigger_in') LOOP
         EXECUTE pg_catalog.format('ALTER FUNCTION %s SET standard_conforming_strings = on', entry);
     END LOOP;
 END $$;

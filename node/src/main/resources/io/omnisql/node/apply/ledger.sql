@@ -19,7 +19,7 @@ CREATE TABLE IF NOT EXISTS omnisql.requests (
     slot_until bigint NOT NULL,
     packed bytea NOT NULL
 ) WITH (toast_tuple_target = 8160);
-ALTER TABLE omnisql.requests ALTER COLUMN packed SET STORAGE EXTERNAL;
+ALTER TABLE omnisql.requests ALTER COLUMN packed SET STORAGE DEFAULT; -- An earlier version had another one.
 
 -- Idempotency keys, which are kept for longer than other request ids: the slot and time of the command, and its SQLSTATE if it failed.
 CREATE TABLE IF NOT EXISTS omnisql.keys (
@@ -79,7 +79,14 @@ CREATE TABLE IF NOT EXISTS omnisql.transaction_parts (
     bytes bytea NOT NULL,
     PRIMARY KEY (session_high, session_low, sequence, number)
 );
-ALTER TABLE omnisql.transaction_parts ALTER COLUMN bytes SET STORAGE EXTERNAL;
+-- A part is stored in slices that fit into a page each. Compressing it would take three times as long.
+DO $$
+BEGIN
+    IF NOT EXISTS (SELECT FROM pg_catalog.pg_attribute WHERE attrelid = 'omnisql.transaction_parts'::regclass AND attname = 'slice') THEN
+        ALTER TABLE omnisql.transaction_parts ADD COLUMN slice int NOT NULL DEFAULT 0, ALTER COLUMN bytes SET STORAGE PLAIN,
+            DROP CONSTRAINT transaction_parts_pkey, ADD PRIMARY KEY (session_high, session_low, sequence, number, slice);
+    END IF;
+END $$;
 
 -- The hash of the token with which the node writes the ledger from a client's session. The token changes at every start.
 CREATE TABLE IF NOT EXISTS omnisql.ledger_token (

@@ -36,6 +36,10 @@ ALTER TABLE omnisql.object_ids REPLICA IDENTITY FULL;
 -- Locked by each transaction with a DDL statement until it ends. It has no rows.
 CREATE TABLE IF NOT EXISTS omnisql.definition_lock ();
 
+-- Temporary tables with ON COMMIT DELETE ROWS. PostgreSQL's catalog does not show this.
+CREATE UNLOGGED TABLE IF NOT EXISTS omnisql.emptied_tables (relation oid NOT NULL);
+REVOKE ALL ON omnisql.emptied_tables FROM PUBLIC;
+
 -- Whether the node has derived the statement from changes of a catalog.
 ALTER TABLE omnisql.definitions ADD COLUMN IF NOT EXISTS is_derived boolean NOT NULL DEFAULT false;
 
@@ -46,6 +50,7 @@ BEGIN
     DELETE FROM omnisql.fences;
     DELETE FROM omnisql.definitions;
     DELETE FROM omnisql.missing_values;
+    DELETE FROM omnisql.emptied_tables e WHERE NOT EXISTS (SELECT FROM pg_class c WHERE c.oid = e.relation);
     DELETE FROM omnisql.large_object_notes;
     DELETE FROM omnisql.large_object_changes;
     DELETE FROM omnisql.object_ids WHERE skipped_at IS NULL OR skipped_at < now() - interval '1 minute';
@@ -149,8 +154,27 @@ BEGIN
         RAISE EXCEPTION 'EXPLAIN ANALYZE cannot create a table inside a function'
             USING ERRCODE = '0A000', HINT = 'Execute the statement itself.';
     END IF;
+    IF pg_my_temp_schema() <> 0 THEN
+        PERFORM omnisql.check_emptied_tables();
+    END IF;
     PERFORM omnisql.capture_roles();
 END $$;
+
+-- Raises the error with which PostgreSQL would refuse COMMIT. By then the log would have the transaction.
+CREATE OR REPLACE FUNCTION omnisql.check_emptied_tables() RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    detail text;
+BEGIN
+    SELECT format('Table "%s" references "%s", but they do not have the same ON COMMIT setting.', referring.relname, emptied.relname) INTO detail
+    FROM omnisql.emptied_tables e JOIN pg_class emptied ON emptied.oid = e.relation AND emptied.relnamespace = pg_my_temp_schema()
+    JOIN pg_constraint k ON k.confrelid = e.relation JOIN pg_class referring ON referring.oid = k.conrelid
+    WHERE k.conrelid NOT IN (TABLE omnisql.emptied_tables);
+    IF FOUND THEN
+        RAISE EXCEPTION 'unsupported ON COMMIT and foreign key combination' USING ERRCODE = '0A000', DETAIL = detail;
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION omnisql.check_emptied_tables FROM PUBLIC;
 
 -- The node calls this as the last statement before COMMIT, after SET CONSTRAINTS ALL IMMEDIATE. No row: the transaction wrote nothing and
 -- may commit at once. Otherwise the fence is written, no timeout can end the transaction any more, and there is one row for each sequence
@@ -173,7 +197,7 @@ BEGIN
            EXISTS (SELECT FROM pg_cursors c WHERE c.is_holdable AND c.creation_time >= transaction_timestamp()),
            EXISTS (SELECT FROM pg_sequence p WHERE pg_stat_get_xact_blocks_fetched(p.seqrelid) > 0),
            EXISTS (SELECT FROM unnest(
-                '{pg_class,pg_largeobject,pg_largeobject_metadata,pg_authid,pg_auth_members,pg_db_role_setting}'::regclass[]) c
+                '{pg_class,pg_constraint,pg_largeobject,pg_largeobject_metadata,pg_authid,pg_auth_members,pg_db_role_setting}'::regclass[]) c
                 WHERE pg_stat_get_xact_tuples_inserted(c) + pg_stat_get_xact_tuples_updated(c) + pg_stat_get_xact_tuples_deleted(c) > 0)
     INTO is_node, has_cursor, has_sequence, may_change_catalogs;
     IF NOT is_node THEN
@@ -357,12 +381,13 @@ DECLARE
     names pg_catalog.text[];
     settings pg_catalog.text[];
 BEGIN
-    -- The node refuses SET, but does not see the settings of a function. The other nodes would read the statement's backslashes differently.
-    IF pg_catalog.current_setting('standard_conforming_strings') OPERATOR(pg_catalog.=) 'off' THEN
-        RAISE EXCEPTION 'standard_conforming_strings must be on for DDL statements' USING ERRCODE = '0A000';
-    END IF;
     GET DIAGNOSTICS context = PG_CONTEXT;
     sql := omnisql.nested_definition(context);
+    -- The other nodes would read the statement's backslashes differently.
+    IF pg_catalog.current_setting('standard_conforming_strings') OPERATOR(pg_catalog.=) 'off'
+       AND pg_catalog.strpos(coalesce(sql, pg_catalog.current_query()), pg_catalog.chr(92)) OPERATOR(pg_catalog.>) 0 THEN
+        RAISE EXCEPTION 'a DDL statement cannot contain a backslash while standard_conforming_strings is off' USING ERRCODE = '0A000';
+    END IF;
     IF sql IS NULL AND omnisql.builds_concurrently(pg_catalog.current_query()) THEN
         PERFORM omnisql.begin_index_build();
         RETURN;
@@ -392,6 +417,15 @@ BEGIN
         PERFORM omnisql.record_object_id();
     END IF;
 END $$;
+
+-- Whether an object, as an event trigger describes it, ends with its session. This includes the rules and triggers of temporary tables, and
+-- functions with a parameter of a temporary type.
+CREATE OR REPLACE FUNCTION omnisql.is_temporary(type text, schema text, identity text) RETURNS boolean
+LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT coalesce(schema LIKE 'pg\_temp%' OR unquoted LIKE '% on pg\_temp%'
+                    OR type IN ('function', 'procedure') AND unquoted ~ '[(,]pg_temp(_\d+)?\.', false)
+    FROM regexp_replace(identity, '"[^"]*"', '', 'g') AS unquoted
+$$;
 
 -- After a DDL statement: other nodes do not have the temporary objects of this session, so a statement about them is withdrawn.
 CREATE OR REPLACE FUNCTION omnisql.settle_definition(context text, is_temporary boolean) RETURNS void
@@ -466,10 +500,14 @@ DECLARE
 BEGIN
     GET DIAGNOSTICS context = PG_CONTEXT;
     statement := coalesce(omnisql.nested_definition(context), rtrim(current_query(), ';'));
-    SELECT bool_and(coalesce(c.schema_name LIKE 'pg\_temp%' OR c.object_identity LIKE '% on pg\_temp%', false)),
+    SELECT bool_and(omnisql.is_temporary(c.object_type, c.schema_name, c.object_identity)),
            bool_or(lower(c.object_type) = 'large object')
     INTO is_temporary, is_large_object
     FROM pg_event_trigger_ddl_commands() c WHERE NOT c.in_extension;
+    IF is_temporary AND statement ~* '\mon\s+commit\s+delete\s+rows\M' THEN
+        INSERT INTO omnisql.emptied_tables
+        SELECT DISTINCT c.objid FROM pg_event_trigger_ddl_commands() c WHERE c.command_tag IN ('CREATE TABLE', 'CREATE TABLE AS');
+    END IF;
     IF is_large_object THEN -- The other nodes get it at COMMIT, with its owner and privileges.
         IF tg_tag = 'COMMENT' THEN
             RAISE EXCEPTION 'comments on large objects are not replicated' USING ERRCODE = '0A000';
@@ -525,6 +563,23 @@ BEGIN
     RETURN left(statement, length(statement) - length(bounds)) || stored || substr(bounds, place + 1);
 END $$;
 
+-- Whether an object or one of its parts, such as the query of a view or a default value, depends on a temporary object.
+CREATE OR REPLACE FUNCTION omnisql.has_temporary_reference(class_id oid, object_id oid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF pg_my_temp_schema() = 0 THEN
+        RETURN false;
+    END IF;
+    RETURN EXISTS (
+        SELECT FROM (SELECT class_id, object_id
+                     UNION SELECT classid, objid FROM pg_depend WHERE (refclassid, refobjid) = (class_id, object_id) AND deptype IN ('a', 'i')
+                         AND classid IN ('pg_rewrite'::regclass, 'pg_attrdef'::regclass, 'pg_constraint'::regclass)) AS part (class, id)
+        JOIN pg_depend d ON (d.classid, d.objid) = (part.class, part.id)
+        CROSS JOIN pg_identify_object(d.refclassid, d.refobjid, 0) o
+        WHERE omnisql.is_temporary(o.type, o.schema, o.identity));
+END $$;
+REVOKE ALL ON FUNCTION omnisql.has_temporary_reference FROM PUBLIC;
+
 -- Other nodes do not have this session's temporary objects and prepared statements, nor the parameters of a statement. CREATE TABLE AS is then
 -- replaced by the columns of the new table, and everything else is refused.
 CREATE OR REPLACE FUNCTION omnisql.check_references(tag text, statement text, class_id oid, object_id oid) RETURNS void
@@ -532,7 +587,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     names_pg_temp boolean := statement ~* '\mpg_temp"?\s*\.';
     mentions_temporary boolean := EXISTS (
-        SELECT FROM pg_class t WHERE t.relnamespace = pg_my_temp_schema() AND t.relkind IN ('r', 'v', 'S', 'p')
+        SELECT FROM pg_class t WHERE t.relnamespace = pg_my_temp_schema() AND t.relkind IN ('r', 'v', 'S', 'p', 'c')
         AND lower(statement) ~ ('(^|\W)' || regexp_replace(lower(t.relname), '(\W)', '\\\1', 'g') || '(\W|$)'));
     needs_session boolean := names_pg_temp OR mentions_temporary OR statement ~ '\$\d' OR statement ~* '\mas\s+execute\M';
 BEGIN
@@ -562,10 +617,7 @@ BEGIN
     END IF;
     IF (mentions_temporary AND (tag IN ('GRANT', 'REVOKE') OR (tag = 'CREATE TABLE' AND statement ~* '\mlike\M')))
         OR (names_pg_temp AND tag IN ('ALTER TABLE', 'CREATE TABLE', 'CREATE INDEX', 'CREATE VIEW'))
-        OR EXISTS (SELECT FROM pg_depend d LEFT JOIN pg_class r ON d.refclassid = 'pg_class'::regclass AND r.oid = d.refobjid
-                   LEFT JOIN pg_type t ON d.refclassid = 'pg_type'::regclass AND t.oid = d.refobjid
-                   WHERE d.classid = class_id AND d.objid = object_id
-                     AND pg_my_temp_schema() IN (r.relnamespace, t.typnamespace)) THEN
+        OR omnisql.has_temporary_reference(class_id, object_id) THEN
         RAISE EXCEPTION 'a permanent object cannot refer to a temporary one'
             USING ERRCODE = '0A000', HINT = 'Other nodes do not have the temporary objects of a session.';
     END IF;
@@ -583,7 +635,7 @@ BEGIN
     END IF;
     GET DIAGNOSTICS context = PG_CONTEXT;
     SELECT bool_and(d.is_temporary), bool_or(d.is_temporary) INTO all_temporary, any_temporary
-    FROM (SELECT is_temporary OR object_identity LIKE '% on pg\_temp%' -- The flag is not set for the rules of temporary tables.
+    FROM (SELECT is_temporary OR omnisql.is_temporary(object_type, schema_name, object_identity)
           FROM pg_event_trigger_dropped_objects() WHERE original) AS d (is_temporary);
     IF any_temporary AND NOT all_temporary THEN
         RAISE EXCEPTION 'cannot drop temporary and other objects by one statement'
@@ -608,7 +660,7 @@ BEGIN
             SELECT bool_and(d.is_temporary) INTO is_temporary FROM pg_event_trigger_dropped_objects() d WHERE d.original;
         ELSE
             -- The script of an extension may run as superuser.
-            SELECT bool_and(c.in_extension OR coalesce(c.schema_name LIKE 'pg\_temp%' OR c.object_identity LIKE '% on pg\_temp%', false))
+            SELECT bool_and(c.in_extension OR omnisql.is_temporary(c.object_type, c.schema_name, c.object_identity))
             INTO is_temporary FROM pg_event_trigger_ddl_commands() c;
         END IF;
     END IF;

@@ -274,6 +274,82 @@ class RoutingIT {
         }
     }
 
+    /** Rule R4. With backslash escapes, PostgreSQL finds a write and a COMMIT in what would otherwise be a literal. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT 1", "BEGIN"})
+    void settingsCannotHideACommitFromTheNode(String start) throws IOException, SQLException {
+        String table = "public.hidden_" + start.length();
+        String change = "SELECT set_config('standard_conforming_strings', 'off', false)";
+        String hidden = "SELECT '\\''; COMMIT; BEGIN READ WRITE; INSERT INTO " + table + " VALUES (1); COMMIT; --'";
+        try (FrameClient client = frames(cluster.awaitLeader())) {
+            client.exchange(new Query("CREATE TABLE " + table + " (id int)"));
+            for (FrontendMessage[] attack : new FrontendMessage[][] {
+                {new Query(change + ";SAVEPOINT s;" + hidden)},
+                {parse("", change), bind(""), EXECUTE, new Query(hidden)}
+            }) {
+                client.exchange(new Query("ROLLBACK"));
+                client.exchange(new Query("RESET standard_conforming_strings"));
+                client.exchange(new Query(start));
+                client.exchange(attack);
+            }
+        }
+        cluster.assertEqualDatabases("SELECT count(*) FROM " + table);
+    }
+
+    @Test
+    void rulesForStringsOfARoleDoNotApplyToOtherNodes() throws SQLException {
+        try (Connection client = cluster.connect(follower(), "leader")) {
+            TestCluster.execute(client, "ALTER ROLE app SET standard_conforming_strings = off");
+            try {
+                TestCluster.execute(client, "CREATE VIEW public.path AS SELECT 'C:\\new' AS name");
+            } finally {
+                TestCluster.execute(client, "ALTER ROLE app RESET standard_conforming_strings");
+            }
+            cluster.assertEqualDatabases("TABLE public.path");
+
+            TestCluster.execute(client, "SET standard_conforming_strings = off");
+            assertThat(Outcome.of(client, "CREATE VIEW public.other_path AS SELECT 'C:\\new'")
+                            .state())
+                    .isEqualTo("0A000");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE VIEW public.bound AS SELECT public.first_of(NULL)",
+                "CREATE TABLE public.bound (id int DEFAULT public.first_of(NULL))",
+                "CREATE FUNCTION public.bound() RETURNS int RETURN public.first_of(NULL)"
+            })
+    void permanentObjectCannotUseAFunctionOfATemporaryType(String sql) throws SQLException {
+        try (Connection client = cluster.connect(follower(), "leader")) {
+            TestCluster.execute(
+                    client,
+                    "CREATE TEMP TABLE pair (a int, b int)",
+                    "CREATE FUNCTION public.first_of(pair) RETURNS int RETURN $1.a");
+
+            assertThat(Outcome.of(client, sql).state()).isEqualTo("0A000");
+            TestCluster.execute(client, "DROP TABLE pair CASCADE");
+        }
+    }
+
+    @Test
+    void transactionThatWritesBehindAViewSucceedsWhenItIsRepeated() throws SQLException {
+        try (Connection client = cluster.connect(follower(), "leader")) {
+            TestCluster.execute(
+                    client,
+                    "CREATE TABLE public.visit (id int)",
+                    "CREATE FUNCTION public.visit() RETURNS int BEGIN ATOMIC INSERT INTO public.visit VALUES (1) RETURNING id; END",
+                    "CREATE VIEW public.visited AS SELECT public.visit()");
+
+            if (Outcome.of(client, "BEGIN; TABLE public.visited; COMMIT").state() != null) {
+                TestCluster.execute(client, "BEGIN; TABLE public.visited; COMMIT");
+            }
+
+            assertThat(TestCluster.query(client, "TABLE public.visit")).containsExactly("1");
+        }
+    }
+
     @Test
     void errorEndsTheWholePipeline() throws IOException {
         try (FrameClient client = frames(follower())) {

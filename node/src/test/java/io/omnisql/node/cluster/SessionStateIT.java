@@ -93,28 +93,6 @@ class SessionStateIT {
         }
     }
 
-    /** Rule R4. With backslash escapes, PostgreSQL finds a COMMIT in what is a literal for the node. */
-    @Test
-    void settingsCannotHideACommitFromTheNode() throws SQLException {
-        String url = cluster.node(cluster.awaitLeader()).jdbcUrl() + "?preferQueryMode=simple";
-        for (String setting : List.of(
-                "SET standard_conforming_strings = off",
-                "SELECT set_config('standard_' || 'conforming_strings', 'off', true)")) {
-            try (Connection client = DriverManager.getConnection(url, "app", TestCluster.PASSWORD)) {
-                TestCluster.execute(
-                        client,
-                        "BEGIN",
-                        "SET standard_conforming_strings = on",
-                        "SET client_encoding TO UTF8",
-                        "CREATE TABLE hidden ()");
-
-                assertThatThrownBy(() -> TestCluster.execute(client, setting, "SELECT '\\''; COMMIT; --'"))
-                        .hasStackTraceContaining("standard_conforming_strings must stay on");
-            }
-        }
-        cluster.assertEqualDatabases("SELECT to_regclass('hidden')");
-    }
-
     @Test
     void settingsApplyToEveryStatement() throws SQLException {
         int leader = cluster.awaitLeader();
