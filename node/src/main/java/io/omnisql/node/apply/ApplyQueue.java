@@ -22,7 +22,7 @@ final class ApplyQueue {
      * How long an entry waits for others to share its transaction, if no client of this node waits for it; and how many entries end this
      * wait.
      */
-    private static final Duration GROUPING_WAIT = Duration.ofMillis(10);
+    private static final Duration GROUPING_WAIT = Duration.ofMillis(50);
 
     private static final int GROUPING_ENTRIES = 64;
 
