@@ -29,6 +29,9 @@ final class BackendLink {
     private static final String PASSING_TYPES = "Dd";
 
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
+    /** Where the statement's name begins in a Parse message. */
+    private static final int NAME_AT = 5;
+
     private static final byte[] COPY_FAIL = FrontendEncoder.encode(new FrontendMessage.CopyFail(
             "COPY FROM STDIN is not possible in this context: send it as a statement of its own"));
     private static final byte[] FLUSH = FrontendEncoder.encode(new FrontendMessage.Flush());
@@ -45,6 +48,7 @@ final class BackendLink {
     private boolean skipsUntilSync;
     private boolean isUnitOpen;
     private boolean hasBackslashEscapes;
+    private boolean hasDroppedUnnamed;
 
     /** Receives the messages that do not answer a request. */
     interface Listener {
@@ -80,8 +84,12 @@ final class BackendLink {
         skipsUntilSync = false;
         switch (reply.kind()) {
             case SYNC -> isUnitOpen = false;
-            case QUERY -> {}
-            case PARSE, BIND, CLOSE, DESCRIBE, EXECUTE -> isUnitOpen = true;
+            case QUERY -> hasDroppedUnnamed = true;
+            case PARSE -> {
+                isUnitOpen = true;
+                hasDroppedUnnamed &= message.get(message.position() + NAME_AT) != 0;
+            }
+            case BIND, CLOSE, DESCRIBE, EXECUTE -> isUnitOpen = true;
             case UNSENT -> throw new IllegalArgumentException("This reply belongs to no message");
         }
         output.add(message);
@@ -177,6 +185,11 @@ final class BackendLink {
      */
     boolean hasBackslashEscapes() {
         return hasBackslashEscapes;
+    }
+
+    /** Whether a simple query has dropped the unnamed statement. The client does not know of the node's own queries. */
+    boolean hasDroppedUnnamed() {
+        return hasDroppedUnnamed;
     }
 
     boolean skipsUntilSync() {

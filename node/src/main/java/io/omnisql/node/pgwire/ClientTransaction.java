@@ -4,6 +4,7 @@ import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.gateway.StatementResult;
 import io.omnisql.node.pgprotocol.BackendMessage.TransactionStatus;
 import io.omnisql.node.pgprotocol.SqlState;
+import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.RequestId;
 import io.omnisql.node.transaction.CommitRequest;
 import io.omnisql.node.transaction.LedgerStatement;
@@ -267,7 +268,7 @@ final class ClientTransaction implements TransactionSession {
     /** Takes the transaction out of the session by PREPARE TRANSACTION. Afterwards PostgreSQL cannot refuse its COMMIT. */
     private Future<Prepared> detach(long fence, PrepareCommitResult result) {
         String name = TransactionSession.preparedName(fence);
-        return end("PREPARE TRANSACTION '" + name + "'").map(ended -> {
+        return end(NO_MORE_WRITES + "PREPARE TRANSACTION '" + name + "'").map(ended -> {
             SqlError error = ended.failure();
             isDetached = error == null;
             return error == null ? result.toPrepared(name) : new Prepared.Failed(error);
@@ -286,17 +287,19 @@ final class ClientTransaction implements TransactionSession {
     @Override
     public CompletionStage<Void> commit(LedgerStatement record) {
         return run(() -> {
-            // After an error the answer to COMMIT is ROLLBACK.
-            HiddenCall.sendNext(session.backend(), record.sql(), record.types(), record.values());
-            return HiddenCommit.send(session.backend(), commitSql).compose(answer -> {
-                session.status(answer.status());
-                admitted = null;
-                over();
-                settled(isUnknown);
-                return answer.tag().equals("COMMIT")
-                        ? Future.<Void>succeededFuture()
-                        : Future.failedFuture("COMMIT was answered by " + answer.tag() + " " + answer.failure());
-            });
+            // After an error COMMIT fails too.
+            var _ = HiddenCall.sendNext(session.backend(), record.sql(), record.types(), record.values());
+            String chained = EffectClassifier.chains(commitSql) ? "; SET TRANSACTION READ WRITE" : "";
+            return HiddenCommit.send(session.backend(), NO_MORE_WRITES + commitSql + "\n" + chained)
+                    .compose(answer -> {
+                        session.status(answer.status());
+                        admitted = null;
+                        over();
+                        settled(isUnknown);
+                        return answer.failure() == null
+                                ? Future.<Void>succeededFuture()
+                                : Future.failedFuture("COMMIT failed: " + answer.failure());
+                    });
         });
     }
 

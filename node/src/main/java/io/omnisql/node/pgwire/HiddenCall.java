@@ -9,6 +9,7 @@ import io.omnisql.node.pgprotocol.FrontendMessage.Bind;
 import io.omnisql.node.pgprotocol.FrontendMessage.Close;
 import io.omnisql.node.pgprotocol.FrontendMessage.Execute;
 import io.omnisql.node.pgprotocol.FrontendMessage.Parse;
+import io.omnisql.node.pgprotocol.FrontendMessage.Query;
 import io.omnisql.node.pgprotocol.FrontendMessage.Sync;
 import io.omnisql.node.pgprotocol.FrontendMessage.Target;
 import io.omnisql.node.pgprotocol.Piece;
@@ -122,11 +123,26 @@ final class HiddenCall {
         call.execute(sql, types, values);
     }
 
-    /** Executes another statement in a transaction in which this class has already executed one with parameters. */
-    static void sendNext(BackendLink backend, String sql, List<Integer> types, List<@Nullable String> values) {
+    /** Executes a statement without parameters by one message, and hides the parameters of the transaction's later statements. */
+    static Future<?> sendFirst(BackendLink backend, String sql, Consumer<ByteBuffer> notices) {
+        var call = new HiddenCall(backend, true, notices);
+        String all = sql + ";" + String.join(";", TransactionSession.HIDE_PARAMETERS);
+        backend.send(encoded(new Query(all)), call.new Part(Reply.Kind.QUERY));
+        return call.promise.future();
+    }
+
+    /**
+     * Like {@link #send}, for a transaction in which only the node's statements have run since {@link #sendFirst}. That has dropped the unnamed
+     * statement, so this one can use it and needs no Close messages.
+     */
+    static Future<List<List<String>>> sendNext(
+            BackendLink backend, String sql, List<Integer> types, List<@Nullable String> values) {
         var call = new HiddenCall(backend, true, notice -> {});
-        call.executeOnce(sql, types, texts(values));
+        backend.send(encoded(new Parse("", sql, types)), call.new Part(Reply.Kind.PARSE));
+        backend.send(encoded(new Bind("", "", List.of(), texts(values), List.of())), call.new Part(Reply.Kind.BIND));
+        backend.send(encoded(new Execute("", 0)), call.new Part(Reply.Kind.EXECUTE));
         backend.send(encoded(new Sync()), call.new Part(Reply.Kind.SYNC));
+        return call.promise.future();
     }
 
     private void execute(String sql, List<Integer> types, List<@Nullable String> values) {
@@ -196,7 +212,7 @@ final class HiddenCall {
 
         @Override
         void completed() {
-            if (kind() == Kind.SYNC && !fail()) {
+            if (kind().outlivesErrors() && !fail()) {
                 promise.tryComplete(rows.texts());
             }
         }

@@ -2,7 +2,6 @@ package io.omnisql.node.pgwire;
 
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.pgprotocol.BackendDecoder;
-import io.omnisql.node.pgprotocol.BackendMessage.CommandComplete;
 import io.omnisql.node.pgprotocol.BackendMessage.ErrorResponse;
 import io.omnisql.node.pgprotocol.BackendMessage.ReadyForQuery;
 import io.omnisql.node.pgprotocol.BackendMessage.TransactionStatus;
@@ -29,7 +28,6 @@ final class HiddenCommit extends Reply {
     private static final String NO_SUCH_SAVEPOINT = "3B001";
 
     private final Promise<Ended> promise = Promise.promise();
-    private String tag = "";
     private @Nullable SqlError failure;
     private TransactionStatus status = TransactionStatus.IDLE;
 
@@ -40,10 +38,9 @@ final class HiddenCommit extends Reply {
     /**
      * PostgreSQL's answer.
      *
-     * @param tag the command tag; empty after an error
      * @param failure PostgreSQL's error; null after success
      */
-    record Ended(String tag, @Nullable SqlError failure, TransactionStatus status) {}
+    record Ended(@Nullable SqlError failure, TransactionStatus status) {}
 
     /** Sends the statement at once, together with the buffered messages. Afterwards no failed transaction block is open. */
     static Future<Ended> send(BackendLink backend, String sql) {
@@ -57,8 +54,8 @@ final class HiddenCommit extends Reply {
         return attempts == 0
                 ? Future.failedFuture("ROLLBACK was cancelled again and again")
                 : once(backend, "ROLLBACK")
-                        .compose(next -> leaveFailedBlock(
-                                backend, new Ended(answer.tag, answer.failure, next.status), attempts - 1));
+                        .compose(next ->
+                                leaveFailedBlock(backend, new Ended(answer.failure, next.status), attempts - 1));
     }
 
     /**
@@ -89,12 +86,9 @@ final class HiddenCommit extends Reply {
 
     @Override
     void frame(Piece.Frame frame) {
-        switch (BackendDecoder.UTF_8.decode(frame.type(), frame.body())) {
-            case CommandComplete complete -> tag = complete.tag();
-            case ReadyForQuery ready -> status = ready.status();
-            default -> {
-                // A notice is discarded: the client did not send this statement.
-            }
+        // A notice is discarded: the client did not send this statement.
+        if (frame.type() == 'Z') {
+            status = ((ReadyForQuery) BackendDecoder.UTF_8.decode(frame.type(), frame.body())).status();
         }
     }
 
@@ -110,7 +104,6 @@ final class HiddenCommit extends Reply {
                     fields.message(),
                     fields.byCode().get('D'),
                     fields.byCode().get('H'));
-            tag = "";
         }
     }
 
@@ -121,6 +114,6 @@ final class HiddenCommit extends Reply {
 
     @Override
     void completed() {
-        promise.complete(new Ended(tag, failure, status));
+        promise.complete(new Ended(failure, status));
     }
 }

@@ -215,7 +215,7 @@ final class LeaderQueries {
             unit.commit(open, statement);
         } else if (effect.kind() == StatementEffect.Kind.FINISHES_PREPARED && open == null) {
             unit.executeAlone(() -> leader.commits().finish(statement));
-        } else if (effect.kind() == StatementEffect.Kind.BEGINS || effect.kind() == StatementEffect.Kind.ROLLS_BACK) {
+        } else if (effect.beginsTransaction() || effect.endsTransaction()) {
             control(effect, bytes);
         } else if (open != null && open.admitted() == null && leader.writesInBlock(effect)) {
             admit(open, portal, bytes);
@@ -272,9 +272,16 @@ final class LeaderQueries {
                 });
     }
 
-    /** Executes BEGIN, ROLLBACK, or any statement in a failed block. Later messages wait, because their handling depends on its success. */
+    /**
+     * Executes BEGIN, ROLLBACK, COMMIT outside a block, or any statement in a failed block. Later messages wait, because their handling depends on its success. Only a Sync
+     * follows at once: it waits for all answers itself.
+     */
     private void control(StatementEffect effect, ByteBuffer bytes) {
-        session.hold();
+        boolean holds = !session.isSyncNext();
+        Runnable answered = holds ? session::release : () -> {};
+        if (holds) {
+            session.hold();
+        }
         session.backend()
                 .send(bytes, new RelayedReply(Reply.Kind.EXECUTE, session::reply, unit::failedAtPostgres, () -> {}) {
                     @Override
@@ -288,22 +295,27 @@ final class LeaderQueries {
                         } else if (effect.kind() == StatementEffect.Kind.CONTROLS) {
                             session.status(TransactionStatus.IN_TRANSACTION);
                         }
-                        session.release();
+                        answered.run();
                     }
 
                     @Override
                     void failed(Piece.Frame error) {
                         super.failed(error);
-                        session.release();
+                        answered.run();
                     }
 
                     @Override
                     void skipped() {
-                        session.release();
+                        answered.run();
                     }
                 });
-        session.backend().requestFlush();
-        session.backend().flush();
+        if (holds) {
+            session.backend().requestFlush();
+            session.backend().flush();
+        }
+        if (effect.endsTransaction()) {
+            unit.afterTransactionEnd();
+        }
     }
 
     private void began() {

@@ -102,7 +102,7 @@ final class LeaderUnit {
             promise.complete();
         });
         session.backend().flush();
-        return promise.future();
+        return promise.future().compose(ignored -> session.state().restoreReadOnly(session));
     }
 
     private void sendSync(Runnable next) {
@@ -129,10 +129,17 @@ final class LeaderUnit {
     }
 
     private Future<Void> committed(Future<LeaderCommits.End> commit) {
-        return commit.map(end -> {
+        return commit.compose(end -> {
             isSkipping |= end != LeaderCommits.End.COMMITTED;
-            return null;
+            return session.state().restoreReadOnly(session);
         });
+    }
+
+    /** PostgreSQL itself has got COMMIT or ROLLBACK. Later statements of the unit wait until the session is certainly read-only again. */
+    void afterTransactionEnd() {
+        if (!session.isSyncNext()) {
+            executeAlone(() -> Future.succeededFuture(LeaderCommits.End.COMMITTED));
+        }
     }
 
     /** Notes a statement of the client. Returns whether it is the first one in this unit. */

@@ -1,6 +1,7 @@
 package io.omnisql.node.pgwire;
 
 import io.omnisql.node.changes.Change.SequencePosition;
+import io.omnisql.node.transaction.TransactionSession;
 import io.omnisql.node.transaction.TransactionSession.Prepared;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of the SQL function {@code omnisql.prepare_commit}. It has no rows if the transaction has written nothing. */
 record PrepareCommitResult(List<List<String>> rows) {
-    private static final String CHECK_CONSTRAINTS = "SET CONSTRAINTS ALL IMMEDIATE";
     private static final String PREPARE = "SELECT * FROM omnisql.prepare_commit($1, $2)";
     private static final int BYTEA = 17;
     private static final int INT8 = 20;
@@ -17,8 +17,9 @@ record PrepareCommitResult(List<List<String>> rows) {
     /** Checks deferred constraints and calls the function. Fails with {@link HiddenCall.Failed}. */
     static Future<PrepareCommitResult> ask(PgSession session, byte[] token, long fence) {
         // The client gets the notices of its deferred triggers.
-        Future<?> checked = HiddenCall.send(session.backend(), CHECK_CONSTRAINTS, List.of(), List.of(), session::reply);
-        Future<List<List<String>>> prepared = HiddenCall.send(
+        Future<?> checked =
+                HiddenCall.sendFirst(session.backend(), TransactionSession.CHECK_CONSTRAINTS, session::reply);
+        Future<List<List<String>>> prepared = HiddenCall.sendNext(
                 session.backend(),
                 PREPARE,
                 List.of(BYTEA, INT8),

@@ -118,6 +118,13 @@ final class Prepared {
         return new Parse(name, script.sql(), declaredTypes);
     }
 
+    /** Whether every session prepares the client's own text. */
+    boolean isNeverRewritten() {
+        StatementEffect effect = effect();
+        return effect != null
+                && (effect.kind() == StatementEffect.Kind.READS || effect.kind() == StatementEffect.Kind.WRITES);
+    }
+
     /** Whether a {@link LeaderSession} has prepared it in a form that would let another transaction write without the log. */
     boolean needsLeaderSession() {
         Classified only = script.only();

@@ -86,13 +86,14 @@ final class PreparedStatements {
     }
 
     /**
-     * Prepares a statement in this node's PostgreSQL if so far only the leader has it.
+     * Prepares a statement in this node's PostgreSQL if so far only the leader has it, or if a query of the node has dropped it.
      *
      * @param onError gets PostgreSQL's error, after which it skips the client's next messages
      */
     void bringHere(String name, BackendLink backend, Consumer<Piece.Frame> onError) {
         Prepared known = statement(name);
-        if (known != null && !known.isHere()) {
+        boolean isDropped = known != null && name.isEmpty() && backend.hasDroppedUnnamed() && known.isNeverRewritten();
+        if (known != null && (isDropped || !known.isHere())) {
             known.isHere(true);
             backend.send(
                     known.parse(name),

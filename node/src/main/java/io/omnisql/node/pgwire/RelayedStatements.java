@@ -39,7 +39,7 @@ final class RelayedStatements {
     /** Prepares a statement on the leader if so far only this node has it. After an error the leader skips the client's next messages. */
     void prepare(String name, Consumer<Piece.Frame> onError) {
         Prepared known = names.statement(name);
-        if (known != null && atLeader.add(name)) {
+        if (known != null && (atLeader.add(name) || (name.isEmpty() && leader.hasDroppedUnnamed()))) {
             leader.send(
                     known.parse(name),
                     new RelayedReply(Reply.Kind.PARSE, ignored -> {}, onError, () -> atLeader.remove(name)));

@@ -73,9 +73,15 @@ final class ScriptRun {
     private void step() {
         if (hasFailed || next == steps.size()) {
             end();
-            return;
+        } else {
+            session.state()
+                    .restoreReadOnly(session)
+                    .onSuccess(ignored -> step(steps.get(next)))
+                    .onFailure(session::broken);
         }
-        Step step = steps.get(next);
+    }
+
+    private void step(Step step) {
         SqlError refusal = refusal(step);
         if (refusal != null) {
             fail(refusal);

@@ -131,6 +131,18 @@ final class SessionState {
         mustRestoreReadOnly = true;
     }
 
+    /**
+     * Restores READ ONLY at once if it was switched off. Must follow each end of a transaction after which the client's statements continue without
+     * {@link #refresh}: one that seems to read could otherwise write and commit without the log.
+     */
+    Future<Void> restoreReadOnly(PgSession session) {
+        if (!mustRestoreReadOnly || !session.isIdle() || !session.hasBackend()) {
+            return Future.succeededFuture();
+        }
+        mustRestoreReadOnly = false;
+        return ask(session.backend(), RESTORE_READ_ONLY, ATTEMPTS).mapEmpty();
+    }
+
     /** Whether {@link #refresh} is necessary before the next statement. */
     boolean needsRefresh() {
         return isStale || mustRestoreReadOnly;

@@ -320,8 +320,12 @@ final class Unit {
             next.run();
             return;
         }
+        Runnable synced = () -> session.state()
+                .restoreReadOnly(session)
+                .onSuccess(ignored -> next.run())
+                .onFailure(session::broken);
         session.backend()
-                .send(SYNC.duplicate(), new SyncedReply(session, session::status, this::failedAtPostgres, next));
+                .send(SYNC.duplicate(), new SyncedReply(session, session::status, this::failedAtPostgres, synced));
         session.backend().flush();
     }
 
@@ -350,6 +354,7 @@ final class Unit {
         }
         new CaptureExecution(session, captured)
                 .run()
+                .compose(isWhole -> session.state().restoreReadOnly(session).map(isWhole))
                 .onSuccess(isWhole -> {
                     if (!isWhole) {
                         isSkipping = true;

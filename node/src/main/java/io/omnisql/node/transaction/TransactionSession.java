@@ -19,6 +19,16 @@ public interface TransactionSession {
     List<String> HIDE_PARAMETERS =
             List.of("SET LOCAL log_parameter_max_length_on_error = 0", "SET LOCAL debug_print_plan = off");
 
+    /**
+     * Runs the deferred triggers and checks, so that COMMIT has none left. A trigger can defer further ones, so there is a second pass. The third
+     * one is read-only: it fails if triggers still write.
+     */
+    String CHECK_CONSTRAINTS = "SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS ALL IMMEDIATE; SAVEPOINT omnisql_check;"
+            + " SET TRANSACTION READ ONLY; SET CONSTRAINTS ALL IMMEDIATE; RELEASE omnisql_check";
+
+    /** Precedes COMMIT and PREPARE TRANSACTION. If they still run a client's code, its writes would not be in the log. */
+    String NO_MORE_WRITES = "SET TRANSACTION READ ONLY; ";
+
     /** The limit for a session to commit a decided transaction. After it, the applier starts again. */
     Duration COMMIT_MAX = Duration.ofSeconds(30);
 

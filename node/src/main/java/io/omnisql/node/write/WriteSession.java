@@ -164,7 +164,7 @@ final class WriteSession implements TransactionSession {
             session.execute(String.join(";", HIDE_PARAMETERS));
             session.rows(DdlAnnouncement.SQL, bytea(token), sql);
         }
-        return statements.execute(sql, statement.parameters(), statement.resultFormats(), bytesMax);
+        return statements.execute(sql + part.terminator(), statement.parameters(), statement.resultFormats(), bytesMax);
     }
 
     void rollBack() throws IOException {
@@ -234,14 +234,14 @@ final class WriteSession implements TransactionSession {
             if (ended != null) {
                 return CompletableFuture.completedFuture(new Prepared.Failed(ended));
             }
-            session.execute("SET CONSTRAINTS ALL IMMEDIATE");
+            session.execute(CHECK_CONSTRAINTS);
             session.execute(String.join(";", HIDE_PARAMETERS));
             List<@Nullable String[]> rows =
                     session.rows("SELECT * FROM omnisql.prepare_commit($1, $2)", bytea(token), Long.toString(fence));
             String name = null;
             if (!rows.isEmpty() && "t".equals(rows.getFirst()[6])) {
                 name = TransactionSession.preparedName(fence);
-                session.execute("PREPARE TRANSACTION '" + name + "'");
+                session.execute(NO_MORE_WRITES + "PREPARE TRANSACTION '" + name + "'");
                 isOver = true;
             }
             return CompletableFuture.completedFuture(prepared(rows, name));
@@ -286,7 +286,7 @@ final class WriteSession implements TransactionSession {
         try {
             session.deadline(TransactionSession.COMMIT_MAX);
             session.rows(record.sql(), record.values().toArray(String[]::new));
-            session.execute("COMMIT");
+            session.execute(NO_MORE_WRITES + "COMMIT");
             isOver = true;
             if (isLeft) {
                 session.close();

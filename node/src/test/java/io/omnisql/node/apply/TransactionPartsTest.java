@@ -121,7 +121,8 @@ class TransactionPartsTest {
     }
 
     private long storedParts() throws Exception {
-        return Long.parseLong(node.value("SELECT count(*) FROM omnisql.transaction_parts"));
+        return Long.parseLong(node.value(
+                "SELECT count(DISTINCT (session_high, session_low, sequence, number)) FROM omnisql.transaction_parts"));
     }
 
     private Transaction transaction(long epoch, List<Part> parts) {

@@ -274,28 +274,6 @@ class RoutingIT {
         }
     }
 
-    /** Rule R4. With backslash escapes, PostgreSQL finds a write and a COMMIT in what would otherwise be a literal. */
-    @ParameterizedTest
-    @ValueSource(strings = {"SELECT 1", "BEGIN"})
-    void settingsCannotHideACommitFromTheNode(String start) throws IOException, SQLException {
-        String table = "public.hidden_" + start.length();
-        String change = "SELECT set_config('standard_conforming_strings', 'off', false)";
-        String hidden = "SELECT '\\''; COMMIT; BEGIN READ WRITE; INSERT INTO " + table + " VALUES (1); COMMIT; --'";
-        try (FrameClient client = frames(cluster.awaitLeader())) {
-            client.exchange(new Query("CREATE TABLE " + table + " (id int)"));
-            for (FrontendMessage[] attack : new FrontendMessage[][] {
-                {new Query(change + ";SAVEPOINT s;" + hidden)},
-                {parse("", change), bind(""), EXECUTE, new Query(hidden)}
-            }) {
-                client.exchange(new Query("ROLLBACK"));
-                client.exchange(new Query("RESET standard_conforming_strings"));
-                client.exchange(new Query(start));
-                client.exchange(attack);
-            }
-        }
-        cluster.assertEqualDatabases("SELECT count(*) FROM " + table);
-    }
-
     @Test
     void rulesForStringsOfARoleDoNotApplyToOtherNodes() throws SQLException {
         try (Connection client = cluster.connect(follower(), "leader")) {
@@ -347,6 +325,17 @@ class RoutingIT {
             }
 
             assertThat(TestCluster.query(client, "TABLE public.visit")).containsExactly("1");
+        }
+    }
+
+    @Test
+    void unnamedStatementOutlivesTheCommitOfItsWrite() throws IOException {
+        for (int node : cluster.ids()) {
+            try (FrameClient client = frames(node)) {
+                client.exchange(parse("", "DO 'BEGIN PERFORM txid_current(); END'"), bind(""), EXECUTE, SYNC);
+
+                assertThat(client.exchange(bind(""), EXECUTE, SYNC)).contains("C[DO]");
+            }
         }
     }
 

@@ -37,7 +37,7 @@ class StatementPlanTest {
         assertThat(plan("SELECT ';'; SELECT 2;").statements())
                 .extracting(WriteStatement::sql)
                 .map(String::strip)
-                .containsExactly("SELECT ';'", "SELECT 2");
+                .containsExactly("SELECT ';';", "SELECT 2;");
     }
 
     @Test

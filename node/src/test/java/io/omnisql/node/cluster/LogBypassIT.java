@@ -1,0 +1,150 @@
+package io.omnisql.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.node.pgprotocol.FrontendMessage;
+import io.omnisql.node.pgprotocol.FrontendMessage.Bind;
+import io.omnisql.node.pgprotocol.FrontendMessage.Execute;
+import io.omnisql.node.pgprotocol.FrontendMessage.Flush;
+import io.omnisql.node.pgprotocol.FrontendMessage.Parse;
+import io.omnisql.node.pgprotocol.FrontendMessage.Query;
+import io.omnisql.node.pgprotocol.FrontendMessage.Sync;
+import io.omnisql.node.pgwire.FrameClient;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Attempts to commit a write in one node's PostgreSQL without the log (rule R4). */
+class LogBypassIT {
+    /** With backslash escapes, PostgreSQL finds a write and a COMMIT in what would otherwise be a literal. */
+    private static final String HIDDEN_COMMIT =
+            "SELECT '\\''; COMMIT; BEGIN READ WRITE; INSERT INTO hidden VALUES (1); COMMIT; --'";
+
+    @TempDir
+    static Path folder;
+
+    @AutoClose
+    static TestCluster cluster;
+
+    @BeforeAll
+    static void start() throws IOException, SQLException {
+        cluster = TestCluster.start(folder, 2);
+        try (Connection client = cluster.connect(1, "leader")) {
+            TestCluster.execute(client, "CREATE TABLE countdown (n int)", """
+                    CREATE FUNCTION count_down() RETURNS trigger LANGUAGE plpgsql AS $$
+                    BEGIN
+                        SET CONSTRAINTS ALL DEFERRED;
+                        IF new.n > 0 THEN
+                            EXECUTE format('INSERT INTO %I VALUES ($1)', CASE new.n WHEN 1 THEN 'countdown' ELSE tg_table_name END) USING new.n - 1;
+                        END IF;
+                        RETURN NULL;
+                    END $$""", trigger("countdown"));
+            TestCluster.execute(client, """
+                    CREATE TABLE hidden (n int);
+                    CREATE FUNCTION add() RETURNS void LANGUAGE sql AS 'INSERT INTO hidden VALUES (1)';
+                    CREATE VIEW adding AS SELECT add()::text;
+                    CREATE VIEW writable AS SELECT set_config('default_transaction_read_only', 'off', false);
+                    CREATE VIEW escaping AS SELECT set_config('standard_conforming_strings', 'off', false);
+                    CREATE TABLE other (value text)""");
+        }
+    }
+
+    private static String trigger(String table) {
+        return "CREATE CONSTRAINT TRIGGER again AFTER INSERT ON " + table
+                + " INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION count_down()";
+    }
+
+    /** A deferred trigger can defer further ones. A read-only transaction may write to temporary tables, so their triggers get as far as COMMIT. */
+    @ParameterizedTest
+    @CsvSource({
+        "READ COMMITTED, countdown, 2, , 3",
+        "READ COMMITTED, countdown, 9, 25006, 0",
+        "SERIALIZABLE, countdown, 2, , 3",
+        "SERIALIZABLE, countdown, 9, 25006, 0",
+        "READ COMMITTED, scratch, 9, , 0"
+    })
+    void deferredTriggersDoNotWriteDuringCommit(String isolation, String table, int first, String state, String rows)
+            throws SQLException {
+        try (Connection client = cluster.connect(cluster.awaitLeader(), "leader")) {
+            TestCluster.execute(
+                    client,
+                    "TRUNCATE countdown",
+                    "CREATE TEMP TABLE scratch (n int)",
+                    trigger("scratch"),
+                    "BEGIN ISOLATION LEVEL " + isolation,
+                    "INSERT INTO " + table + " VALUES (" + first + ")");
+
+            assertThat(Outcome.of(client, "COMMIT").state()).isEqualTo(state);
+        }
+        for (int node : cluster.ids()) {
+            try (Connection reader = cluster.connect(node, "linearizable")) {
+                assertThat(TestCluster.query(reader, "SELECT count(*) FROM countdown"))
+                        .as("node " + node)
+                        .containsExactly(rows);
+            }
+        }
+    }
+
+    /** Each part is a statement of a pipeline, a Flush, or a simple query at the end. The views hide from the node what a statement does. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "query BEGIN; TABLE writable; COMMIT; TABLE adding",
+                "query BEGIN; TABLE writable; COMMIT AND CHAIN; ROLLBACK; TABLE adding",
+                "query TABLE writable; TABLE adding; BEGIN",
+                "BEGIN | TABLE writable | COMMIT | TABLE adding",
+                "BEGIN | TABLE writable | COMMIT AND CHAIN | ROLLBACK | TABLE adding",
+                "BEGIN | ROLLBACK | TABLE writable | COMMIT | TABLE adding",
+                "BEGIN | ROLLBACK | TABLE writable | query TABLE adding",
+                "TABLE writable | query TABLE adding",
+                "TABLE writable | INSERT INTO other VALUES ('a') | flush | TABLE adding",
+                "INSERT INTO other TABLE writable | flush | TABLE adding",
+                "TABLE escaping | query " + HIDDEN_COMMIT,
+                "BEGIN | TABLE escaping | query " + HIDDEN_COMMIT,
+                "query BEGIN; TABLE escaping; SAVEPOINT s;" + HIDDEN_COMMIT
+            })
+    void changedSettingsDoNotLetAWriteCommitOnOneNode(String parts) throws IOException, SQLException {
+        for (int node : cluster.ids()) {
+            var address = new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), cluster.node(node).sqlPort());
+            try (FrameClient client =
+                    FrameClient.open(address, "app", TestCluster.PASSWORD, Map.of("database", "omnisql"))) {
+                client.exchange(new Query("TRUNCATE hidden"));
+                List<FrontendMessage> messages = messages(parts);
+                client.exchange(messages.toArray(FrontendMessage[]::new));
+            }
+            cluster.assertEqualDatabases("SELECT count(*) FROM hidden");
+        }
+    }
+
+    private static List<FrontendMessage> messages(String parts) {
+        List<FrontendMessage> messages = new ArrayList<>();
+        for (String part : parts.split(" \\| ", -1)) {
+            if (part.startsWith("query ")) {
+                messages.add(new Query(part.substring("query ".length())));
+                return messages;
+            }
+            messages.addAll(
+                    part.equals("flush")
+                            ? List.of(new Flush())
+                            : List.of(
+                                    new Parse("", part, List.of()),
+                                    new Bind("", "", List.of(), List.of(), List.of()),
+                                    new Execute("", 0)));
+        }
+        messages.add(new Sync());
+        return messages;
+    }
+}
