@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Measures reads by primary key (pgbench's script select-only) at a follower of a local cluster, at each read level, and on a single PostgreSQL.
 # All clients connect by TCP. Prints the same table as writes.sh; the last column is relative to the single PostgreSQL.
+# If PgBouncer is installed, the script also measures it in front of that PostgreSQL: it shows what any process between client and server costs.
 #
 # Environment variables and their defaults:
 #   CONNECTIONS="1 16 64"   numbers of connections to measure
@@ -19,7 +20,9 @@ rival="PostgreSQL, alone"
 port=${BENCH_PORT:-25440}
 work=$(mktemp -d)
 cluster() { "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset 9300 "$@"; }
+bouncer=""
 cleanup() {
+  [ -z "$bouncer" ] || kill "$bouncer" 2>/dev/null || true
   cluster stop >/dev/null 2>&1 || true
   stop_plain_postgresql "$work" >/dev/null 2>&1 || true
   rm -rf "$work"
@@ -47,6 +50,19 @@ export PGPASSWORD
 start_plain_postgresql "$work" "$port" "-c listen_addresses=127.0.0.1"
 plain=postgresql://postgres@127.0.0.1:$port/postgres
 bench -i "$plain"
+if command -v pgbouncer >/dev/null; then
+  cat >"$work/pgbouncer.ini" <<INI
+[databases]
+postgres = host=$work port=$port user=postgres pool_size=100
+[pgbouncer]
+listen_addr = 127.0.0.1
+listen_port = $((port + 1))
+unix_socket_dir =
+auth_type = any
+INI
+  "${as_postgres[@]}" pgbouncer "$work/pgbouncer.ini" 2>"$work/pgbouncer.log" &
+  bouncer=$!
+fi
 # The URI has no password, because all users of the machine can see the arguments of commands. Node 1 leads.
 follower=$(cluster url 2 | sed 's/:[^:@]*@/@/')
 bench -i "$follower"
@@ -61,6 +77,7 @@ for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
       measure "OmniSQL, $level at a follower" "$(at_level "$level")" "$c" "$round"
     done
     measure "$rival" "$plain" "$c" "$round"
+    [ -z "$bouncer" ] || measure PgBouncer "postgresql://postgres@127.0.0.1:$((port + 1))/postgres" "$c" "$round"
   done
 done
 [[ $(cluster status) == *'node 2  follower '* ]] || { echo "reads.sh: node 2 is not a follower" >&2 && exit 1; }

@@ -23,7 +23,7 @@ def main():
     for (name, connections), of_rounds in sorted(rates.items(), key=lambda each: (systems.index(each[0][0]), each[0][1])):
         times = sorted(int(time) for time in (work / f"times-{name}-{connections}").read_text().split())
         others = rates.get((rival, connections), {})
-        ratios = [rate / others[number] for number, rate in of_rounds.items() if name.startswith("OmniSQL") and number in others]
+        ratios = [rate / others[number] for number, rate in of_rounds.items() if not name.startswith("PostgreSQL") and number in others]
         shown = f"{statistics.median(ratios):.2f} ({', '.join(f'{ratio:.2f}' for ratio in ratios)})" if ratios else ""
         rate = statistics.median(of_rounds.values())
         print(f"| {name} | {connections} | {rate:.0f} | {percentile(times, 0.5):.1f} | {percentile(times, 0.99):.1f} | {shown} |")
