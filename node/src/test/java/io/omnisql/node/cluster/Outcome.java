@@ -57,6 +57,8 @@ record Outcome(@Nullable String state, String message, List<String> rows) {
             return succeeded(statement, statement.execute());
         } catch (SQLException e) {
             return failed(e);
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException("The driver failed at " + sql + ": " + e.getMessage(), e);
         }
     }
 

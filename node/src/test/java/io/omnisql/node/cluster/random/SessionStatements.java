@@ -76,7 +76,11 @@ final class SessionStatements {
                 && !sql.startsWith("MERGE")) {
             return steps(schema, "SELECT currval('numbers') IS NULL");
         }
-        return steps(schema, "PREPARE p AS " + sql, "EXECUTE p", "EXECUTE p", "DEALLOCATE p");
+        // The driver remembers that a text returned no rows, and fails if it does later. It does so with any
+        // PostgreSQL.
+        String name = sql.contains("RETURNING") ? "with_rows" : "p";
+        return steps(
+                schema, "PREPARE " + name + " AS " + sql, "EXECUTE " + name, "EXECUTE " + name, "DEALLOCATE " + name);
     }
 
     /** A temporary table with another table's rows. */
