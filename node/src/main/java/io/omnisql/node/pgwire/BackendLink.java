@@ -29,9 +29,6 @@ final class BackendLink {
     private static final String PASSING_TYPES = "Dd";
 
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
-    /** Where the statement's name begins in a Parse message. */
-    private static final int NAME_AT = 5;
-
     private static final byte[] COPY_FAIL = FrontendEncoder.encode(new FrontendMessage.CopyFail(
             "COPY FROM STDIN is not possible in this context: send it as a statement of its own"));
     private static final byte[] FLUSH = FrontendEncoder.encode(new FrontendMessage.Flush());
@@ -48,7 +45,7 @@ final class BackendLink {
     private boolean skipsUntilSync;
     private boolean isUnitOpen;
     private boolean hasBackslashEscapes;
-    private boolean hasDroppedUnnamed;
+    private long unnamedReplacements;
 
     /** Receives the messages that do not answer a request. */
     interface Listener {
@@ -84,12 +81,8 @@ final class BackendLink {
         skipsUntilSync = false;
         switch (reply.kind()) {
             case SYNC -> isUnitOpen = false;
-            case QUERY -> hasDroppedUnnamed = true;
-            case PARSE -> {
-                isUnitOpen = true;
-                hasDroppedUnnamed &= message.get(message.position() + NAME_AT) != 0;
-            }
-            case BIND, CLOSE, DESCRIBE, EXECUTE -> isUnitOpen = true;
+            case QUERY -> unnamedReplaced();
+            case PARSE, BIND, CLOSE, DESCRIBE, EXECUTE -> isUnitOpen = true;
             case UNSENT -> throw new IllegalArgumentException("This reply belongs to no message");
         }
         output.add(message);
@@ -187,9 +180,14 @@ final class BackendLink {
         return hasBackslashEscapes;
     }
 
-    /** Whether a simple query has dropped the unnamed statement. The client does not know of the node's own queries. */
-    boolean hasDroppedUnnamed() {
-        return hasDroppedUnnamed;
+    /** A simple query has dropped the unnamed statement, or the node has prepared one of its own. */
+    void unnamedReplaced() {
+        unnamedReplacements++;
+    }
+
+    /** How often that has happened. The client does not know of the node's own statements. */
+    long unnamedReplacements() {
+        return unnamedReplacements;
     }
 
     boolean skipsUntilSync() {

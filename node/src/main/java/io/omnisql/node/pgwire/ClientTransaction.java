@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * coordinator may call it from any thread.
  */
 final class ClientTransaction implements TransactionSession {
-    private static final String HAS_WRITTEN = "SELECT pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL";
     private static final SqlError WROTE_UNSEEN = SqlError.withHint(
             SqlState.SERIALIZATION_FAILURE,
             "the transaction was rolled back: a query in it wrote, which its text did not show",
@@ -200,16 +199,22 @@ final class ClientTransaction implements TransactionSession {
     }
 
     private Future<Answer> commitHere() {
-        return HiddenQuery.ask(session.backend(), HAS_WRITTEN).compose(rows -> {
-            if (rows.getFirst().getFirst().equals("t")) {
-                session.state().wroteUnseen();
-                return refuse(WROTE_UNSEEN);
-            }
-            return gid == null
-                    ? end(commitSql).map(Answer::of)
-                    : admit(true)
-                            .compose(ignored -> commit(commitSql), failure -> refuse(LeaderSession.refusal(failure)));
-        });
+        return PrepareCommitResult.hasWritten(session)
+                .compose(
+                        this::commitHere,
+                        failure -> failure instanceof HiddenCall.Failed failed
+                                ? end("ROLLBACK").map(new Answer(failed.encoded(), true))
+                                : Future.failedFuture(failure));
+    }
+
+    private Future<Answer> commitHere(boolean hasWritten) {
+        if (hasWritten) {
+            session.state().wroteUnseen();
+            return refuse(WROTE_UNSEEN);
+        }
+        return gid == null
+                ? end(commitSql).map(Answer::of)
+                : admit(true).compose(ignored -> commit(commitSql), failure -> refuse(LeaderSession.refusal(failure)));
     }
 
     private Future<HiddenCommit.Ended> end(String sql) {
@@ -290,7 +295,7 @@ final class ClientTransaction implements TransactionSession {
             // After an error COMMIT fails too.
             var _ = HiddenCall.sendNext(session.backend(), record.sql(), record.types(), record.values());
             String chained = EffectClassifier.chains(commitSql) ? "; SET TRANSACTION READ WRITE" : "";
-            return HiddenCommit.send(session.backend(), NO_MORE_WRITES + commitSql + "\n" + chained)
+            return HiddenCommit.send(session.backend(), NO_MORE_WRITES + commitSql + chained)
                     .compose(answer -> {
                         session.status(answer.status());
                         admitted = null;

@@ -233,7 +233,7 @@ final class ExtendedQueries {
     }
 
     private void parsed(Parse parse, Script script, ByteBuffer bytes) {
-        SqlError refusal = script.refusal();
+        SqlError refusal = script.only() == null ? Script.SEVERAL_IN_PARSE : script.refusal();
         if (refusal != null) {
             unit.fail(refusal);
             return;
@@ -245,10 +245,14 @@ final class ExtendedQueries {
             return;
         }
         String rewritten = LocalText.of(script).sql();
-        ByteBuffer message = rewritten == null
+        if (rewritten != null) {
+            prepared.text(rewritten);
+        }
+        prepared.sentTo(session.backend());
+        String sent = TransactionEnds.textFor(parse.statement(), prepared, prepared.text());
+        ByteBuffer message = sent.equals(parse.sql())
                 ? bytes
-                : ByteBuffer.wrap(
-                        FrontendEncoder.encode(new Parse(parse.statement(), rewritten, parse.parameterTypes())));
+                : ByteBuffer.wrap(FrontendEncoder.encode(new Parse(parse.statement(), sent, parse.parameterTypes())));
         session.router().statementClosed(parse.statement());
         Runnable undo = names.putStatement(parse.statement(), prepared);
         TransactionCoordinator transactions = session.calls().transactions();

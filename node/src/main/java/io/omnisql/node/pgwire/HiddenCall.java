@@ -69,12 +69,6 @@ final class HiddenCall {
             return error;
         }
 
-        /** The same error without the call stack, which would show only functions of the node. */
-        Failed withoutContext() {
-            ErrorFields plain = error.withoutContext();
-            return new Failed(plain, Answers.encoded(new ErrorResponse(plain)));
-        }
-
         /** PostgreSQL's own error message, encoded. */
         byte[] encoded() {
             return encoded;

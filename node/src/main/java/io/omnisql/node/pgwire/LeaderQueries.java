@@ -70,16 +70,29 @@ final class LeaderQueries {
     private void parse(Parse parse, ByteBuffer bytes) {
         session.hold();
         ScriptClassifier.classify(parse.sql(), session)
+                .compose(this::withReportedSettings)
                 .compose(script -> catchUp(script.only()).map(error -> {
-                    if (error == null) {
-                        parsed(parse, script, bytes);
-                    } else {
+                    if (error != null) {
                         unit.fail(error);
+                    } else if (!unit.isSkipping()) {
+                        parsed(parse, script, bytes);
                     }
                     session.release();
                     return null;
                 }))
                 .onFailure(session::broken);
+    }
+
+    /** Other nodes must read the backslashes of a DDL statement as PostgreSQL does here. It reports a change of the rules only after Sync. */
+    private Future<Script> withReportedSettings(Script script) {
+        Classified only = script.only();
+        boolean isUncertain = only != null
+                && only.effect().kind() == StatementEffect.Kind.DDL
+                && only.dependsOnStringRules()
+                && session.backend().isUnitOpen();
+        return isUncertain
+                ? unit.syncHidden().compose(ignored -> ScriptClassifier.classify(script.sql(), session))
+                : Future.succeededFuture(script);
     }
 
     /**
@@ -110,13 +123,14 @@ final class LeaderQueries {
 
     private void parsed(Parse parse, Script script, ByteBuffer bytes) {
         var prepared = new Prepared(script, parse);
-        SqlError noRoom = names.obstacle(parse.statement(), prepared.bytes());
-        if (noRoom != null) {
-            unit.fail(noRoom);
+        SqlError obstacle =
+                script.only() == null ? Script.SEVERAL_IN_PARSE : names.obstacle(parse.statement(), prepared.bytes());
+        if (obstacle != null) {
+            unit.fail(obstacle);
             return;
         }
         StatementEffect effect = prepared.effect();
-        if (effect != null && effect.refusal() != null && session.status() != TransactionStatus.FAILED) {
+        if (effect != null && effect.refusal() != null) {
             unit.fail(SqlError.withHint(
                     effect.refusal().sqlState(),
                     effect.refusal().reason(),
@@ -124,12 +138,15 @@ final class LeaderQueries {
             return;
         }
         String text = effect == null ? parse.sql() : leader.text(effect);
-        boolean isRewritten = !text.equals(parse.sql());
         prepared.text(text);
+        prepared.sentTo(session.backend());
+        String sent = TransactionEnds.textFor(parse.statement(), prepared, text);
         Runnable undo = names.putStatement(parse.statement(), prepared);
         session.backend()
                 .send(
-                        isRewritten ? encoded(new Parse(parse.statement(), text, parse.parameterTypes())) : bytes,
+                        sent.equals(parse.sql())
+                                ? bytes
+                                : encoded(new Parse(parse.statement(), sent, parse.parameterTypes())),
                         unit.relayed(Reply.Kind.PARSE, undo));
     }
 
@@ -197,7 +214,7 @@ final class LeaderQueries {
         Classified statement = portal == null ? null : portal.statement();
         StatementEffect effect = effect(portal);
         if (effect != null && unit.hasFailed() && !isUnreportedCommit(effect)) {
-            control(effect, bytes); // If it succeeds, the next statements of the unit can write again.
+            control(effect, portal, bytes); // If it succeeds, the next statements of the unit can write again.
             return;
         }
         if (portal == null || statement == null || effect == null) {
@@ -216,7 +233,7 @@ final class LeaderQueries {
         } else if (effect.kind() == StatementEffect.Kind.FINISHES_PREPARED && open == null) {
             unit.executeAlone(() -> leader.commits().finish(statement));
         } else if (effect.beginsTransaction() || effect.endsTransaction()) {
-            control(effect, bytes);
+            control(effect, portal, bytes);
         } else if (open != null && open.admitted() == null && leader.writesInBlock(effect)) {
             admit(open, portal, bytes);
         } else {
@@ -276,7 +293,8 @@ final class LeaderQueries {
      * Executes BEGIN, ROLLBACK, COMMIT outside a block, or any statement in a failed block. Later messages wait, because their handling depends on its success. Only a Sync
      * follows at once: it waits for all answers itself.
      */
-    private void control(StatementEffect effect, ByteBuffer bytes) {
+    private void control(StatementEffect effect, @Nullable Portal portal, ByteBuffer execute) {
+        ByteBuffer bytes = TransactionEnds.execute(portal, execute, session.backend(), unit::failedAtPostgres);
         boolean holds = !session.isSyncNext();
         Runnable answered = holds ? session::release : () -> {};
         if (holds) {

@@ -169,6 +169,8 @@ final class LeaderSession {
         session.status(status);
         if (status == TransactionStatus.IDLE) {
             ended();
+        } else if (transaction == null) {
+            begun(false); // Whatever has begun the block, its COMMIT must not pass unchecked.
         }
     }
 

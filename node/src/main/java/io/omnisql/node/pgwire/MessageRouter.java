@@ -8,6 +8,7 @@ import io.omnisql.node.pgprotocol.BackendMessage.TransactionStatus;
 import io.omnisql.node.pgprotocol.Piece;
 import io.omnisql.node.pgprotocol.ProtocolViolation;
 import io.omnisql.node.pgprotocol.SqlState;
+import io.omnisql.node.sql.Literals;
 import io.omnisql.node.sql.ReadOnlyDefault;
 import io.omnisql.node.sql.Tokens;
 import io.omnisql.node.transaction.TransactionCoordinator;
@@ -304,7 +305,9 @@ final class MessageRouter {
             statementClosed(deallocated);
             return;
         }
-        String sql = statement.sql() + statement.statement().terminator();
+        // The session on the leader may get the text while it has other rules for strings.
+        String sql = (SessionTraces.prepares(tokens) ? Literals.withExplicitEscapes(tokens) : statement.sql())
+                + statement.statement().terminator();
         state.ran(sql, tokens);
         if (relay != null && (SessionTraces.prepares(tokens) || ReadOnlyDefault.of(tokens) != null)) {
             relay.statements().executes(tokens);

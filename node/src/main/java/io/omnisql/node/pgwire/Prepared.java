@@ -2,6 +2,7 @@ package io.omnisql.node.pgwire;
 
 import io.omnisql.node.pgprotocol.FrontendMessage.Bind;
 import io.omnisql.node.pgprotocol.FrontendMessage.Parse;
+import io.omnisql.node.sql.Literals;
 import io.omnisql.node.sql.ReplicatedStatement.Parameter;
 import io.omnisql.node.sql.StatementEffect;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class Prepared {
     private boolean givesNoRows;
     private boolean isHere = true;
     private @Nullable String preparedText;
+    private long unnamedReplacements = -1;
 
     Prepared(Script script, Parse parse) {
         this.script = script;
@@ -113,16 +115,37 @@ final class Prepared {
         return isHere;
     }
 
-    /** The message that prepares the statement in another session. */
+    /** The message that prepares the statement in the client's session on the leader. */
     Parse parse(String name) {
-        return new Parse(name, script.sql(), declaredTypes);
+        return new Parse(name, portableText(), declaredTypes);
     }
 
-    /** Whether every session prepares the client's own text. */
-    boolean isNeverRewritten() {
-        StatementEffect effect = effect();
-        return effect != null
-                && (effect.kind() == StatementEffect.Kind.READS || effect.kind() == StatementEffect.Kind.WRITES);
+    /** The message that prepares the statement in this node's PostgreSQL, after the client's own Parse has gone elsewhere or was lost. */
+    Parse parseHere(String name) {
+        Classified only = script.only();
+        if (preparedText == null && only != null) {
+            boolean isControl = only.isTransactionControl() || only.gid() != null;
+            preparedText = isControl ? only.effect().sql() : portableText();
+        }
+        return new Parse(name, TransactionEnds.textFor(name, this, text()), declaredTypes);
+    }
+
+    /** The rules for strings may have changed since the client's Parse. */
+    private String portableText() {
+        Classified only = script.only();
+        return only != null && only.dependsOnStringRules()
+                ? Literals.withExplicitEscapes(only.statement().tokens())
+                : script.sql();
+    }
+
+    /** This node's PostgreSQL gets the statement now. */
+    void sentTo(BackendLink link) {
+        unnamedReplacements = link.unnamedReplacements();
+    }
+
+    /** Whether the node has since dropped or replaced the unnamed statement there. */
+    boolean isLostAt(BackendLink link) {
+        return unnamedReplacements != link.unnamedReplacements();
     }
 
     /** Whether a {@link LeaderSession} has prepared it in a form that would let another transaction write without the log. */
@@ -131,7 +154,9 @@ final class Prepared {
         return preparedText != null
                 && only != null
                 && (only.refusal() != null
-                        || (only.isTransactionControl() && !only.localSql().equals(preparedText)));
+                        || (only.isTransactionControl()
+                                && !only.effect().endsTransaction()
+                                && !only.localSql().equals(preparedText)));
     }
 
     /** The text that PostgreSQL executes. */

@@ -1,9 +1,12 @@
 package io.omnisql.node.pgwire;
 
 import io.omnisql.node.gateway.SqlError;
+import io.omnisql.node.pgprotocol.FrontendMessage.Close;
+import io.omnisql.node.pgprotocol.FrontendMessage.Target;
 import io.omnisql.node.pgprotocol.Piece;
 import io.omnisql.node.pgprotocol.SqlState;
 import io.omnisql.node.sql.Tokens;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -20,6 +23,8 @@ final class PreparedStatements {
             SqlState.OUT_OF_MEMORY,
             "the prepared statements and portals of this session, or of all clients of this node, use all memory that is allowed for them",
             "Close those that are not needed (DEALLOCATE leaves them here), let the driver keep fewer, or use another node.");
+
+    private static final int NAME_BYTES_MAX = 63;
 
     private final ClientBytes.Share share;
     private final Names<Prepared> statements = new Names<>(Prepared::bytes);
@@ -92,11 +97,15 @@ final class PreparedStatements {
      */
     void bringHere(String name, BackendLink backend, Consumer<Piece.Frame> onError) {
         Prepared known = statement(name);
-        boolean isDropped = known != null && name.isEmpty() && backend.hasDroppedUnnamed() && known.isNeverRewritten();
-        if (known != null && (isDropped || !known.isHere())) {
-            known.isHere(true);
+        if (known == null && name.isEmpty()) { // PostgreSQL may have one of the node.
             backend.send(
-                    known.parse(name),
+                    new Close(Target.STATEMENT, name),
+                    new RelayedReply(Reply.Kind.CLOSE, ignored -> {}, onError, () -> {}));
+        } else if (known != null && (!known.isHere() || (name.isEmpty() && known.isLostAt(backend)))) {
+            known.isHere(true);
+            known.sentTo(backend);
+            backend.send(
+                    known.parseHere(name),
                     new RelayedReply(Reply.Kind.PARSE, ignored -> {}, onError, () -> known.isHere(false)));
         }
     }
@@ -116,7 +125,10 @@ final class PreparedStatements {
         if (known != null && !known.isHere()) {
             backend.prepareEmpty(name);
         }
-        var _ = removeStatement(name);
+        // DEALLOCATE may fail or be skipped. PostgreSQL must never have such a statement without the node's knowledge.
+        if (known == null || !known.needsLeaderSession()) {
+            var _ = removeStatement(name);
+        }
     }
 
     /** PostgreSQL may have dropped any statement. */
@@ -134,6 +146,12 @@ final class PreparedStatements {
         share.close();
     }
 
+    /** PostgreSQL compares only the first bytes of a name. They may end within a character, so each one becomes a character here. */
+    private static String significant(String name) {
+        byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+        return new String(bytes, 0, Math.min(bytes.length, NAME_BYTES_MAX), StandardCharsets.ISO_8859_1);
+    }
+
     private final class Names<T> {
         final Map<String, T> byName = new HashMap<>();
         private final ToLongFunction<T> size;
@@ -144,12 +162,12 @@ final class PreparedStatements {
 
         @Nullable
         T get(String name) {
-            return byName.get(name);
+            return byName.get(significant(name));
         }
 
         /** Sets the entry of a name; null removes it. The result restores the previous entry. */
         Runnable set(String name, @Nullable T value) {
-            T before = value == null ? byName.remove(name) : byName.put(name, value);
+            T before = value == null ? byName.remove(significant(name)) : byName.put(significant(name), value);
             if (!name.isEmpty()) {
                 share.add(bytes(value) - bytes(before));
             }

@@ -15,6 +15,7 @@ final class RelayedStatements {
     private final BackendLink here;
     private final BackendLink leader;
     private final Set<String> atLeader = new HashSet<>();
+    private long unnamedReplacements;
 
     RelayedStatements(PreparedStatements names, BackendLink here, BackendLink leader) {
         this.names = names;
@@ -28,6 +29,9 @@ final class RelayedStatements {
         statement.isParsed(true);
         Runnable undo = names.putStatement(name, statement);
         boolean isNew = atLeader.add(name);
+        if (name.isEmpty()) {
+            unnamedReplacements = leader.unnamedReplacements();
+        }
         return () -> {
             undo.run();
             if (isNew || name.isEmpty()) {
@@ -38,8 +42,12 @@ final class RelayedStatements {
 
     /** Prepares a statement on the leader if so far only this node has it. After an error the leader skips the client's next messages. */
     void prepare(String name, Consumer<Piece.Frame> onError) {
+        if (name.isEmpty() && unnamedReplacements != leader.unnamedReplacements()) {
+            unnamedReplacements = leader.unnamedReplacements();
+            atLeader.remove(name); // A query of this node has dropped it there.
+        }
         Prepared known = names.statement(name);
-        if (known != null && (atLeader.add(name) || (name.isEmpty() && leader.hasDroppedUnnamed()))) {
+        if (known != null && atLeader.add(name)) {
             leader.send(
                     known.parse(name),
                     new RelayedReply(Reply.Kind.PARSE, ignored -> {}, onError, () -> atLeader.remove(name)));

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param need what its queries need of the leader because of the objects that they name
  */
 record Script(String sql, List<Classified> statements, Need need) {
+    /** PostgreSQL's own error. The node reports it itself, because with other rules for strings PostgreSQL may see only one statement. */
+    static final SqlError SEVERAL_IN_PARSE =
+            SqlError.of(SqlState.SYNTAX_ERROR, "cannot insert multiple commands into a prepared statement");
+
     private static final int STATEMENT_BYTES = 512;
     private static final int TOKEN_BYTES = 16;
 

@@ -49,7 +49,12 @@ final class SessionTraces {
 
     /** Whether it may change a setting until the end of the transaction. */
     static boolean setsLocally(Tokens tokens) {
-        return (tokens.is(0, "set") && tokens.isAny(1, "local", "transaction", "constraints"))
+        int at = tokens.is(1, "session") ? 2 : 1;
+        String name = tokens.is(0, "set") && at < tokens.size() ? tokens.name(at) : "";
+        // An unreadable name may be transaction_read_only.
+        return name == null
+                || name.toLowerCase(Locale.ROOT).startsWith("transaction")
+                || (tokens.is(0, "set") && tokens.isAny(1, "local", "constraints"))
                 || callsSetConfig(tokens, call -> !hasLastArgument(tokens, call, "false"));
     }
 

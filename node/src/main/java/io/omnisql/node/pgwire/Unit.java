@@ -193,7 +193,9 @@ final class Unit {
         if (!isSyncNext) {
             session.hold();
         }
-        session.backend().send(call.bytes(), new PassedExecute(session, this, call, isSyncNext));
+        ByteBuffer execute =
+                TransactionEnds.execute(call.portal(), call.bytes(), session.backend(), this::failedAtPostgres);
+        session.backend().send(execute, new PassedExecute(session, this, call, isSyncNext));
         if (!isSyncNext) {
             session.backend().requestFlush();
             session.backend().flush();

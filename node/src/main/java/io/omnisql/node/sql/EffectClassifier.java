@@ -11,16 +11,16 @@ public final class EffectClassifier {
     /** Added to a client's BEGIN, because transactions are read-only by default in its session of PostgreSQL. */
     public static final String READ_WRITE = "\n READ WRITE";
 
-    private static final Pattern CHAIN = Pattern.compile("\\band\\s+chain\\b", Pattern.CASE_INSENSITIVE);
+    private static final String AND_CHAIN = " AND CHAIN";
 
     /** It fires no event trigger. */
     private static final Pattern REASSIGN = Pattern.compile("\\breassign\\s+owned\\s+by\\b", Pattern.CASE_INSENSITIVE);
 
     private EffectClassifier() {}
 
-    /** Whether a COMMIT or ROLLBACK begins another transaction. */
+    /** Whether the text of an effect is a COMMIT or ROLLBACK that begins another transaction. */
     public static boolean chains(String end) {
-        return CHAIN.matcher(end).find();
+        return end.endsWith(AND_CHAIN);
     }
 
     /** The effect of one statement. */
@@ -42,9 +42,8 @@ public final class EffectClassifier {
         return switch (first) {
             case "select", "values", "table", "with", "declare" -> query(tokens);
             case "begin", "start" -> begin(tokens);
-            case "commit", "end" ->
-                tokens.is(1, "prepared") ? twoPhase(tokens) : StatementEffect.of(Kind.COMMITS, tokens);
-            case "abort" -> StatementEffect.of(Kind.ROLLS_BACK, tokens);
+            case "commit", "end" -> tokens.is(1, "prepared") ? twoPhase(tokens) : end(Kind.COMMITS, "COMMIT", tokens);
+            case "abort" -> end(Kind.ROLLS_BACK, "ROLLBACK", tokens);
             case "rollback" -> rollback(tokens);
             case "savepoint", "release" -> StatementEffect.of(Kind.CONTROLS, tokens);
             case "set", "reset" -> set(tokens);
@@ -80,7 +79,21 @@ public final class EffectClassifier {
         if (tokens.is(1, "prepared")) {
             return twoPhase(tokens);
         }
-        return StatementEffect.of(tokens.find(1, "to") > 0 ? Kind.CONTROLS : Kind.ROLLS_BACK, tokens);
+        return tokens.find(1, "to") > 0
+                ? StatementEffect.of(Kind.CONTROLS, tokens)
+                : end(Kind.ROLLS_BACK, "ROLLBACK", tokens);
+    }
+
+    /** Checks the syntax and returns a fixed text, because PostgreSQL gets a COMMIT only after the log has decided. */
+    private static StatementEffect end(Kind kind, String verb, Tokens tokens) {
+        int at = tokens.isAny(1, "work", "transaction") ? 2 : 1;
+        boolean chains = tokens.are(at, "and", "chain");
+        at += chains ? 2 : tokens.are(at, "and", "no", "chain") ? 3 : 0;
+        if (at < tokens.size() || tokens.unterminated()) {
+            String hint = "Write " + verb + ", or " + verb + AND_CHAIN + ".";
+            return StatementEffect.refused(new Refused("42601", "syntax error after " + verb, hint), tokens);
+        }
+        return new StatementEffect(kind, chains ? verb + AND_CHAIN : verb, null);
     }
 
     /** The node executes these statements itself. Where they must fail, PostgreSQL gets a text with the same answer, and never the client's name. */

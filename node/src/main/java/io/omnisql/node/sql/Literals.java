@@ -31,6 +31,24 @@ public final class Literals {
         return value.indexOf('\\') < 0 ? "'" + doubled + "'" : " E'" + doubled.replace("\\", "\\\\") + "'";
     }
 
+    /** The text with E before each literal whose backslashes depend on {@code standard_conforming_strings}, so that they no longer do. */
+    public static String withExplicitEscapes(Tokens tokens) {
+        var sql = new StringBuilder();
+        int copied = 0;
+        for (int i = 0; i < tokens.size(); i++) {
+            boolean isStandard = tokens.kind(i) == TokenKind.STRING;
+            String text = isStandard || tokens.kind(i) == TokenKind.ESCAPE_STRING ? tokens.text(i) : "";
+            if (text.indexOf('\\') >= 0 && Character.toLowerCase(text.charAt(0)) != 'e') {
+                String quoted = text.substring(text.indexOf('\''));
+                sql.append(tokens.sql(), copied, tokens.start(i))
+                        .append(text.charAt(0) == '\'' ? " E" : " NCHAR E")
+                        .append(isStandard ? quoted.replace("\\", "\\\\") : quoted);
+                copied = tokens.end(i);
+            }
+        }
+        return sql.append(tokens.sql(), copied, tokens.sql().length()).toString();
+    }
+
     private static @Nullable String betweenTags(String text) {
         int tag = text.indexOf('$', 1) + 1;
         return text.length() >= 2 * tag && tag > 0 ? text.substring(tag, text.length() - tag) : null;

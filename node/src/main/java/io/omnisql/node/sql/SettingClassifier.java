@@ -21,7 +21,7 @@ final class SettingClassifier {
         if (first.equals("set") && (isLocal || (tokens.is(1, "session") && !tokens.is(2, "authorization")))) {
             name = 2;
         }
-        if (tokens.is(1, "transaction")) {
+        if (tokens.is(name, "transaction")) {
             // SHOW TRANSACTION ISOLATION LEVEL reads; SET TRANSACTION sets.
             return first.equals("set")
                     ? TransactionClassifier.settings(tokens, Act.SET_TRANSACTION)
@@ -86,7 +86,10 @@ final class SettingClassifier {
         }
         String setting = tokens.name(name);
         if (setting == null) {
-            return new Session(true);
+            return tokens.kind(name) == TokenKind.UNICODE_NAME
+                    ? Refused.unsupported(
+                            "the name of a setting cannot have the form U&\"...\"", "Write it without U&.")
+                    : new Session(true);
         }
         boolean assigned = tokens.is(name + 1, "to") || tokens.isSymbol(name + 1, "=");
         Refused refused =

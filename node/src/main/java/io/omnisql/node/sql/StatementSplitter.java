@@ -16,7 +16,8 @@ public final class StatementSplitter {
     private int first;
     private int textStart;
     private int parentheses;
-    private int bodies;
+    /** The first token in the open function body; -1 outside one. */
+    private int body = -1;
 
     private StatementSplitter(Tokens tokens) {
         this.tokens = tokens;
@@ -45,12 +46,11 @@ public final class StatementSplitter {
 
     private List<SqlStatement> split() {
         for (int i = 0; i < tokens.size(); i++) {
-            if (tokens.isSymbol(i, ";") && parentheses <= 0 && bodies <= 0) {
+            if (tokens.isSymbol(i, ";") && parentheses <= 0 && body < 0) {
                 take(i, tokens.start(i));
                 first = i + 1;
                 textStart = tokens.end(i);
                 parentheses = 0;
-                bodies = 0;
             } else {
                 follow(i);
             }
@@ -66,12 +66,10 @@ public final class StatementSplitter {
             parentheses++;
         } else if (tokens.isSymbol(i, ")")) {
             parentheses--;
-        } else if (tokens.are(i, "begin", "atomic") && isRoutine()) {
-            bodies++;
-        } else if (bodies > 0 && tokens.is(i, "case")) {
-            bodies++;
-        } else if (bodies > 0 && tokens.is(i, "end")) {
-            bodies--;
+        } else if (body < 0 && parentheses == 0 && tokens.are(i, "begin", "atomic") && isRoutine()) {
+            body = i + 2;
+        } else if (tokens.is(i, "end") && (i == body || tokens.isSymbol(i - 1, ";"))) {
+            body = -1; // Anywhere else the word ends a CASE, or is a label.
         }
     }
 

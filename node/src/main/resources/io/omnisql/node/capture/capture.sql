@@ -176,6 +176,24 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION omnisql.check_emptied_tables FROM PUBLIC;
 
+-- Fails with 25001 after a savepoint. COMMIT would release the savepoint, and with it end the read-only mode that the node has set, before it runs
+-- cursors and triggers. No other function shows a savepoint without a write.
+CREATE OR REPLACE FUNCTION omnisql.require_no_savepoint() RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM pg_export_snapshot();
+END $$;
+
+-- The node calls this before COMMIT of a transaction whose statements seemed to read only. Returns whether one has written after all.
+CREATE OR REPLACE FUNCTION omnisql.has_written() RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF EXISTS (SELECT FROM pg_cursors c WHERE c.is_holdable AND c.creation_time >= transaction_timestamp()) THEN
+        PERFORM omnisql.require_no_savepoint(), set_config('transaction_read_only', 'on', true); -- As in prepare_commit.
+    END IF;
+    RETURN pg_current_xact_id_if_assigned() IS NOT NULL;
+END $$;
+
 -- The node calls this as the last statement before COMMIT, after SET CONSTRAINTS ALL IMMEDIATE. No row: the transaction wrote nothing and
 -- may commit at once. Otherwise the fence is written, no timeout can end the transaction any more, and there is one row for each sequence
 -- that moved, or one without a sequence. "version" orders the positions of a sequence: it is read after the fence was written and before
@@ -202,6 +220,9 @@ BEGIN
     INTO is_node, has_cursor, has_sequence, may_change_catalogs;
     IF NOT is_node THEN
         RAISE EXCEPTION 'only the node may call prepare_commit' USING ERRCODE = '42501';
+    END IF;
+    IF has_cursor THEN
+        PERFORM omnisql.require_no_savepoint();
     END IF;
     IF pg_current_xact_id_if_assigned() IS NULL AND NOT (has_sequence AND EXISTS (
             -- nextval and setval lock the sequence until the transaction ends.
@@ -233,6 +254,14 @@ BEGIN
             set_config('transaction_timeout', '0', true), set_config('idle_in_transaction_session_timeout', '0', true);
     INSERT INTO omnisql.fences VALUES (fence);
     xid := pg_current_xact_id()::text::bigint & 4294967295;
+    -- Triggers of temporary tables can be deferred again and again, also in read-only mode. See require_no_savepoint, which would prevent PREPARE.
+    IF pg_my_temp_schema() <> 0 THEN
+        IF EXISTS (SELECT FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid
+                   WHERE t.tgdeferrable AND NOT t.tgisinternal AND c.relnamespace = pg_my_temp_schema())
+           AND EXISTS (SELECT FROM omnisql.fences f WHERE f.fence = prepare_commit.fence AND f.xmin::text <> xid::text) THEN
+            RAISE EXCEPTION 'a savepoint is open' USING ERRCODE = '25001';
+        END IF;
+    END IF;
     version := pg_current_wal_insert_lsn() - '0/0';
     is_serializable := current_setting('transaction_isolation') = 'serializable';
     IF has_sequence THEN

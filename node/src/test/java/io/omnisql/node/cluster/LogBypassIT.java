@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,13 @@ class LogBypassIT {
     /** With backslash escapes, PostgreSQL finds a write and a COMMIT in what would otherwise be a literal. */
     private static final String HIDDEN_COMMIT =
             "SELECT '\\''; COMMIT; BEGIN READ WRITE; INSERT INTO hidden VALUES (1); COMMIT; --'";
+
+    private static final String ENDLESS_TRIGGER =
+            "CREATE TEMP TABLE again (n int); CREATE CONSTRAINT TRIGGER again AFTER INSERT ON again"
+                    + " INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION count_down()";
+
+    /** PostgreSQL ignores all bytes after these 63. */
+    private static final String LONG_NAME = "name_56789_123456789_123456789_123456789_123456789_123456789_12";
 
     @TempDir
     static Path folder;
@@ -57,6 +65,7 @@ class LogBypassIT {
                     CREATE VIEW adding AS SELECT add()::text;
                     CREATE VIEW writable AS SELECT set_config('default_transaction_read_only', 'off', false);
                     CREATE VIEW escaping AS SELECT set_config('standard_conforming_strings', 'off', false);
+                    CREATE DOMAIN atomic AS int;
                     CREATE TABLE other (value text)""");
         }
     }
@@ -97,7 +106,7 @@ class LogBypassIT {
         }
     }
 
-    /** Each part is a statement of a pipeline, a Flush, or a simple query at the end. The views hide from the node what a statement does. */
+    /** Each part is a statement of a pipeline, a Flush, the Parse or execution of a named statement, or a simple query at the end. The views hide from the node what a statement does. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -111,40 +120,94 @@ class LogBypassIT {
                 "TABLE writable | query TABLE adding",
                 "TABLE writable | INSERT INTO other VALUES ('a') | flush | TABLE adding",
                 "INSERT INTO other TABLE writable | flush | TABLE adding",
+                "query BEGIN; DECLARE c CURSOR WITH HOLD FOR TABLE adding; COMMIT",
+                "query BEGIN; SAVEPOINT s; DECLARE c CURSOR WITH HOLD FOR TABLE adding; COMMIT",
+                "query BEGIN; SAVEPOINT s; DECLARE c CURSOR WITH HOLD FOR SELECT add()::text; COMMIT",
+                "query BEGIN; " + ENDLESS_TRIGGER + "; SAVEPOINT s; INSERT INTO again VALUES (9); COMMIT",
+                "SET transaction_read_only = off | TABLE adding",
+                "SET U&\"transaction_read_only\" = off | TABLE adding",
+                "SET SESSION TRANSACTION READ WRITE | TABLE adding",
+                "query SET LOCAL TRANSACTION READ WRITE; TABLE adding",
+                "parse c COMMIT | BEGIN | INSERT INTO hidden VALUES (1) | EXECUTE c",
+                "parse c COMMIT | BEGIN | INSERT INTO hidden VALUES (1) | DO 'BEGIN EXECUTE ''EXECUTE c''; END'",
+                "parse " + LONG_NAME + "a COMMIT | BEGIN | INSERT INTO hidden VALUES (1) | bind " + LONG_NAME + "b",
+                "BEGIN | ROLLBACK AND/**/CHAIN | INSERT INTO hidden VALUES (1) | COMMIT",
+                "query CREATE FUNCTION pg_temp.f(begin atomic) RETURNS int RETURN 1; INSERT INTO hidden VALUES (1); COMMIT",
+                "query CREATE FUNCTION pg_temp.f() RETURNS int BEGIN ATOMIC SELECT 1 AS case; END; INSERT INTO hidden VALUES (1); COMMIT",
                 "TABLE escaping | query " + HIDDEN_COMMIT,
                 "BEGIN | TABLE escaping | query " + HIDDEN_COMMIT,
                 "query BEGIN; TABLE escaping; SAVEPOINT s;" + HIDDEN_COMMIT
             })
     void changedSettingsDoNotLetAWriteCommitOnOneNode(String parts) throws IOException, SQLException {
         for (int node : cluster.ids()) {
-            var address = new InetSocketAddress(
-                    InetAddress.getLoopbackAddress(), cluster.node(node).sqlPort());
-            try (FrameClient client =
-                    FrameClient.open(address, "app", TestCluster.PASSWORD, Map.of("database", "omnisql"))) {
+            try (FrameClient client = frames(node)) {
                 client.exchange(new Query("TRUNCATE hidden"));
                 List<FrontendMessage> messages = messages(parts);
                 client.exchange(messages.toArray(FrontendMessage[]::new));
             }
-            cluster.assertEqualDatabases("SELECT count(*) FROM hidden");
+            cluster.assertEqualDatabases("SELECT count(*) FROM hidden", "SELECT count(*) FROM countdown");
         }
     }
 
     private static List<FrontendMessage> messages(String parts) {
         List<FrontendMessage> messages = new ArrayList<>();
         for (String part : parts.split(" \\| ", -1)) {
-            if (part.startsWith("query ")) {
-                messages.add(new Query(part.substring("query ".length())));
-                return messages;
-            }
+            String[] words = part.split(" ", 3);
             messages.addAll(
-                    part.equals("flush")
-                            ? List.of(new Flush())
-                            : List.of(
-                                    new Parse("", part, List.of()),
-                                    new Bind("", "", List.of(), List.of(), List.of()),
-                                    new Execute("", 0)));
+                    switch (words[0]) {
+                        case "query" -> List.of(new Query(part.substring("query ".length())));
+                        case "flush" -> List.of(new Flush());
+                        case "parse" -> List.of(new Parse(words[1], words[2], List.of()));
+                        case "bind" -> List.of(bind(words[1]), new Execute("", 0));
+                        default -> List.of(new Parse("", part, List.of()), bind(""), new Execute("", 0));
+                    });
         }
-        messages.add(new Sync());
+        if (!(messages.getLast() instanceof Query)) {
+            messages.add(new Sync());
+        }
         return messages;
+    }
+
+    private static Bind bind(String statement) {
+        return new Bind("", statement, List.of(), List.of(), List.of());
+    }
+
+    private static FrameClient frames(int node) throws IOException {
+        var address = new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), cluster.node(node).sqlPort());
+        return FrameClient.open(address, "app", TestCluster.PASSWORD, Map.of("database", "omnisql"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "BEGIN, COMMIT, COMMIT",
+        "BEGIN READ ONLY, END, COMMIT",
+        "BEGIN, ABORT, ROLLBACK",
+        "SELECT 1, COMMIT, COMMIT"
+    })
+    void namedStatementsStillEndTransactions(String start, String end, String tag) throws IOException {
+        for (int node : cluster.ids()) {
+            try (FrameClient client = frames(node)) {
+                client.exchange(new Query("SET omnisql.read_level = 'local'"));
+                client.exchange(new Parse("end", end, List.of()), new Sync());
+                for (int i = 0; i < 2; i++) {
+                    client.exchange(new Query(start));
+
+                    assertThat(client.exchange(bind("end"), new Execute("", 0), new Sync()))
+                            .endsWith("C[" + tag + "] Z[IDLE]");
+                }
+            }
+        }
+    }
+
+    @Test
+    void literalOfAPreparedStatementStaysALiteralOnTheLeader() throws IOException {
+        try (FrameClient client = frames(cluster.awaitLeader() % 2 + 1)) {
+            client.exchange(new Query("SET standard_conforming_strings = off"));
+            client.exchange(new Query("PREPARE p AS SELECT 'x\\'; DROP TABLE other; --'"));
+            client.exchange(new Query("BEGIN"));
+
+            assertThat(client.exchange(new Query("EXECUTE p"))).contains("D[x'; DROP TABLE other; --]");
+        }
     }
 }

@@ -264,13 +264,16 @@ class RoutingIT {
     @ParameterizedTest
     @ValueSource(strings = {"BEGIN", "SET TRANSACTION READ WRITE", "SET transaction_read_only = off"})
     void statementOfAnEarlierTransactionDoesNotMakeALocalOneWritable(String sql) throws IOException {
-        try (FrameClient client = frames(cluster.awaitLeader())) {
-            exchange(client, true, parse("s", sql), SYNC);
-            client.exchange(new Query("SET omnisql.read_level = 'local'"));
-            client.exchange(new Query("BEGIN READ ONLY"));
-            client.exchange(bind("s"), EXECUTE, SYNC);
+        for (int node : cluster.ids()) {
+            try (FrameClient client = frames(node)) {
+                exchange(client, true, parse("s", sql), SYNC);
+                client.exchange(new Query("SET omnisql.read_level = 'local'"));
+                client.exchange(new Query("BEGIN READ ONLY"));
+                client.exchange(bind("s"), EXECUTE, SYNC);
 
-            assertThat(client.exchange(new Query("SHOW transaction_read_only"))).doesNotContain("D[off]");
+                assertThat(client.exchange(new Query("SHOW transaction_read_only")))
+                        .doesNotContain("D[off]");
+            }
         }
     }
 

@@ -1,0 +1,55 @@
+package io.omnisql.node.pgwire;
+
+import io.omnisql.node.pgprotocol.FrontendEncoder;
+import io.omnisql.node.pgprotocol.FrontendMessage;
+import io.omnisql.node.pgprotocol.FrontendMessage.Bind;
+import io.omnisql.node.pgprotocol.FrontendMessage.Execute;
+import io.omnisql.node.pgprotocol.FrontendMessage.Parse;
+import io.omnisql.node.pgprotocol.Piece;
+import io.omnisql.node.sql.StatementEffect;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps COMMIT and ROLLBACK out of PostgreSQL's named statements. The SQL command EXECUTE can run any of these, also within a function, so the node
+ * would not see the end of the transaction. PostgreSQL gets a placeholder at Parse, and the real statement only for the client's Execute.
+ */
+final class TransactionEnds {
+    private static final String PORTAL = "omnisql.end";
+
+    private TransactionEnds() {}
+
+    /** The text to prepare under a name. Like COMMIT, the placeholder can be parsed and bound in a failed transaction. */
+    static String textFor(String name, Prepared statement, String text) {
+        return isReplaced(name, statement) ? SimpleQueries.FAILING : text;
+    }
+
+    private static boolean isReplaced(String name, @Nullable Prepared statement) {
+        StatementEffect effect = statement == null ? null : statement.effect();
+        return !name.isEmpty() && effect != null && effect.endsTransaction();
+    }
+
+    /**
+     * Returns the message to send for the client's Execute. For a placeholder, this first binds the real statement.
+     *
+     * @param onError gets PostgreSQL's error, after which it skips the Execute
+     */
+    static ByteBuffer execute(
+            @Nullable Portal portal, ByteBuffer execute, BackendLink backend, Consumer<Piece.Frame> onError) {
+        Classified statement = portal == null ? null : portal.statement();
+        if (portal == null || statement == null || !isReplaced(portal.bind().statement(), portal.prepared())) {
+            return execute;
+        }
+        send(new Parse("", statement.effect().sql(), List.of()), Reply.Kind.PARSE, backend, onError);
+        send(new Bind(PORTAL, "", List.of(), List.of(), List.of()), Reply.Kind.BIND, backend, onError);
+        backend.unnamedReplaced();
+        return ByteBuffer.wrap(FrontendEncoder.encode(new Execute(PORTAL, 0)));
+    }
+
+    private static void send(
+            FrontendMessage message, Reply.Kind kind, BackendLink backend, Consumer<Piece.Frame> onError) {
+        backend.send(message, new RelayedReply(kind, ignored -> {}, onError, () -> {}));
+    }
+}
