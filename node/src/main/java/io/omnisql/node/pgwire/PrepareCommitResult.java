@@ -17,7 +17,7 @@ record PrepareCommitResult(List<List<String>> rows) {
     private static final ErrorFields OPEN_SAVEPOINT = ErrorFields.error(
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "cannot commit within a savepoint after DECLARE WITH HOLD, or with a deferrable trigger on a temporary table")
-            .withHint("Release all savepoints before COMMIT.");
+            .withHint("Release all savepoints before COMMIT. With JDBC's autosave, set cleanupSavepoints=true.");
     private static final int BYTEA = 17;
     private static final int INT8 = 20;
 

@@ -126,7 +126,8 @@ final class PreparedStatements {
             backend.prepareEmpty(name);
         }
         // DEALLOCATE may fail or be skipped. PostgreSQL must never have such a statement without the node's knowledge.
-        if (known == null || !known.needsLeaderSession()) {
+        Classified only = known == null ? null : known.statement();
+        if (known == null || only == null || !(only.isTransactionControl() || known.needsLeaderSession())) {
             var _ = removeStatement(name);
         }
     }

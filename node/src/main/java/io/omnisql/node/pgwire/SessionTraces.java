@@ -4,12 +4,16 @@ import io.omnisql.node.sql.EffectClassifier;
 import io.omnisql.node.sql.Literals;
 import io.omnisql.node.sql.Tokens;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.IntPredicate;
 
 /** Detects from its text whether a statement may leave state in the session that another session does not have. */
 final class SessionTraces {
     /** Longer calls are not read to their end, because nested ones would take quadratic time. */
     private static final int CALL_TOKENS_MAX = 100;
+
+    private static final Set<String> OF_TRANSACTION =
+            Set.of("transaction", "transaction_read_only", "transaction_isolation", "transaction_deferrable");
 
     private SessionTraces() {}
 
@@ -53,7 +57,7 @@ final class SessionTraces {
         String name = tokens.is(0, "set") && at < tokens.size() ? tokens.name(at) : "";
         // An unreadable name may be transaction_read_only.
         return name == null
-                || name.toLowerCase(Locale.ROOT).startsWith("transaction")
+                || OF_TRANSACTION.contains(name.toLowerCase(Locale.ROOT))
                 || (tokens.is(0, "set") && tokens.isAny(1, "local", "constraints"))
                 || callsSetConfig(tokens, call -> !hasLastArgument(tokens, call, "false"));
     }

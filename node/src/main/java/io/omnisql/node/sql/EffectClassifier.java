@@ -186,7 +186,7 @@ public final class EffectClassifier {
     }
 
     private static StatementEffect explain(Tokens tokens) {
-        boolean executes = tokens.find(1, "analyze") > 0 || tokens.find(1, "analyse") > 0;
+        boolean executes = StatementClassifier.explainExecutes(tokens);
         int create = tokens.find(1, "create");
         if (executes && create > 0 && !tokens.isAny(create + 1, "temp", "temporary")) {
             return StatementEffect.refused(StatementClassifier.EXPLAIN_CREATES, tokens);

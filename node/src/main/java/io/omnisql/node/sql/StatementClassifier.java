@@ -8,6 +8,7 @@ import io.omnisql.node.sql.Classification.TransactionControl.Act;
 import io.omnisql.node.sql.Classification.Transactional;
 import io.omnisql.node.sql.Classification.Write;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
  * Decides from a statement's text where it is executed. Wrong guesses are safe: PostgreSQL refuses writes in a statement that was
@@ -66,16 +67,18 @@ public final class StatementClassifier {
     static final Refused EXPLAIN_CREATES =
             Refused.unsupported("EXPLAIN ANALYZE cannot execute CREATE TABLE AS", "Execute the statement itself.");
 
+    /** Whether an EXPLAIN may execute its statement. An option in quotes may be ANALYZE. */
+    static boolean explainExecutes(Tokens tokens) {
+        int optionsEnd = tokens.isSymbol(1, "(") ? tokens.closing(1) : 2;
+        return IntStream.range(1, optionsEnd)
+                .anyMatch(i -> tokens.isAny(i, "analyze", "analyse")
+                        || tokens.kind(i) == TokenKind.QUOTED_NAME
+                        || tokens.kind(i) == TokenKind.UNICODE_NAME);
+    }
+
     private static Classification explain(Tokens tokens) {
-        int i = 1;
-        if (tokens.isSymbol(i, "(")) {
-            i = tokens.closing(i) + 1;
-        }
-        while (tokens.isAny(i, "analyze", "analyse", "verbose")) {
-            i++;
-        }
-        int analyze = tokens.find(1, "analyze") > 0 ? tokens.find(1, "analyze") : tokens.find(1, "analyse");
-        if (analyze > 0 && analyze < i && tokens.is(i, "create")) {
+        boolean mayCreate = tokens.find(1, "create") > 0 || QueryClassifier.selectInto(tokens) > 0;
+        if (explainExecutes(tokens) && mayCreate) {
             return EXPLAIN_CREATES; // PostgreSQL would create the table even in a read-only transaction.
         }
         Refused refused = QueryClassifier.refusal(tokens);

@@ -210,6 +210,8 @@ DECLARE
     -- Perhaps only by an earlier transaction of the session's last second: the counters are that old.
     has_sequence boolean;
     may_change_catalogs boolean;
+    -- It can be deferred again and again, also in read-only mode. The checks of foreign keys call no client's code.
+    has_temporary_trigger boolean := false;
 BEGIN
     SELECT EXISTS (SELECT FROM omnisql.capture_token t WHERE t.hash = sha256(token)),
            EXISTS (SELECT FROM pg_cursors c WHERE c.is_holdable AND c.creation_time >= transaction_timestamp()),
@@ -237,12 +239,20 @@ BEGIN
     IF may_change_catalogs THEN
         PERFORM omnisql.check_catalog_changes();
     END IF;
+    IF pg_my_temp_schema() <> 0 THEN
+        has_temporary_trigger := EXISTS (
+            SELECT FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid
+            WHERE t.tgdeferrable AND (NOT t.tgisinternal OR t.tgconstrrelid = 0) AND c.relnamespace = pg_my_temp_schema());
+    END IF;
     -- A read-only transaction may have an id, for example from txid_current(). If it has written before it became read-only, it has locks.
     IF current_setting('transaction_read_only') = 'on' THEN
         PERFORM FROM pg_locks l LEFT JOIN pg_class c ON c.oid = l.relation
         WHERE l.pid = pg_backend_pid() AND l.locktype = 'relation' AND l.mode NOT IN ('AccessShareLock', 'RowShareLock')
           AND (c.relpersistence = 't' OR c.relkind = 'S') IS NOT TRUE;
         IF NOT FOUND THEN
+            IF has_temporary_trigger THEN
+                PERFORM omnisql.require_no_savepoint();
+            END IF;
             RETURN;
         END IF;
     END IF;
@@ -254,11 +264,8 @@ BEGIN
             set_config('transaction_timeout', '0', true), set_config('idle_in_transaction_session_timeout', '0', true);
     INSERT INTO omnisql.fences VALUES (fence);
     xid := pg_current_xact_id()::text::bigint & 4294967295;
-    -- Triggers of temporary tables can be deferred again and again, also in read-only mode. See require_no_savepoint, which would prevent PREPARE.
-    IF pg_my_temp_schema() <> 0 THEN
-        IF EXISTS (SELECT FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid
-                   WHERE t.tgdeferrable AND NOT t.tgisinternal AND c.relnamespace = pg_my_temp_schema())
-           AND EXISTS (SELECT FROM omnisql.fences f WHERE f.fence = prepare_commit.fence AND f.xmin::text <> xid::text) THEN
+    IF has_temporary_trigger THEN -- Like require_no_savepoint, which would prevent PREPARE TRANSACTION.
+        IF EXISTS (SELECT FROM omnisql.fences f WHERE f.fence = prepare_commit.fence AND f.xmin::text <> xid::text) THEN
             RAISE EXCEPTION 'a savepoint is open' USING ERRCODE = '25001';
         END IF;
     END IF;

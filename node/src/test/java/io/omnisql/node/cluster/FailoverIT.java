@@ -258,7 +258,8 @@ class FailoverIT {
             cluster.node(leader).pause();
             try {
                 statement.execute("INSERT INTO item (id) VALUES (1)");
-                assertThat(TestCluster.query(connection, "SELECT id FROM item")).containsExactly("0", "1");
+                assertThat(TestCluster.query(connection, "SELECT id FROM item ORDER BY id"))
+                        .containsExactly("0", "1");
             } finally {
                 cluster.node(leader).resume();
             }

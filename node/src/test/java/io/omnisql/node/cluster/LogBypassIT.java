@@ -124,6 +124,10 @@ class LogBypassIT {
                 "query BEGIN; SAVEPOINT s; DECLARE c CURSOR WITH HOLD FOR TABLE adding; COMMIT",
                 "query BEGIN; SAVEPOINT s; DECLARE c CURSOR WITH HOLD FOR SELECT add()::text; COMMIT",
                 "query BEGIN; " + ENDLESS_TRIGGER + "; SAVEPOINT s; INSERT INTO again VALUES (9); COMMIT",
+                "query BEGIN; " + ENDLESS_TRIGGER
+                        + "; COMMIT; BEGIN; INSERT INTO again VALUES (9); SAVEPOINT s; SET TRANSACTION READ ONLY; COMMIT",
+                "query EXPLAIN (\"analyze\") CREATE TABLE explained AS SELECT 1",
+                "query SET omnisql.read_level = 'local'; BEGIN READ ONLY; EXPLAIN ANALYZE SELECT 1 INTO explained; COMMIT",
                 "SET transaction_read_only = off | TABLE adding",
                 "SET U&\"transaction_read_only\" = off | TABLE adding",
                 "SET SESSION TRANSACTION READ WRITE | TABLE adding",
@@ -145,7 +149,8 @@ class LogBypassIT {
                 List<FrontendMessage> messages = messages(parts);
                 client.exchange(messages.toArray(FrontendMessage[]::new));
             }
-            cluster.assertEqualDatabases("SELECT count(*) FROM hidden", "SELECT count(*) FROM countdown");
+            cluster.assertEqualDatabases(
+                    "SELECT count(*) FROM hidden", "SELECT count(*) FROM countdown", "SELECT to_regclass('explained')");
         }
     }
 
@@ -198,6 +203,17 @@ class LogBypassIT {
                 }
             }
         }
+    }
+
+    @Test
+    void failedDeallocateDoesNotHideAStatement() throws IOException, SQLException {
+        try (FrameClient client = frames(cluster.awaitLeader())) {
+            client.exchange(new Parse("r", "ROLLBACK TO s", List.of()), new Sync());
+            client.exchange(new Query("DEALLOCATE wrong r"));
+            client.exchange(new Query("BEGIN; INSERT INTO hidden VALUES (1); SAVEPOINT s; SELECT 1 / 0"));
+            client.exchange(messages("bind r | COMMIT").toArray(FrontendMessage[]::new));
+        }
+        cluster.assertEqualDatabases("SELECT count(*) FROM hidden");
     }
 
     @Test
