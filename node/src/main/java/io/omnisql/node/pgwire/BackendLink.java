@@ -44,6 +44,7 @@ final class BackendLink {
     private boolean holdsSettings;
     private boolean skipsUntilSync;
     private boolean isUnitOpen;
+    private boolean isClosed;
     private boolean hasBackslashEscapes;
     private long unnamedReplacements;
 
@@ -74,6 +75,10 @@ final class BackendLink {
 
     /** Sends one message; {@code reply} gets its answer. After an error, messages before the next Sync are skipped instead of sent. */
     void send(ByteBuffer message, Reply reply) {
+        if (isClosed) {
+            reply.lost();
+            return;
+        }
         if (skipsUntilSync && reply.kind() != Reply.Kind.SYNC) {
             reply.skipped();
             return;
@@ -227,8 +232,13 @@ final class BackendLink {
         socket.close();
     }
 
-    /** The connection is closed: all outstanding replies are lost. */
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** The connection is closed: all outstanding and future replies are lost. */
     void closed() {
+        isClosed = true;
         List<Reply> unanswered = List.copyOf(owed);
         owed.clear();
         unanswered.forEach(Reply::lost);

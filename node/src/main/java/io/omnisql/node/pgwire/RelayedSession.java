@@ -103,7 +103,9 @@ final class RelayedSession implements BackendLink.Listener {
 
     /** Copies settings from the client's session on this node. */
     Future<Void> configure(ChangedSettings settings) {
-        return SettingCopy.toLeader(session, leader, settings);
+        return SettingCopy.toLeader(session, leader, settings)
+                .compose(ignored ->
+                        leader.isClosed() ? Future.failedFuture("the leader was lost") : Future.succeededFuture());
     }
 
     /** Repeats PREPARE or DEALLOCATE, which ran in the client's session on this node. */

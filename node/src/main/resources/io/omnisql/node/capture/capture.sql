@@ -83,17 +83,19 @@ END $$;
 -- transaction has locked or dropped the sequence, this one has not used it, or it would have a lock itself.
 CREATE OR REPLACE FUNCTION omnisql.moved_sequences()
 RETURNS TABLE (schema_name name, sequence_name name, last_value bigint, is_called boolean)
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET lock_timeout = 1 AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET lock_timeout = 0 AS $$
 DECLARE
     used oid;
 BEGIN
     FOR used IN SELECT p.seqrelid FROM pg_sequence p WHERE pg_stat_get_xact_blocks_fetched(p.seqrelid) > 0 LOOP
         BEGIN
+            SET LOCAL lock_timeout = 1; -- Only here: autovacuum may lock the other tables for a moment.
             last_value := pg_sequence_last_value(used);
             is_called := true;
             IF last_value IS NULL THEN -- Never called, or set by setval(…, false).
                 EXECUTE format('SELECT s.last_value, s.is_called FROM %s s', used::regclass) INTO last_value, is_called;
             END IF;
+            SET LOCAL lock_timeout = 0;
         EXCEPTION WHEN lock_not_available OR internal_error OR undefined_table OR syntax_error THEN
             CONTINUE;
         END;
@@ -113,14 +115,16 @@ END $$;
 -- Reads the sequences that the open transactions of these sessions have used, or all sequences for NULL. The commit of this transaction then
 -- contains their positions. A sequence that a DDL statement has locked is left out: that statement may belong to the session that waits.
 CREATE OR REPLACE FUNCTION omnisql.read_sequences(pids int[]) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET lock_timeout = 1 AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET lock_timeout = 0 AS $$
 DECLARE
     used oid;
 BEGIN
     FOR used IN SELECT c.oid FROM pg_sequence p JOIN pg_class c ON c.oid = p.seqrelid
                 WHERE c.relpersistence <> 't' AND (pids IS NULL OR p.seqrelid IN (SELECT l.relation FROM pg_locks l WHERE coalesce(l.pid, 0) = ANY (pids))) LOOP
         BEGIN
+            SET LOCAL lock_timeout = 1;
             PERFORM pg_sequence_last_value(used);
+            SET LOCAL lock_timeout = 0;
         EXCEPTION WHEN lock_not_available OR internal_error THEN -- The second error means that it was dropped.
             CONTINUE;
         END;

@@ -9,7 +9,10 @@ import io.omnisql.node.pgclient.PostgresError;
 import io.omnisql.node.pgclient.PostgresSession;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +55,24 @@ class PrepareCommitTest {
     void readOnlyTransactionHasNoFence() throws IOException {
         session.execute("BEGIN; SELECT * FROM t");
         assertThat(prepare()).isEmpty();
+        session.execute("COMMIT");
+    }
+
+    /** Autovacuum locks a table for a moment to shorten it. */
+    @Test
+    void lockOfTheNodesTableOnlyDelaysTheCommit() throws Exception {
+        session.execute("BEGIN; INSERT INTO t (v) VALUES (1)");
+        try (PostgresSession vacuum = database.postgres.session(DatabaseBootstrap.DATABASE)) {
+            vacuum.execute("BEGIN; LOCK TABLE omnisql.sequences");
+            var prepared = new FutureTask<>(this::prepare);
+            Thread.startVirtualThread(prepared);
+            String waits = "SELECT count(*) FROM pg_locks WHERE clock_timestamp() - waitstart > '100 ms'";
+            Awaitility.await()
+                    .until(() -> prepared.isDone() || !vacuum.single(waits).equals("0"));
+            vacuum.execute("COMMIT");
+
+            assertThat(prepared.get(1, TimeUnit.MINUTES)).isNotEmpty();
+        }
         session.execute("COMMIT");
     }
 
