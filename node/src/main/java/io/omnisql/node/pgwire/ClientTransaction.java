@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * coordinator may call it from any thread.
  */
 final class ClientTransaction implements TransactionSession {
+    /** A chained transaction inherits READ ONLY. An error would undo a mere SET, so an empty transaction passes READ WRITE on. */
+    private static final String CHAIN_WRITABLE = "; SET TRANSACTION READ WRITE; COMMIT AND CHAIN";
+
     private static final SqlError WROTE_UNSEEN = SqlError.withHint(
             SqlState.SERIALIZATION_FAILURE,
             "the transaction was rolled back: a query in it wrote, which its text did not show",
@@ -294,7 +297,7 @@ final class ClientTransaction implements TransactionSession {
         return run(() -> {
             // After an error COMMIT fails too.
             var _ = HiddenCall.sendNext(session.backend(), record.sql(), record.types(), record.values());
-            String chained = EffectClassifier.chains(commitSql) ? "; SET TRANSACTION READ WRITE" : "";
+            String chained = EffectClassifier.chains(commitSql) ? CHAIN_WRITABLE : "";
             return HiddenCommit.send(session.backend(), NO_MORE_WRITES + commitSql + chained)
                     .compose(answer -> {
                         session.status(answer.status());
