@@ -47,7 +47,7 @@ measure() {
 cluster start >&2
 PGPASSWORD=$(cat "$work/cluster/password")
 export PGPASSWORD
-start_plain_postgresql "$work" "$port" "-c listen_addresses=127.0.0.1"
+start_plain_postgresql "$work" "$port" "-c listen_addresses=127.0.0.1 -c max_connections=200"
 plain=postgresql://postgres@127.0.0.1:$port/postgres
 bench -i "$plain"
 if command -v pgbouncer >/dev/null; then
