@@ -117,7 +117,7 @@ final class HiddenCall {
         call.execute(sql, types, values);
     }
 
-    /** Executes a statement without parameters by one message, and hides the parameters of the transaction's later statements. */
+    /** Executes statements without parameters as one simple query, and hides the parameters of the transaction's later statements. */
     static Future<?> sendFirst(BackendLink backend, String sql, Consumer<ByteBuffer> notices) {
         var call = new HiddenCall(backend, true, notices);
         String all = sql + ";" + String.join(";", TransactionSession.HIDE_PARAMETERS);

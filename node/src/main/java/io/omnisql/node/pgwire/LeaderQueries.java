@@ -290,8 +290,8 @@ final class LeaderQueries {
     }
 
     /**
-     * Executes BEGIN, ROLLBACK, COMMIT outside a block, or any statement in a failed block. Later messages wait, because their handling depends on its success. Only a Sync
-     * follows at once: it waits for all answers itself.
+     * Executes BEGIN, ROLLBACK, COMMIT outside a block, or any statement in a failed block. Later messages wait, because their handling
+     * depends on its success. Only a Sync follows at once: it waits for all answers itself.
      */
     private void control(StatementEffect effect, @Nullable Portal portal, ByteBuffer execute) {
         ByteBuffer bytes = TransactionEnds.execute(portal, execute, session.backend(), unit::failedAtPostgres);

@@ -97,7 +97,7 @@ final class PreparedStatements {
      */
     void bringHere(String name, BackendLink backend, Consumer<Piece.Frame> onError) {
         Prepared known = statement(name);
-        if (known == null && name.isEmpty()) { // PostgreSQL may have one of the node.
+        if (known == null && name.isEmpty()) { // PostgreSQL may still have an unnamed statement of the node.
             backend.send(
                     new Close(Target.STATEMENT, name),
                     new RelayedReply(Reply.Kind.CLOSE, ignored -> {}, onError, () -> {}));
