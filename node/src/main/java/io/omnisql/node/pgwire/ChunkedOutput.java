@@ -9,9 +9,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Collects the output for one socket, without copying, and sends it in few large writes. Used on the socket's event loop only. */
+/** Collects the output for one socket and sends it in few large writes. Used on the socket's event loop only. */
 final class ChunkedOutput {
     private static final int CHUNK_BYTES = 128 << 10;
+
+    /** Up to this size a copy is cheaper than a buffer that consists of several parts. */
+    private static final int COPIED_BYTES_MAX = 4 << 10;
+
     private final NetSocket socket;
     private final List<ByteBuffer> waiting = new ArrayList<>();
     private final Set<NetSocket> heldBack = new HashSet<>();
@@ -45,16 +49,26 @@ final class ChunkedOutput {
     }
 
     /** Writes all collected bytes to the socket. */
-    @SuppressWarnings("deprecation") // The only way of Vert.x 4 to write bytes without copying them.
     void flush() {
         if (waiting.isEmpty()) {
             return;
         }
-        var buffer = Buffer.buffer(Unpooled.wrappedBuffer(waiting.toArray(ByteBuffer[]::new)));
+        Buffer buffer = waitingBytes <= COPIED_BYTES_MAX ? copied() : wrapped();
         waiting.clear();
         waitingBytes = 0;
         // No handler is necessary here: a failed write closes the socket.
         var _ = socket.write(buffer);
+    }
+
+    private Buffer copied() {
+        ByteBuffer all = ByteBuffer.allocate(waitingBytes);
+        waiting.forEach(all::put);
+        return Buffer.buffer(all.array());
+    }
+
+    @SuppressWarnings("deprecation") // The only way of Vert.x 4 to write bytes without copying them.
+    private Buffer wrapped() {
+        return Buffer.buffer(Unpooled.wrappedBuffer(waiting.toArray(ByteBuffer[]::new)));
     }
 
     /** Pauses reading from {@code source} while this socket's send buffer is full. */
