@@ -294,6 +294,7 @@ final class LeaderQueries {
      * depends on its success. Only a Sync follows at once: it waits for all answers itself.
      */
     private void control(StatementEffect effect, @Nullable Portal portal, ByteBuffer execute) {
+        updateAccessMode(effect, portal);
         ByteBuffer bytes = TransactionEnds.execute(portal, execute, session.backend(), unit::failedAtPostgres);
         boolean holds = !session.isSyncNext();
         Runnable answered = holds ? session::release : () -> {};
@@ -333,6 +334,18 @@ final class LeaderQueries {
         }
         if (effect.endsTransaction()) {
             unit.afterTransactionEnd();
+        }
+    }
+
+    /** The text of BEGIN depends on the session's read-only default, which may have changed since the statement was prepared. */
+    private void updateAccessMode(StatementEffect effect, @Nullable Portal portal) {
+        Prepared prepared = portal == null ? null : portal.prepared();
+        if (portal == null || prepared == null || !effect.beginsTransaction()) {
+            return;
+        }
+        String text = leader.text(effect);
+        if (!text.equals(prepared.text())) {
+            TransactionEnds.rebind(portal.bind().portal(), text, session.backend(), unit::failedAtPostgres);
         }
     }
 

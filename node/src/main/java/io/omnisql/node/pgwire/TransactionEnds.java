@@ -3,8 +3,10 @@ package io.omnisql.node.pgwire;
 import io.omnisql.node.pgprotocol.FrontendEncoder;
 import io.omnisql.node.pgprotocol.FrontendMessage;
 import io.omnisql.node.pgprotocol.FrontendMessage.Bind;
+import io.omnisql.node.pgprotocol.FrontendMessage.Close;
 import io.omnisql.node.pgprotocol.FrontendMessage.Execute;
 import io.omnisql.node.pgprotocol.FrontendMessage.Parse;
+import io.omnisql.node.pgprotocol.FrontendMessage.Target;
 import io.omnisql.node.pgprotocol.Piece;
 import io.omnisql.node.sql.StatementEffect;
 import java.nio.ByteBuffer;
@@ -42,10 +44,20 @@ final class TransactionEnds {
         if (portal == null || statement == null || !isReplaced(portal.bind().statement(), portal.prepared())) {
             return execute;
         }
-        send(new Parse("", statement.effect().sql(), List.of()), Reply.Kind.PARSE, backend, onError);
-        send(new Bind(PORTAL, "", List.of(), List.of(), List.of()), Reply.Kind.BIND, backend, onError);
-        backend.unnamedReplaced();
+        bind(PORTAL, statement.effect().sql(), backend, onError);
         return ByteBuffer.wrap(FrontendEncoder.encode(new Execute(PORTAL, 0)));
+    }
+
+    /** Replaces a portal of the client by one of the same name for a statement without parameters. */
+    static void rebind(String portal, String sql, BackendLink backend, Consumer<Piece.Frame> onError) {
+        send(new Close(Target.PORTAL, portal), Reply.Kind.CLOSE, backend, onError);
+        bind(portal, sql, backend, onError);
+    }
+
+    private static void bind(String portal, String sql, BackendLink backend, Consumer<Piece.Frame> onError) {
+        send(new Parse("", sql, List.of()), Reply.Kind.PARSE, backend, onError);
+        send(new Bind(portal, "", List.of(), List.of(), List.of()), Reply.Kind.BIND, backend, onError);
+        backend.unnamedReplaced();
     }
 
     private static void send(

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.PGStatement;
 
 /** A client of a follower uses two sessions of PostgreSQL, which must behave like one. */
 class SessionStateIT {
@@ -249,6 +251,27 @@ class SessionStateIT {
                 }
                 assertThat(TestCluster.query(connection, "SELECT count(*) FROM protected_" + node))
                         .containsExactly("4");
+            }
+        }
+    }
+
+    @Test
+    void preparedBeginFollowsALaterChangeOfTheReadOnlyDefault() throws SQLException {
+        for (int node : cluster.ids()) {
+            try (Connection connection = cluster.connect(node, "leader");
+                    Statement statement = connection.createStatement();
+                    PreparedStatement begin = connection.prepareStatement("BEGIN")) {
+                begin.unwrap(PGStatement.class).setPrepareThreshold(1);
+                for (String isOn : List.of("off", "on", "off", "on")) {
+                    statement.execute("SET default_transaction_read_only = " + isOn);
+                    begin.execute();
+                    if (isOn.equals("on")) {
+                        assertReadOnly(statement, "CREATE TABLE rolled_back ()");
+                    } else {
+                        statement.execute("CREATE TABLE rolled_back ()");
+                    }
+                    statement.execute("ROLLBACK");
+                }
             }
         }
     }
