@@ -122,6 +122,11 @@ public final class Gateway implements ReplicaListener, PeerCalls.Handler, AutoCl
         return writePath.propose(requestId, entry, deadlineNanos);
     }
 
+    /** Whether this node is the leader and has applied all entries of earlier leaders. */
+    public boolean isCurrentLeader() {
+        return readPath.isCurrentLeader();
+    }
+
     /** Waits until a read may be executed, and returns where. */
     public CompletionStage<ReadGrant> awaitRead(ReadRequest request) {
         long began = System.nanoTime();

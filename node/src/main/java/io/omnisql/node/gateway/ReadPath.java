@@ -56,6 +56,11 @@ final class ReadPath {
         return read.grant;
     }
 
+    boolean isCurrentLeader() {
+        Status status = replica.loop().status();
+        return status != null && status.isLeading() && applied() >= status.roundStartIndex();
+    }
+
     private long applied() {
         return replica.appliedIndex().get();
     }

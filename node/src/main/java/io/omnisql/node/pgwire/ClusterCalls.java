@@ -60,6 +60,11 @@ final class ClusterCalls {
         return !cluster.isLeading();
     }
 
+    /** Whether this node's PostgreSQL may lack committed objects: on a follower, and on a new leader that has not caught up. */
+    boolean mayBeBehind() {
+        return !cluster.isCurrentLeader();
+    }
+
     /** The number of the leader's node; 0 if none is known. */
     long leader() {
         return cluster.leader();

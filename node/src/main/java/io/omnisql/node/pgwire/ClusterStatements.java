@@ -39,6 +39,11 @@ public interface ClusterStatements {
         return true;
     }
 
+    /** Whether this node is the leader and has applied all entries of earlier leaders. */
+    default boolean isCurrentLeader() {
+        return isLeading();
+    }
+
     /** The number of the leader's node; 0 if none is known. */
     default long leader() {
         return 0;

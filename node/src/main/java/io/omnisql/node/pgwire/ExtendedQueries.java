@@ -260,7 +260,7 @@ final class ExtendedQueries {
         if (transactions != null
                 && script.isLogged()
                 && isFirst
-                && session.calls().isLedElsewhere()) {
+                && session.calls().mayBeBehind()) {
             var frame = new Piece.Frame((byte) 'P', bytes);
             Runnable atLeader = () -> session.router().transact(transactions, frame, unit::fail);
             session.hold();

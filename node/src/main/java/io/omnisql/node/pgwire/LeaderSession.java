@@ -1,6 +1,7 @@
 package io.omnisql.node.pgwire;
 
 import io.omnisql.node.gateway.ReadGrant;
+import io.omnisql.node.gateway.ReadLevel;
 import io.omnisql.node.gateway.SqlError;
 import io.omnisql.node.pgprotocol.BackendMessage.TransactionStatus;
 import io.omnisql.node.pgprotocol.Piece;
@@ -219,18 +220,21 @@ final class LeaderSession {
                 || (effect.kind() == Kind.READS && session.state().mayWriteUnseen());
     }
 
-    /** Waits until this node satisfies the read level. Returns an error if that takes too long. */
+    /** Waits until this node satisfies the read level, or has caught up for a write. Returns an error if that takes too long. */
     Future<@Nullable SqlError> awaitRead(Classified statement, StatementEffect effect) {
         ClientTransaction open = transaction;
         boolean isCurrent = open != null && open.admitted() != null; // All writes run here.
-        if (isCurrent || effect.kind() != Kind.READS || session.status() == TransactionStatus.FAILED) {
+        boolean isEarlyWrite = effect.needsTransaction() && session.calls().mayBeBehind();
+        if (isCurrent
+                || (effect.kind() != Kind.READS && !isEarlyWrite)
+                || session.status() == TransactionStatus.FAILED) {
             return Future.succeededFuture();
         }
         try {
             SessionState state = session.state();
             ClientSettings settings = state.settings().withAll(statement.hints(), state.defaults());
             return session.calls()
-                    .awaitRead(settings.readLevel(), settings, true)
+                    .awaitRead(isEarlyWrite ? ReadLevel.LEADER : settings.readLevel(), settings, true)
                     .map(grant -> grant instanceof ReadGrant.Refused(SqlError error) ? error : null);
         } catch (InvalidSetting invalid) {
             return Future.succeededFuture(invalid.error());

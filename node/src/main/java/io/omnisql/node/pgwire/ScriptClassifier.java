@@ -46,9 +46,8 @@ final class ScriptClassifier {
     /** Another client may just have created a function. If the wait fails, the query's own wait reports that. */
     private static Future<LeaderObjects> withNewFunctions(LeaderObjects objects, Script script, PgSession session) {
         ClientSettings settings = session.state().settings();
-        boolean mayBeBehind = settings.readLevel() != ReadLevel.LOCAL
-                && session.calls().isLedElsewhere()
-                && !script.choosesReadLevel();
+        boolean mayBeBehind =
+                settings.readLevel() != ReadLevel.LOCAL && session.calls().mayBeBehind() && !script.choosesReadLevel();
         return mayBeBehind
                         && script.statements().stream()
                                 .anyMatch(each -> each.readsTables()

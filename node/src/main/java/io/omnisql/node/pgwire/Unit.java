@@ -93,7 +93,7 @@ final class Unit {
     }
 
     /**
-     * The answer to the Parse of a write on a follower, as the first message of a unit. This node may not have applied yet what the write
+     * The answer to the Parse of a write, as the first message of a unit, on a node that may not have applied yet what the write
      * uses, for example a new table. So if the Parse fails, {@code atLeader} runs it on the leader, whose answer counts. The caller must
      * hold the session.
      */

@@ -31,6 +31,11 @@ record NodeStatements(
     }
 
     @Override
+    public boolean isCurrentLeader() {
+        return gateway.isCurrentLeader();
+    }
+
+    @Override
     public long leader() {
         Status status = loop.status();
         NodeId leader = status == null ? null : status.leader();
