@@ -9,7 +9,7 @@
 #   ROUNDS=3                how often each system is measured
 #   SECONDS_PER_RUN=8       duration of one measurement
 #   WARM_UP=40              seconds of load for each system before the first round
-#   RUN_IN=3                seconds of load before each measurement that do not count
+#   RUN_IN=5                seconds of load on the same connections before each measurement, which do not count
 #   PGBENCH_MODE=prepared   query mode of pgbench
 #   SYSTEM=all              omnisql: measure only OmniSQL
 #   FLUSH_MICROS            makes every fsync of every system take this many microseconds longer, like a disk behind a network. Needs a C compiler
@@ -17,6 +17,7 @@ set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 seconds=${SECONDS_PER_RUN:-8}
+run_in=${RUN_IN:-5}
 rounds=${ROUNDS:-3}
 read -r -a connections <<<"${CONNECTIONS:-1 16 64}"
 mode=${PGBENCH_MODE:-prepared}
@@ -104,20 +105,20 @@ warm_up() {
   load_writes "$1" "${connections[-1]}" "${WARM_UP:-40}"
 }
 
-# measure URL CONNECTIONS: pgbench's figures in $work/out, the microseconds of every transaction in $work/times.
+# measure URL CONNECTIONS: writes the microseconds of every transaction that ended in the last $seconds of a run to $work/times.
+# The start does not count: connections are opened and compile their statements, and the previous system may still write to disk.
 measure() {
-  # This load does not count: the previous system may still write to disk, and code may be compiled for another number of connections.
-  load_writes "$1" "$2" "${RUN_IN:-3}"
   mkdir -p "$work/log"
-  load_writes "$1" "$2" "$seconds" -l --log-prefix="$work/log/l"
-  cat "$work"/log/l.* | awk '{print $3}' >"$work/times"
+  load_writes "$1" "$2" $((run_in + seconds)) -l --log-prefix="$work/log/l"
+  awk -v seconds="$seconds" '
+    { micros[NR] = $3; end[NR] = $5 + $6 / 1e6; if (end[NR] > last) last = end[NR] }
+    END { for (i = 1; i <= NR; i++) if (end[i] > last - seconds) print micros[i] }' "$work"/log/l.* >"$work/times"
   rm -rf "$work/log"
 }
 
 # keep NAME CONNECTIONS ROUND: stores the figures of the last measurement.
 keep() {
-  # The rate without the time for connecting: OmniSQL checks a password by SCRAM, the plain PostgreSQL servers check none.
-  echo "$1|$2|$3|$(awk '/^tps/ {print $3}' "$work/out")" | tee -a "$work/rounds" >&2
+  echo "$1|$2|$3|$(awk -v seconds="$seconds" 'END { print NR / seconds }' "$work/times")" | tee -a "$work/rounds" >&2
   cat "$work/times" >>"$work/times-$1-$2"
 }
 
@@ -277,5 +278,5 @@ for n in 1 2 3; do
 done
 
 echo
-echo "$(nproc) cores, $(awk '/MemTotal/ {print int($2/1048576)}' /proc/meminfo) GiB, $(uname -sr), $workload, pgbench -M $mode, $rounds rounds of $seconds s, each after ${RUN_IN:-3} s of the same load${FLUSH_MICROS:+, each flush $FLUSH_MICROS µs longer}"
+echo "$(nproc) cores, $(awk '/MemTotal/ {print int($2/1048576)}' /proc/meminfo) GiB, $(uname -sr), $workload, pgbench -M $mode, $rounds rounds of $seconds s, each after $run_in s of the same load${FLUSH_MICROS:+, each flush $FLUSH_MICROS µs longer}"
 python3 "$root/benchmarks/report.py" "$work" "$rival"
