@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Parameters never become part of a text that PostgreSQL logs or shows to others.
  */
 final class HiddenCall {
-    /** The name of the statement and the portal. No client uses it, so the client's unnamed statement and portal stay unchanged. */
-    private static final String NAME = "omnisql.call";
+    /** The name of the statement and the portal. With a name, the client's unnamed statement and portal stay unchanged. */
+    static final String NAME = "omnisql.call";
 
     private final BackendLink backend;
     private final boolean endsUnit;

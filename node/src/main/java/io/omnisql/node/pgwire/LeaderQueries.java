@@ -137,7 +137,8 @@ final class LeaderQueries {
                     effect.refusal().hint()));
             return;
         }
-        String text = effect == null ? parse.sql() : leader.text(effect);
+        Classified only = script.only();
+        String text = only == null ? parse.sql() : leader.text(only.statement(), only.effect());
         prepared.text(text);
         prepared.sentTo(session.backend());
         String sent = TransactionEnds.textFor(parse.statement(), prepared, text);
@@ -340,10 +341,11 @@ final class LeaderQueries {
     /** The text of BEGIN depends on the session's read-only default, which may have changed since the statement was prepared. */
     private void updateAccessMode(StatementEffect effect, @Nullable Portal portal) {
         Prepared prepared = portal == null ? null : portal.prepared();
-        if (portal == null || prepared == null || !effect.beginsTransaction()) {
+        Classified statement = prepared == null ? null : prepared.statement();
+        if (portal == null || prepared == null || statement == null || !effect.beginsTransaction()) {
             return;
         }
-        String text = leader.text(effect);
+        String text = leader.text(statement.statement(), effect);
         if (!text.equals(prepared.text())) {
             TransactionEnds.rebind(portal.bind().portal(), text, session.backend(), unit::failedAtPostgres);
         }

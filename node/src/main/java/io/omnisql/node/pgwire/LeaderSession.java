@@ -8,7 +8,7 @@ import io.omnisql.node.pgprotocol.Piece;
 import io.omnisql.node.pgprotocol.SqlState;
 import io.omnisql.node.pgwire.ClientSettings.InvalidSetting;
 import io.omnisql.node.sql.Classification.OmnisqlSetting;
-import io.omnisql.node.sql.EffectClassifier;
+import io.omnisql.node.sql.SqlStatement;
 import io.omnisql.node.sql.StatementEffect;
 import io.omnisql.node.sql.StatementEffect.Kind;
 import io.omnisql.node.sql.Tokens;
@@ -313,9 +313,9 @@ final class LeaderSession {
     }
 
     /** The text for PostgreSQL. Passwords are hashed here, so that all nodes store the same hash. */
-    String text(StatementEffect effect) {
+    String text(SqlStatement statement, StatementEffect effect) {
         if (effect.beginsTransaction() && session.state().readsOnly()) {
-            return effect.sql().replace(EffectClassifier.READ_WRITE, "");
+            return statement.tokens().sql(); // Without the READ WRITE that the node has added.
         }
         return effect.kind() == Kind.DDL ? coordinator.loggable(effect.sql()) : effect.sql();
     }

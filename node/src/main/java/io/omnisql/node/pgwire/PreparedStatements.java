@@ -97,11 +97,14 @@ final class PreparedStatements {
      */
     void bringHere(String name, BackendLink backend, Consumer<Piece.Frame> onError) {
         Prepared known = statement(name);
-        if (known == null && name.isEmpty()) { // PostgreSQL may still have an unnamed statement of the node.
+        // Under these two names PostgreSQL may still have a statement of the node, such as BEGIN READ WRITE.
+        boolean isNodesName = name.equals(HiddenCall.NAME);
+        if (isNodesName || (known == null && name.isEmpty())) {
             backend.send(
                     new Close(Target.STATEMENT, name),
                     new RelayedReply(Reply.Kind.CLOSE, ignored -> {}, onError, () -> {}));
-        } else if (known != null && (!known.isHere() || (name.isEmpty() && known.isLostAt(backend)))) {
+        }
+        if (known != null && (isNodesName || !known.isHere() || (name.isEmpty() && known.isLostAt(backend)))) {
             known.isHere(true);
             known.sentTo(backend);
             backend.send(

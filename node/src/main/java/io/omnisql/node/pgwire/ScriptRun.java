@@ -175,7 +175,7 @@ final class ScriptRun {
             return;
         }
         boolean isDdl = step.effect.kind() == Kind.DDL && session.status() == TransactionStatus.IN_TRANSACTION;
-        String text = leader.text(step.effect);
+        String text = leader.text(step.statement.statement(), step.effect);
         if (isDdl) {
             leader.announceBeforeQuery(text, error -> announceError = ByteBuffer.wrap(error));
         }

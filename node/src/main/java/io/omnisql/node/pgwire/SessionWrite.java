@@ -108,7 +108,7 @@ final class SessionWrite {
 
     private void send(SqlStatement part, WriteStatement statement, List<Collected> results) {
         StatementEffect effect = EffectClassifier.classify(part);
-        String sql = leader.text(effect);
+        String sql = leader.text(part, effect);
         if (effect.kind() == StatementEffect.Kind.DDL) {
             leader.announce(sql);
         }

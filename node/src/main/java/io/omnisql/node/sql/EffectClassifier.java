@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Classifies statements by their effect in a session whose transactions commit through the log. */
 public final class EffectClassifier {
     /** Added to a client's BEGIN, because transactions are read-only by default in its session of PostgreSQL. */
-    public static final String READ_WRITE = "\n READ WRITE";
+    private static final String READ_WRITE = "\n READ WRITE";
 
     private static final String AND_CHAIN = " AND CHAIN";
 
@@ -259,9 +259,12 @@ public final class EffectClassifier {
      * locked instead.
      */
     private static String withoutConcurrently(Tokens tokens) {
-        int word = tokens.find(1, "concurrently");
-        boolean needsSeveral = word > 0 && (tokens.is(word - 1, "index") || tokens.find(1, "detach") > 0);
-        return needsSeveral
+        boolean detaches = tokens.are(0, "alter", "table") && tokens.find(1, "detach") > 0;
+        int index = tokens.is(1, "unique") ? 2 : 1;
+        int word = detaches ? tokens.size() - 1 : index + 1;
+        // Anywhere else the word's neighbours could join, for example to the start of a comment.
+        return (detaches || (tokens.isAny(0, "create", "drop") && tokens.is(index, "index")))
+                        && tokens.is(word, "concurrently")
                 ? tokens.sql().substring(0, tokens.start(word)) + tokens.sql().substring(tokens.end(word))
                 : tokens.sql();
     }

@@ -154,6 +154,42 @@ class LogBypassIT {
         }
     }
 
+    /** The node changes the text of some statements. That must not turn a comment or a literal into statements. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "default_transaction_read_only = on | BEGIN --%n READ WRITE /*%n; %s --*/",
+                "search_path = public | CREATE VIEW detach AS SELECT 1 -concurrently- '%n; %s --'",
+                "standard_conforming_strings = off | CREATE ROLE secret PASSWORD 'a\\'; %s --'"
+            })
+    void rewrittenStatementStaysOneStatement(String setting, String statement) throws IOException, SQLException {
+        try (FrameClient client = frames(cluster.awaitLeader())) {
+            client.exchange(new Query("TRUNCATE hidden"));
+            client.exchange(new Query("SET " + setting));
+            client.exchange(new Query(
+                    statement.formatted("ROLLBACK; BEGIN READ WRITE; INSERT INTO hidden VALUES (1); COMMIT;")));
+        }
+        cluster.assertEqualDatabases("SELECT count(*) FROM hidden");
+    }
+
+    /** The cursor makes the node's own BEGIN READ WRITE fail after Parse, so PostgreSQL keeps that statement. */
+    @ParameterizedTest
+    @ValueSource(strings = {"own", "omnisql.call"})
+    void clientCannotExecuteAStatementOfTheNode(String ownStatement) throws IOException, SQLException {
+        try (FrameClient client = frames(cluster.awaitLeader())) {
+            client.exchange(new Query("TRUNCATE hidden"));
+            client.exchange(new Parse(ownStatement, "SHOW timezone", List.of()), new Sync());
+            client.exchange(new Query("DECLARE \"omnisql.call\" CURSOR WITH HOLD FOR SELECT 1"));
+            client.exchange(messages("DO 'BEGIN END'").toArray(FrontendMessage[]::new));
+            client.exchange(bind("omnisql.call"), new Execute("", 0), new Sync());
+            client.exchange(new Query("INSERT INTO hidden VALUES (1)"));
+            client.exchange(new Query("COMMIT"));
+        }
+        cluster.assertEqualDatabases("SELECT count(*) FROM hidden");
+    }
+
     private static List<FrontendMessage> messages(String parts) {
         List<FrontendMessage> messages = new ArrayList<>();
         for (String part : parts.split(" \\| ", -1)) {
