@@ -56,7 +56,7 @@ final class GroupTransaction {
     @Nullable
     Failure commit(LedgerRecord record) throws IOException {
         record.addTo(pipeline);
-        pipeline.control(0, "COMMIT");
+        pipeline.controlUnnamed("COMMIT");
         pipeline.end();
         return read(List.of());
     }

@@ -39,8 +39,7 @@ record LedgerRecord(
     /** Adds the statement to a transaction. */
     void addTo(Pipeline pipeline) {
         if (!keyed.isEmpty()) {
-            pipeline.control(
-                    0,
+            pipeline.controlUnnamed(
                     KEYS_SQL,
                     "\\x" + HexFormat.of().formatHex(token),
                     array(keyed, outcome -> outcome.requestId().sessionHigh()),
@@ -50,8 +49,7 @@ record LedgerRecord(
                     array(keyed, CommandOutcome::sqlState),
                     Long.toString(progress.timeMicros()));
         }
-        pipeline.control(
-                0,
+        pipeline.controlUnnamed(
                 SQL,
                 TYPES,
                 token,

@@ -17,6 +17,7 @@ final class Pipeline {
 
     private static final int STEPS = 512;
     private static final int[] NO_TYPES = {};
+    private static final byte[] UNNAMED = {};
 
     private final PostgresSession session;
     private final StatementCache cache = new StatementCache();
@@ -57,14 +58,39 @@ final class Pipeline {
 
     /** Adds a statement of the applier's own, with text values. */
     void control(int entry, String sql, String... values) {
-        PreparedStatement statement = cache.prepare(session.out(), sql, NO_TYPES);
-        session.out().bindText(statement.name(), values).execute();
-        add(entry, CONTROL, statement);
+        bindText(entry, cache.prepare(session.out(), sql, NO_TYPES), values);
     }
 
     /** The same with binary values of given types. */
     void control(int entry, String sql, int[] types, byte[] @Nullable ... values) {
-        PreparedStatement statement = cache.prepare(session.out(), sql, types);
+        bindBinary(entry, cache.prepare(session.out(), sql, types), types, values);
+    }
+
+    /**
+     * Like {@link #control}, for a session in which a client's function may have run. Such a function can replace any named statement by
+     * DEALLOCATE and PREPARE, and would get its parameters. It cannot reach the unnamed statement.
+     */
+    void controlUnnamed(String sql, String... values) {
+        bindText(0, unnamed(sql, NO_TYPES), values);
+    }
+
+    /** The same with binary values of given types. */
+    void controlUnnamed(String sql, int[] types, byte[] @Nullable ... values) {
+        bindBinary(0, unnamed(sql, types), types, values);
+    }
+
+    private PreparedStatement unnamed(String sql, int[] types) {
+        var statement = new PreparedStatement(UNNAMED);
+        session.out().parse(UNNAMED, sql, types);
+        return statement;
+    }
+
+    private void bindText(int entry, PreparedStatement statement, String... values) {
+        session.out().bindText(statement.name(), values).execute();
+        add(entry, CONTROL, statement);
+    }
+
+    private void bindBinary(int entry, PreparedStatement statement, int[] types, byte[] @Nullable ... values) {
         var formats = new int[types.length];
         Arrays.fill(formats, 1);
         int bind = session.out().bindStart(statement.name(), formats);
@@ -120,9 +146,8 @@ final class Pipeline {
      */
     void forget() {
         cache.clear();
-        control(CONTROL, "DEALLOCATE ALL");
-        control(CONTROL, "DISCARD PLANS");
-        cache.clear();
+        controlUnnamed("DEALLOCATE ALL");
+        controlUnnamed("DISCARD PLANS");
     }
 
     private void add(int entry, int number, PreparedStatement statement) {

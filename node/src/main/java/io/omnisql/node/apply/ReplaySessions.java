@@ -95,6 +95,10 @@ final class ReplaySessions {
         try {
             session.session().execute(BEGIN);
             work.run(session, replayer);
+            if (hasDdl) {
+                // The role's simple writes use this session too, and its functions may have replaced their statements.
+                session.transaction().forgetStatements();
+            }
             isReusable = !replayer.hasCustomSettings();
         } catch (DivergenceException e) {
             throw new LocalFailureException("The changes of another node cannot be applied. " + e.getMessage(), true);
