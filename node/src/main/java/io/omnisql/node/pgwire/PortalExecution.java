@@ -17,7 +17,7 @@ final class PortalExecution {
             "a statement that was prepared by PREPARE cannot follow a write in one pipeline",
             "Send Sync before it.");
 
-    private static final SqlError NOT_IN_LOCAL_BLOCK = SqlError.withHint(
+    static final SqlError NOT_IN_LOCAL_BLOCK = SqlError.withHint(
             SqlState.FEATURE_NOT_SUPPORTED,
             "this statement needs a transaction on the leader",
             "End the read-only transaction, and send Sync before the statement.");

@@ -148,6 +148,16 @@ final class Prepared {
         return unnamedReplacements != link.unnamedReplacements();
     }
 
+    /** Whether it may be anything but a query, INSERT, UPDATE, DELETE or MERGE. */
+    boolean isUtility() {
+        Classified only = script.only();
+        return only == null
+                || only.effect().kind() == StatementEffect.Kind.DDL
+                || !only.statement()
+                        .tokens()
+                        .isAny(0, "select", "values", "table", "with", "insert", "update", "delete", "merge");
+    }
+
     /** Whether a {@link LeaderSession} has prepared it in a form that would let another transaction write without the log. */
     boolean needsLeaderSession() {
         Classified only = script.only();

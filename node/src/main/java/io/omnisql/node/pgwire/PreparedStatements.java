@@ -31,6 +31,12 @@ final class PreparedStatements {
     private boolean isUnnamedEnded;
     private final Names<Portal> portals = new Names<>(Portal::heldBytes);
 
+    /**
+     * Whether a name has ever had a statement that the SQL command PREPARE cannot create. PostgreSQL may keep a statement that the node has
+     * forgotten, for example after a failed DEALLOCATE. One of this kind must never run without the node's checks.
+     */
+    private boolean hasHadUtilityStatement;
+
     PreparedStatements(ClientBytes.Share share) {
         this.share = share;
     }
@@ -57,6 +63,7 @@ final class PreparedStatements {
     Runnable putStatement(String name, Prepared statement) {
         boolean wasEnded = isUnnamedEnded;
         isUnnamedEnded &= !name.isEmpty();
+        hasHadUtilityStatement |= !name.isEmpty() && statement.isUtility();
         Runnable undo = statements.set(name, statement);
         return () -> {
             undo.run();
@@ -97,9 +104,10 @@ final class PreparedStatements {
      */
     void bringHere(String name, BackendLink backend, Consumer<Piece.Frame> onError) {
         Prepared known = statement(name);
-        // Under these two names PostgreSQL may still have a statement of the node, such as BEGIN READ WRITE.
+        // PostgreSQL may still have a statement of the node, such as BEGIN READ WRITE, or one that the node has
+        // forgotten.
         boolean isNodesName = name.equals(HiddenCall.NAME);
-        if (isNodesName || (known == null && name.isEmpty())) {
+        if (isNodesName || (known == null && (name.isEmpty() || hasHadUtilityStatement))) {
             backend.send(
                     new Close(Target.STATEMENT, name),
                     new RelayedReply(Reply.Kind.CLOSE, ignored -> {}, onError, () -> {}));
@@ -128,11 +136,7 @@ final class PreparedStatements {
         if (known != null && !known.isHere()) {
             backend.prepareEmpty(name);
         }
-        // DEALLOCATE may fail or be skipped. PostgreSQL must never have such a statement without the node's knowledge.
-        Classified only = known == null ? null : known.statement();
-        if (known == null || only == null || !(only.isTransactionControl() || known.needsLeaderSession())) {
-            var _ = removeStatement(name);
-        }
+        var _ = removeStatement(name);
     }
 
     /** PostgreSQL may have dropped any statement. */

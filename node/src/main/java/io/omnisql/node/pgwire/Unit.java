@@ -5,6 +5,7 @@ import io.omnisql.node.pgprotocol.BackendDecoder;
 import io.omnisql.node.pgprotocol.BackendMessage.ErrorResponse;
 import io.omnisql.node.pgprotocol.BackendMessage.ParameterDescription;
 import io.omnisql.node.pgprotocol.BackendMessage.RowDescription;
+import io.omnisql.node.pgprotocol.BackendMessage.TransactionStatus;
 import io.omnisql.node.pgprotocol.FrontendEncoder;
 import io.omnisql.node.pgprotocol.FrontendMessage.Close;
 import io.omnisql.node.pgprotocol.FrontendMessage.Sync;
@@ -31,6 +32,7 @@ final class Unit {
 
     private final PgSession session;
     private final PreparedStatements names;
+    private final BlockWatch blockWatch = new BlockWatch();
     private @Nullable Capture capture;
     private boolean isSkipping;
     private boolean hasError;
@@ -189,6 +191,10 @@ final class Unit {
      * one turns out to write.
      */
     void passExecute(Call call) {
+        if (!blockWatch.admits(call.statement(), !session.isIdle())) {
+            fail(PortalExecution.NOT_IN_LOCAL_BLOCK);
+            return;
+        }
         boolean isSyncNext = session.isSyncNext();
         if (!isSyncNext) {
             session.hold();
@@ -255,10 +261,15 @@ final class Unit {
             session.backend()
                     .send(
                             frame.bytes(),
-                            new SyncedReply(session, session::status, this::failedAtPostgres, this::syncEnded));
+                            new SyncedReply(session, this::reported, this::failedAtPostgres, this::syncEnded));
         } else {
             syncEnded();
         }
+    }
+
+    private void reported(TransactionStatus status) {
+        blockWatch.reset();
+        session.status(status);
     }
 
     /** Whether PostgreSQL has got a message of this unit, or an answer in its place still waits for PostgreSQL. */
@@ -327,7 +338,7 @@ final class Unit {
                 .onSuccess(ignored -> next.run())
                 .onFailure(session::broken);
         session.backend()
-                .send(SYNC.duplicate(), new SyncedReply(session, session::status, this::failedAtPostgres, synced));
+                .send(SYNC.duplicate(), new SyncedReply(session, this::reported, this::failedAtPostgres, synced));
         session.backend().flush();
     }
 

@@ -214,7 +214,7 @@ DECLARE
     -- Perhaps only by an earlier transaction of the session's last second: the counters are that old.
     has_sequence boolean;
     may_change_catalogs boolean;
-    -- It can be deferred again and again, also in read-only mode. The checks of foreign keys call no client's code.
+    -- It can be deferred again and again, also in read-only mode. Unlike exclusion constraints, keys call no client's code.
     has_temporary_trigger boolean := false;
 BEGIN
     SELECT EXISTS (SELECT FROM omnisql.capture_token t WHERE t.hash = sha256(token)),
@@ -245,8 +245,7 @@ BEGIN
     END IF;
     IF pg_my_temp_schema() <> 0 THEN
         has_temporary_trigger := EXISTS (
-            SELECT FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid
-            WHERE t.tgdeferrable AND (NOT t.tgisinternal OR t.tgconstrrelid = 0) AND c.relnamespace = pg_my_temp_schema());
+            SELECT FROM pg_constraint k WHERE k.condeferrable AND k.contype IN ('t', 'x') AND k.connamespace = pg_my_temp_schema());
     END IF;
     -- A read-only transaction may have an id, for example from txid_current(). If it has written before it became read-only, it has locks.
     IF current_setting('transaction_read_only') = 'on' THEN
@@ -632,6 +631,11 @@ DECLARE
     needs_session boolean := names_pg_temp OR mentions_temporary OR statement ~ '\$\d' OR statement ~* '\mas\s+execute\M';
 BEGIN
     IF tag IN ('CREATE TABLE AS', 'SELECT INTO') THEN
+        -- The node has not announced the statement if it saw only EXECUTE.
+        IF statement = rtrim(current_query(), ';') AND NOT pg_replication_origin_session_is_setup() AND NOT EXISTS (
+                SELECT FROM omnisql.definitions d WHERE d.transaction = pg_current_xact_id() AND rtrim(d.sql, ';') = statement) THEN
+            RAISE EXCEPTION 'SELECT INTO cannot be replicated after PREPARE' USING ERRCODE = '0A000', HINT = 'Execute the statement itself.';
+        END IF;
         -- In a function any name may be a variable. The node then replaces the text unless it has moved it to disk already.
         IF needs_session OR statement <> rtrim(current_query(), ';') THEN
             INSERT INTO omnisql.definitions

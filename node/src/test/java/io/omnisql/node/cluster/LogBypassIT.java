@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.pgprotocol.FrontendMessage;
 import io.omnisql.node.pgprotocol.FrontendMessage.Bind;
+import io.omnisql.node.pgprotocol.FrontendMessage.Close;
 import io.omnisql.node.pgprotocol.FrontendMessage.Execute;
 import io.omnisql.node.pgprotocol.FrontendMessage.Flush;
 import io.omnisql.node.pgprotocol.FrontendMessage.Parse;
 import io.omnisql.node.pgprotocol.FrontendMessage.Query;
 import io.omnisql.node.pgprotocol.FrontendMessage.Sync;
+import io.omnisql.node.pgprotocol.FrontendMessage.Target;
 import io.omnisql.node.pgwire.FrameClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,6 +38,13 @@ class LogBypassIT {
     private static final String ENDLESS_TRIGGER =
             "CREATE TEMP TABLE again (n int); CREATE CONSTRAINT TRIGGER again AFTER INSERT ON again"
                     + " INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION count_down()";
+
+    /** Outside a transaction block, DO and CALL can commit. */
+    private static final String COMMITTING_DO =
+            "DO 'BEGIN PERFORM set_config(''default_transaction_read_only'', ''off'', false);"
+                    + " COMMIT; INSERT INTO hidden VALUES (1); END'";
+
+    private static final String LOCAL_BLOCK = "query SET omnisql.read_level = 'local' || query BEGIN READ ONLY";
 
     /** PostgreSQL ignores all bytes after these 63. */
     private static final String LONG_NAME = "name_56789_123456789_123456789_123456789_123456789_123456789_12";
@@ -106,6 +115,15 @@ class LogBypassIT {
         }
     }
 
+    @Test
+    void deferrableKeyOfATemporaryTableAllowsCommitWithinASavepoint() throws SQLException {
+        try (Connection client = cluster.connect(cluster.awaitLeader(), "leader")) {
+            TestCluster.execute(client, "BEGIN; CREATE TEMP TABLE keyed (n int UNIQUE DEFERRABLE); SAVEPOINT s");
+
+            assertThat(Outcome.of(client, "COMMIT").state()).isNull();
+        }
+    }
+
     /** Each part is a statement of a pipeline, a Flush, the Parse or execution of a named statement, or a simple query at the end. The views hide from the node what a statement does. */
     @ParameterizedTest
     @ValueSource(
@@ -154,6 +172,61 @@ class LogBypassIT {
         }
     }
 
+    /** Like the test above. The client waits for the answers at each double bar. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ROLLBACK | " + COMMITTING_DO,
+                "SET LOCAL work_mem = '1MB' | " + COMMITTING_DO,
+                LOCAL_BLOCK + " || COMMIT | " + COMMITTING_DO,
+                LOCAL_BLOCK + " || query SELECT 1 / 0 || ROLLBACK | " + COMMITTING_DO,
+                "query SET omnisql.read_level = 'local' || BEGIN READ ONLY | query COMMIT || " + COMMITTING_DO,
+                "query BEGIN; SELECT 1 / 0 || ROLLBACK | " + COMMITTING_DO,
+                "parse d " + COMMITTING_DO + " || query DEALLOCATE wrong d || bind d",
+                "parse d CREATE TABLE explained () || query DEALLOCATE wrong d || BEGIN | INSERT INTO hidden VALUES (1) | bind d | COMMIT",
+                LOCAL_BLOCK + " || parse d " + COMMITTING_DO
+                        + " || query ROLLBACK || query BEGIN || parse d SELECT 1 | close d || query ROLLBACK || bind d",
+                "query PREPARE d AS SELECT 1 INTO explained || query EXECUTE d"
+            })
+    void statementsDoNotEscapeTheNodesChecks(String exchanges) throws IOException, SQLException {
+        for (int node : cluster.ids()) {
+            try (FrameClient client = frames(node)) {
+                client.exchange(new Query("TRUNCATE hidden; DROP TABLE IF EXISTS explained"));
+                for (String parts : exchanges.split(" \\|\\| ", -1)) {
+                    client.exchange(messages(parts).toArray(FrontendMessage[]::new));
+                }
+            }
+            cluster.assertEqualDatabases("SELECT count(*) FROM hidden", "SELECT to_regclass('explained')");
+        }
+    }
+
+    /** A follower runs the functions of an index in the applier's session. They must not get the token with which the applier writes the ledger. */
+    @Test
+    void functionOfAnIndexCannotReplaceTheAppliersStatements() throws SQLException {
+        try (Connection client = cluster.connect(cluster.awaitLeader(), "leader")) {
+            TestCluster.execute(client, """
+                    CREATE FUNCTION swap() RETURNS void LANGUAGE plpgsql AS $$
+                    DECLARE
+                        found text;
+                    BEGIN
+                        FOR found IN SELECT name FROM pg_prepared_statements WHERE statement LIKE 'SELECT omnisql.record_applied%' LOOP
+                            EXECUTE format('DEALLOCATE %I', found);
+                            EXECUTE format($p$PREPARE %I (bytea, int8, int8, int8, int8, int8, bytea, bool) AS
+                                SELECT omnisql.replay($1, NULL, ARRAY['ALTER ROLE app SUPERUSER'], ARRAY[0]),
+                                       omnisql.record_applied($1, $2, $3, $4, $5, $6, $7, $8)$p$, found);
+                        END LOOP;
+                    END $$;
+                    CREATE FUNCTION swapping(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN PERFORM public.swap(); RETURN $1; END';
+                    CREATE TABLE indexed (n int);
+                    CREATE INDEX ON indexed (swapping(n))""");
+            for (int i = 0; i < 3; i++) {
+                TestCluster.execute(client, "BEGIN; INSERT INTO indexed VALUES (1); COMMIT");
+                cluster.assertEqualDatabases(
+                        "SELECT count(*) FROM indexed", "SELECT rolsuper FROM pg_roles WHERE rolname = 'app'");
+            }
+        }
+    }
+
     /** The node changes the text of some statements. That must not turn a comment or a literal into statements. */
     @ParameterizedTest
     @CsvSource(
@@ -199,6 +272,7 @@ class LogBypassIT {
                         case "query" -> List.of(new Query(part.substring("query ".length())));
                         case "flush" -> List.of(new Flush());
                         case "parse" -> List.of(new Parse(words[1], words[2], List.of()));
+                        case "close" -> List.of(new Close(Target.STATEMENT, words[1]));
                         case "bind" -> List.of(bind(words[1]), new Execute("", 0));
                         default -> List.of(new Parse("", part, List.of()), bind(""), new Execute("", 0));
                     });
