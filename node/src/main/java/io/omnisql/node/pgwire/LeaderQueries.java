@@ -295,7 +295,8 @@ final class LeaderQueries {
      * depends on its success. Only a Sync follows at once: it waits for all answers itself.
      */
     private void control(StatementEffect effect, @Nullable Portal portal, ByteBuffer execute) {
-        updateAccessMode(effect, portal);
+        TransactionEnds.renewBegin(
+                portal, begin -> leader.text(begin.statement(), effect), session.backend(), unit::failedAtPostgres);
         ByteBuffer bytes = TransactionEnds.execute(portal, execute, session.backend(), unit::failedAtPostgres);
         boolean holds = !session.isSyncNext();
         Runnable answered = holds ? session::release : () -> {};
@@ -335,19 +336,6 @@ final class LeaderQueries {
         }
         if (effect.endsTransaction()) {
             unit.afterTransactionEnd();
-        }
-    }
-
-    /** The text of BEGIN depends on the session's read-only default, which may have changed since the statement was prepared. */
-    private void updateAccessMode(StatementEffect effect, @Nullable Portal portal) {
-        Prepared prepared = portal == null ? null : portal.prepared();
-        Classified statement = prepared == null ? null : prepared.statement();
-        if (portal == null || prepared == null || statement == null || !effect.beginsTransaction()) {
-            return;
-        }
-        String text = leader.text(statement.statement(), effect);
-        if (!text.equals(prepared.text())) {
-            TransactionEnds.rebind(portal.bind().portal(), text, session.backend(), unit::failedAtPostgres);
         }
     }
 

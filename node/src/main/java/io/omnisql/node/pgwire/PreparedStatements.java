@@ -8,7 +8,9 @@ import io.omnisql.node.pgprotocol.SqlState;
 import io.omnisql.node.sql.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ final class PreparedStatements {
             "Close those that are not needed (DEALLOCATE leaves them here), let the driver keep fewer, or use another node.");
 
     private static final int NAME_BYTES_MAX = 63;
+    private static final int UTILITY_NAMES_MAX = 256;
 
     private final ClientBytes.Share share;
     private final Names<Prepared> statements = new Names<>(Prepared::bytes);
@@ -32,10 +35,10 @@ final class PreparedStatements {
     private final Names<Portal> portals = new Names<>(Portal::heldBytes);
 
     /**
-     * Whether a name has ever had a statement that the SQL command PREPARE cannot create. PostgreSQL may keep a statement that the node has
-     * forgotten, for example after a failed DEALLOCATE. One of this kind must never run without the node's checks.
+     * The names that have ever had a statement which the SQL command PREPARE cannot create. PostgreSQL may keep a statement that the node has
+     * forgotten, for example after a failed DEALLOCATE. One of this kind must never run without the node's checks. A full set stands for all names.
      */
-    private boolean hasHadUtilityStatement;
+    private final Set<String> utilityNames = new HashSet<>();
 
     PreparedStatements(ClientBytes.Share share) {
         this.share = share;
@@ -63,7 +66,9 @@ final class PreparedStatements {
     Runnable putStatement(String name, Prepared statement) {
         boolean wasEnded = isUnnamedEnded;
         isUnnamedEnded &= !name.isEmpty();
-        hasHadUtilityStatement |= !name.isEmpty() && statement.isUtility();
+        if (!name.isEmpty() && statement.isUtility() && utilityNames.size() < UTILITY_NAMES_MAX) {
+            utilityNames.add(significant(name));
+        }
         Runnable undo = statements.set(name, statement);
         return () -> {
             undo.run();
@@ -107,7 +112,7 @@ final class PreparedStatements {
         // PostgreSQL may still have a statement of the node, such as BEGIN READ WRITE, or one that the node has
         // forgotten.
         boolean isNodesName = name.equals(HiddenCall.NAME);
-        if (isNodesName || (known == null && (name.isEmpty() || hasHadUtilityStatement))) {
+        if (isNodesName || (known == null && (name.isEmpty() || mayHaveUtility(name)))) {
             backend.send(
                     new Close(Target.STATEMENT, name),
                     new RelayedReply(Reply.Kind.CLOSE, ignored -> {}, onError, () -> {}));
@@ -119,6 +124,10 @@ final class PreparedStatements {
                     known.parseHere(name),
                     new RelayedReply(Reply.Kind.PARSE, ignored -> {}, onError, () -> known.isHere(false)));
         }
+    }
+
+    private boolean mayHaveUtility(String name) {
+        return utilityNames.size() == UTILITY_NAMES_MAX || utilityNames.contains(significant(name));
     }
 
     /** The name in a DEALLOCATE of one of these statements; null for any other text. */

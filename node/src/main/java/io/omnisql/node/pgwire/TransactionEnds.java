@@ -12,6 +12,7 @@ import io.omnisql.node.sql.StatementEffect;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +49,29 @@ final class TransactionEnds {
         return ByteBuffer.wrap(FrontendEncoder.encode(new Execute(PORTAL, 0)));
     }
 
-    /** Replaces a portal of the client by one of the same name for a statement without parameters. */
-    static void rebind(String portal, String sql, BackendLink backend, Consumer<Piece.Frame> onError) {
-        send(new Close(Target.PORTAL, portal), Reply.Kind.CLOSE, backend, onError);
-        bind(portal, sql, backend, onError);
+    /**
+     * Precedes the client's Execute. If the portal has a BEGIN, binds it again unless PostgreSQL certainly has the right text. A client's function
+     * may have replaced a named statement or portal, and the session's read-only default may have changed since Parse.
+     */
+    static void renewBegin(
+            @Nullable Portal portal,
+            Function<Classified, String> text,
+            BackendLink backend,
+            Consumer<Piece.Frame> onError) {
+        Prepared prepared = portal == null ? null : portal.prepared();
+        Classified statement = prepared == null ? null : prepared.statement();
+        if (portal == null
+                || prepared == null
+                || statement == null
+                || !statement.effect().beginsTransaction()) {
+            return;
+        }
+        String sql = text.apply(statement);
+        String name = portal.bind().portal();
+        if (!name.isEmpty() || !portal.bind().statement().isEmpty() || !sql.equals(prepared.text())) {
+            send(new Close(Target.PORTAL, name), Reply.Kind.CLOSE, backend, onError);
+            bind(name, sql, backend, onError);
+        }
     }
 
     private static void bind(String portal, String sql, BackendLink backend, Consumer<Piece.Frame> onError) {

@@ -199,6 +199,7 @@ final class Unit {
         if (!isSyncNext) {
             session.hold();
         }
+        TransactionEnds.renewBegin(call.portal(), Classified::localSql, session.backend(), this::failedAtPostgres);
         ByteBuffer execute =
                 TransactionEnds.execute(call.portal(), call.bytes(), session.backend(), this::failedAtPostgres);
         session.backend().send(execute, new PassedExecute(session, this, call, isSyncNext));
