@@ -208,6 +208,7 @@ public final class ChangeReplayer {
     private void truncate(List<Table> known, Truncate truncate) throws IOException, DivergenceException {
         flush();
         calls.tryCheckConstraints(slots);
+        descriptions.clear(); // Deferred code of a client may have executed DDL statements.
         var names = new ArrayList<String>();
         var ids = new ArrayList<String>();
         for (int number : truncate.tables()) {
@@ -231,6 +232,7 @@ public final class ChangeReplayer {
             others.add("SELECT omnisql.capture_sequences()", 1, list);
         }
         flush();
+        descriptions.clear(); // So may the functions of the rebuilt indexes.
     }
 
     /** Sends the collected changes. */

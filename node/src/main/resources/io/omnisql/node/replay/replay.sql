@@ -51,10 +51,16 @@ REVOKE ALL ON FUNCTION omnisql.node_tree(text, text) FROM PUBLIC;
 --   * a function that a client could have written;
 --   * a client's operator, which the planner may replace by its negator or commutator;
 --   * an SQL/JSON expression, which looks up casts and domains when it runs;
+--   * satisfies_hash_partition, which evaluates the partition key of any table;
+--   * a client's type together with a function such as textanycat, whose body is a text that looks up casts;
 --   * a new value of a client's type other than an enum: domains have constraints, ranges have functions, and other types may contain both.
 CREATE OR REPLACE FUNCTION omnisql.calls_clients_code(expression text) RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     SELECT expression ~ '\{JSON' OR EXISTS (
+        SELECT FROM regexp_matches(expression, ' :(?:op)?funcid (\d+)', 'g') AS called (ids) JOIN pg_proc p ON p.oid = called.ids[1]::oid
+        WHERE p.proname = 'satisfies_hash_partition' OR p.prolang = 14 AND p.prosqlbody IS NULL AND EXISTS (
+            SELECT FROM regexp_matches(expression, ' :\w*type(?:id)? (\d+)', 'g') AS typed (ids) WHERE typed.ids[1]::oid >= 16384)
+    ) OR EXISTS (
         SELECT FROM regexp_matches(expression, ' :(funcid|opfuncid|opno|(?!vartype)\w*type(?:id)?) (\d+)', 'g') AS used (field)
         WHERE field[2]::oid >= 16384 AND NOT CASE
             WHEN field[1] LIKE '%funcid' THEN EXISTS (SELECT FROM pg_proc p WHERE p.oid = field[2]::oid AND p.prolang IN (12, 13))
@@ -189,7 +195,7 @@ $$;
 -- Executes TRUNCATE of tables although foreign keys refer to them. PostgreSQL finds these keys only if pg_class says that there are triggers. The
 -- leader has checked them, or the same rows return at once (omnisql.after_rewrite).
 CREATE OR REPLACE FUNCTION omnisql.truncate_referenced(tables oid[], statement text) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET event_triggers = on AS $$ -- For the functions of the rebuilt indexes.
 DECLARE
     hidden oid[];
 BEGIN
@@ -252,11 +258,13 @@ BEGIN
 END $$;
 
 -- No DDL while clients' functions run with an owner's rights: what the node knows of the tables stays true, and nobody changes the function
--- above. It exists in the catalog only then.
+-- above. It exists in the catalog only then. The same applies to code that they defer to COMMIT, and to code that TRUNCATE runs. After a
+-- transaction with DDL statements, which has another session, the node reads all descriptions again.
 CREATE OR REPLACE FUNCTION omnisql.refuse_ddl_while_applying() RETURNS event_trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF to_regprocedure('omnisql.replay_by_owner(text[],int[])') IS NOT NULL
+    IF (session_user = 'omnisql_replay' OR current_setting('session_replication_role') = 'replica'
+        OR to_regprocedure('omnisql.replay_by_owner(text[],int[])') IS NOT NULL)
         AND NOT (SELECT rolsuper FROM pg_roles WHERE rolname = current_user) THEN
         RAISE EXCEPTION 'A function that is called for an index, a generated column or a partition key cannot execute %', tg_tag
             USING ERRCODE = '0A000';
@@ -273,9 +281,10 @@ DECLARE
     refused text;
 BEGIN
     SELECT name INTO refused FROM (
-        SELECT tgrelid AS relation, tgname AS name, tgenabled AS enabled FROM pg_trigger
-        UNION ALL SELECT ev_class, rulename, ev_enabled FROM pg_rewrite) firing
-    WHERE enabled IN ('A', 'R') AND relation IN (SELECT objid FROM pg_event_trigger_ddl_commands() WHERE classid = 'pg_class'::regclass)
+        SELECT tgname AS name, tgenabled AS enabled FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid
+        WHERE NOT t.tgisinternal AND c.relnamespace <> 'omnisql'::regnamespace
+        UNION ALL SELECT rulename, ev_enabled FROM pg_rewrite) firing
+    WHERE enabled IN ('A', 'R') -- Of all tables: the statement also changes partitions, without reporting them.
     LIMIT 1;
     IF FOUND THEN
         RAISE EXCEPTION 'Trigger or rule "%" cannot be ENABLE ALWAYS or ENABLE REPLICA', refused USING ERRCODE = '0A000',

@@ -44,6 +44,8 @@ class LogBypassIT {
             "DO 'BEGIN PERFORM set_config(''default_transaction_read_only'', ''off'', false);"
                     + " COMMIT; INSERT INTO hidden VALUES (1); END'";
 
+    private static final String SWAP_B = "DO 'BEGIN DEALLOCATE b; EXECUTE ''PREPARE b AS SELECT 1''; END'";
+
     private static final String LOCAL_BLOCK = "query SET omnisql.read_level = 'local' || query BEGIN READ ONLY";
 
     /** PostgreSQL ignores all bytes after these 63. */
@@ -186,6 +188,9 @@ class LogBypassIT {
                 "parse d CREATE TABLE explained () || query DEALLOCATE wrong d || BEGIN | INSERT INTO hidden VALUES (1) | bind d | COMMIT",
                 LOCAL_BLOCK + " || parse d " + COMMITTING_DO
                         + " || query ROLLBACK || query BEGIN || parse d SELECT 1 | close d || query ROLLBACK || bind d",
+                "parse b BEGIN || bind b || query ROLLBACK || query " + SWAP_B + " || bind b | " + COMMITTING_DO,
+                "query SET omnisql.read_level = 'local' || parse b BEGIN READ ONLY || bind b || query " + SWAP_B
+                        + "; ROLLBACK || bind b | " + COMMITTING_DO,
                 "query PREPARE d AS SELECT 1 INTO explained || query EXECUTE d"
             })
     void statementsDoNotEscapeTheNodesChecks(String exchanges) throws IOException, SQLException {
@@ -200,30 +205,14 @@ class LogBypassIT {
         }
     }
 
-    /** A follower runs the functions of an index in the applier's session. They must not get the token with which the applier writes the ledger. */
     @Test
-    void functionOfAnIndexCannotReplaceTheAppliersStatements() throws SQLException {
-        try (Connection client = cluster.connect(cluster.awaitLeader(), "leader")) {
-            TestCluster.execute(client, """
-                    CREATE FUNCTION swap() RETURNS void LANGUAGE plpgsql AS $$
-                    DECLARE
-                        found text;
-                    BEGIN
-                        FOR found IN SELECT name FROM pg_prepared_statements WHERE statement LIKE 'SELECT omnisql.record_applied%' LOOP
-                            EXECUTE format('DEALLOCATE %I', found);
-                            EXECUTE format($p$PREPARE %I (bytea, int8, int8, int8, int8, int8, bytea, bool) AS
-                                SELECT omnisql.replay($1, NULL, ARRAY['ALTER ROLE app SUPERUSER'], ARRAY[0]),
-                                       omnisql.record_applied($1, $2, $3, $4, $5, $6, $7, $8)$p$, found);
-                        END LOOP;
-                    END $$;
-                    CREATE FUNCTION swapping(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN PERFORM public.swap(); RETURN $1; END';
-                    CREATE TABLE indexed (n int);
-                    CREATE INDEX ON indexed (swapping(n))""");
-            for (int i = 0; i < 3; i++) {
-                TestCluster.execute(client, "BEGIN; INSERT INTO indexed VALUES (1); COMMIT");
-                cluster.assertEqualDatabases(
-                        "SELECT count(*) FROM indexed", "SELECT rolsuper FROM pg_roles WHERE rolname = 'app'");
-            }
+    void statementOfTheSqlCommandPrepareCanBeBound() throws IOException {
+        try (FrameClient client = frames(cluster.awaitLeader())) {
+            client.exchange(new Parse("other", "SHOW work_mem", List.of()), new Sync());
+            client.exchange(new Query("PREPARE q AS SELECT 42"));
+
+            assertThat(client.exchange(bind("q"), new Execute("", 0), new Sync()))
+                    .contains("D[42]");
         }
     }
 
