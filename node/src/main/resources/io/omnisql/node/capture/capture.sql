@@ -631,8 +631,9 @@ DECLARE
     needs_session boolean := names_pg_temp OR mentions_temporary OR statement ~ '\$\d' OR statement ~* '\mas\s+execute\M';
 BEGIN
     IF tag IN ('CREATE TABLE AS', 'SELECT INTO') THEN
-        -- The node has not announced the statement if it saw only EXECUTE.
-        IF statement = rtrim(current_query(), ';') AND NOT pg_replication_origin_session_is_setup() AND NOT EXISTS (
+        -- The node has not announced the statement if it saw only EXECUTE, or a Bind of what PREPARE has prepared.
+        IF statement ~* 'execute|prepare' AND statement = rtrim(current_query(), ';')
+           AND NOT pg_replication_origin_session_is_setup() AND NOT EXISTS (
                 SELECT FROM omnisql.definitions d WHERE d.transaction = pg_current_xact_id() AND rtrim(d.sql, ';') = statement) THEN
             RAISE EXCEPTION 'SELECT INTO cannot be replicated after PREPARE' USING ERRCODE = '0A000', HINT = 'Execute the statement itself.';
         END IF;
