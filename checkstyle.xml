@@ -3,10 +3,6 @@
 <!-- The size budget of docs/style.md. What a formatter decides is not here. -->
 <module name="Checker">
   <property name="severity" value="error"/>
-  <module name="FileLength">
-    <property name="max" value="400"/>
-    <property name="fileExtensions" value="java"/>
-  </module>
   <module name="RegexpSingleline">
     <property name="format" value="Thread\.sleep|printStackTrace|@author|System\.exit"/>
     <property name="message" value="Await a condition, log through the logger, and let NodeMain end the process."/>

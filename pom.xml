@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>OmniSQL</name>
-  <description>A distributed SQL database: a PostgreSQL on every node, one OmniPaxos log for every write.</description>
+  <description>A distributed SQL database: a PostgreSQL on every node, and one OmniPaxos log that carries its WAL.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -58,12 +58,9 @@
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <enforcer-plugin.version>3.6.1</enforcer-plugin.version>
 
-    <!-- Benchmarks are run by hand: a machine's speed is no test. -->
-    <test.groups/>
-    <test.excludedGroups>benchmark</test.excludedGroups>
     <!-- Most tests end before the optimising compiler pays off. -->
     <test.jvmArguments>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvmArguments>
-    <!-- Tests wait for timeouts and for other processes much of the time, so two classes run at once. At most 4: see FreePorts. -->
+    <!-- Tests wait for timeouts and for other processes much of the time, so two classes run at once. -->
     <forkCount>2</forkCount>
     <argLine/>
     <skipTests>false</skipTests>
@@ -238,9 +235,7 @@
           <version>${surefire-plugin.version}</version>
           <configuration>
             <skipTests>${skipUnitTests}</skipTests>
-            <groups>${test.groups}</groups>
-            <excludedGroups>${test.excludedGroups}</excludedGroups>
-            <argLine>@{argLine} -Xmx1g -Dtest.fork=${surefire.forkNumber} ${test.jvmArguments}</argLine>
+            <argLine>@{argLine} -Xmx1g ${test.jvmArguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <systemPropertyVariables>
@@ -260,7 +255,7 @@
             </execution>
           </executions>
           <configuration>
-            <argLine>-Xmx1g -Dtest.fork=${surefire.forkNumber} ${test.jvmArguments}</argLine>
+            <argLine>-Xmx1g ${test.jvmArguments}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

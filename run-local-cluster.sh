@@ -14,6 +14,7 @@ readers_max=4
 offset_given=${OMNISQL_PORT_OFFSET:-}
 data=${OMNISQL_DATA:-$root/data}
 fresh=no
+programs_given=
 ready_seconds=${OMNISQL_READY_SECONDS:-120}
 offset_max=46000 # The highest port stays below 65536.
 
@@ -45,6 +46,9 @@ Options
   --port-offset K    add K to every port, or set OMNISQL_PORT_OFFSET. Default ports of node N: SQL 1543N, HTTP 1808N,
                      management 1908N, peers 1700N
   --data FOLDER      folder for the data of the nodes (default: ./data)
+  --postgres-programs FOLDER
+                     with start: use the PostgreSQL 17 in this bin folder, for example /usr/lib/postgresql/17/bin, from now on.
+                     The embedded PostgreSQL has no pg_rewind, so there a killed leader may have to fetch a snapshot
 TEXT
 }
 
@@ -230,6 +234,7 @@ start_node() {
       environment+=("OMNISQL_CLUSTER_MEMBERS_$m=127.0.0.1:$(peer_port "$m")")
     done
   fi
+  [ ! -f "$data/postgres-programs" ] || environment+=("OMNISQL_POSTGRES_PROGRAMS_FOLDER=$(cat "$data/postgres-programs")")
   ! is_reader "$n" || environment+=("OMNISQL_READER_MEMBERS=$(others_addresses "$n")")
   # shellcheck disable=SC2086 # Several options in one variable are several words.
   (umask 077 && cd "$root" && exec env "${environment[@]}" setsid "$JAVA_HOME/bin/java" \
@@ -470,7 +475,7 @@ start_all() {
   local n
   if [ "$fresh" = yes ]; then
     for n in "${nodes[@]}"; do stop_node "$n"; done
-    rm -rf "${data:?}"/node-[1-9] "${data:?}/password" "${data:?}/netrc" "${data:?}/peer-secret" "${data:?}/port-offset"
+    rm -rf "${data:?}"/node-[1-9] "${data:?}/password" "${data:?}/netrc" "${data:?}/peer-secret" "${data:?}/port-offset" "${data:?}/postgres-programs"
     choose_offset # The stored offset was deleted.
     find_nodes
   fi
@@ -478,6 +483,7 @@ start_all() {
   build
   mkdir -p "$data"
   [ -z "$offset_given" ] || echo "$offset" >"$data/port-offset"
+  [ -z "$programs_given" ] || echo "$programs_given" >"$data/postgres-programs"
   [ -z "$readers" ] || make_readers
   make_password
   for n in "${nodes[@]}"; do start_node "$n"; done
@@ -504,6 +510,10 @@ while [ $# -gt 0 ]; do
       [ -n "${2:-}" ] || fail "--data needs a folder"
       data=$(mkdir -p "$2" && cd "$2" && pwd) && shift
       ;;
+    --postgres-programs)
+      [ -x "${2:-}/postgres" ] || fail "--postgres-programs needs a folder that contains the program postgres, not '${2:-}'"
+      programs_given=$(cd "$2" && pwd) && shift
+      ;;
     -h | --help) usage && exit 0 ;;
     -*) usage >&2 && fail "unknown option $1" ;;
     *) arguments+=("$1") ;;
@@ -520,6 +530,7 @@ if [ -n "$readers" ]; then
   [[ $readers =~ ^[0-9]$ && $readers -le $readers_max ]] || fail "'--readers' needs a number from 0 to $readers_max, not '$readers'"
   [ "$command$target" = start ] || fail "'--readers' can only be used with 'start' without a number"
 fi
+[ -z "$programs_given" ] || [ "$command$target" = start ] || fail "'--postgres-programs' can only be used with 'start' without a number"
 choose_offset
 find_nodes
 

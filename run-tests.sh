@@ -5,18 +5,21 @@ set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=scripts/jdk.sh
 . "$root/scripts/jdk.sh"
+# shellcheck source=scripts/postgresql.sh
+. "$root/scripts/postgresql.sh"
 
 usage() {
   cat <<'TEXT'
 Usage: ./run-tests.sh [WHAT] [OPTION...] [-Dkey=value...]
 
 WHAT
-  standard     like all, but without applications and the cluster tests with the tag long (default)
+  standard     lint, unit tests and cluster tests, without those that have the tag long (default)
   all          everything except e2e, compose, vm and regression
-  fast         unit tests and style checks; takes up to a few minutes
-  simulate     random runs of the simulator of the protocol and of transactions
+  fast         lint and unit tests, without those that have the tag long
+  lint         format and style of the Java, shell, Python and Go files
+  simulate     random runs of the simulators of the protocol and of replication
   cluster      tests with three real nodes
-  random-sql   random SQL and faults on three real nodes; results and databases must be equal to those of a plain PostgreSQL
+  random-sql   random SQL on three real nodes; results and databases must be equal to those of a plain PostgreSQL
   tour         the commands in README.md, docs/retries.md and docs/operations.md
   applications [NAME...]
                real applications and libraries, such as Django and Hibernate, on a local cluster
@@ -25,7 +28,7 @@ WHAT
   terraform    checks of terraform/ and gcp/; needs no cloud account
   helm         checks of the Helm chart; needs no Kubernetes cluster
   compose      checks of compose.yaml; needs Docker and the images (images/build.sh)
-  vm           three machines without Kubernetes, simulated on this one; needs root and systemd-nspawn
+  vm           three machines without Kubernetes, simulated on this one; needs root, systemd-nspawn and debootstrap
   e2e          tests on a Kubernetes cluster: the one of KUBECONFIG, otherwise K3s in a container. Builds the images first.
                docs/architecture/e2e.md describes its environment variables
 
@@ -37,6 +40,10 @@ OPTIONS
   --hours N        simulate, random-sql: try new seeds for N hours (0.5 is half an hour). simulate stops at the first failure,
                    random-sql continues
   --all            e2e: also run the tests that take long
+  --turn N         e2e: run InstallIT, FailoverIT and a few of the other classes. Consecutive numbers select all classes in turn
+
+Some tests need a complete PostgreSQL 17 with pg_rewind, and are skipped without one. This script finds Debian's postgresql-17. For another
+installation set OMNISQL_TEST_POSTGRES_PROGRAMS to its bin folder; all users must be able to enter that.
 
 The seeds of random tests depend on the commit, so repeated runs of a commit have the same result. A failure prints the command that
 repeats it.
@@ -46,7 +53,7 @@ TEXT
 what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
-  standard | all | fast | simulate | cluster | random-sql | e2e | terraform | helm | compose | vm | tour | applications | regression) what=$1 && shift ;;
+  standard | all | fast | lint | simulate | cluster | random-sql | e2e | terraform | helm | compose | vm | tour | applications | regression) what=$1 && shift ;;
   -D* | "") ;;
   *)
     usage >&2
@@ -55,7 +62,7 @@ case "${1:-}" in
     ;;
 esac
 
-simulation=SimulationTest,TransactionSimulationTest
+simulation=SimulationTest,ReplicationSimulationTest
 if { [ "$what" = simulate ] || [ "$what" = random-sql ]; } && [ "${1:-}" = --hours ]; then
   [[ "${2:-}" =~ ^[0-9]+(\.[0-9]+)?$ ]] || { usage >&2 && exit 2; }
   simulation=CampaignTest
@@ -67,33 +74,57 @@ if [ "$what" = e2e ] && [ "${1:-}" = --all ]; then
   set -- -De2e.excluded=none "$@"
 fi
 
-if [ "$what" = terraform ]; then
-  exec "$root/scripts/check-terraform.sh"
+if [ "$what" = e2e ] && [ "${1:-}" = --turn ]; then
+  classes=$("$root/scripts/e2e-turn.sh" "${2:-}")
+  echo "Turn $2 runs these classes: $classes"
+  set -- -De2e.excluded=none "-Dit.test=$classes" "${@:3}"
 fi
 
-if [ "$what" = helm ]; then
-  exec "$root/scripts/check-helm.sh"
-fi
-if [ "$what" = compose ]; then
-  exec "$root/scripts/check-compose.sh"
-fi
-if [ "$what" = vm ]; then
-  exec "$root/gcp/vm/emulate.sh" check
-fi
-if [ "$what" = regression ]; then
-  exec "$root/scripts/check-regression.sh" "$@"
-fi
-if [ "$what" = applications ]; then
-  exec "$root/scripts/check-applications.sh" "$@"
-fi
+case "$what" in
+  terraform) exec "$root/scripts/check-terraform.sh" ;;
+  helm) exec "$root/scripts/check-helm.sh" ;;
+  compose) exec "$root/scripts/check-compose.sh" ;;
+  vm) exec "$root/gcp/vm/emulate.sh" check ;;
+  regression) exec "$root/scripts/check-regression.sh" "$@" ;;
+  applications) exec "$root/scripts/check-applications.sh" "$@" ;;
+esac
 
 find_jdk25
 command -v mvn >/dev/null || { echo "run-tests.sh: Maven 3.8 or newer is needed (Debian: apt-get install maven)" >&2; exit 1; }
 cd "$root"
-
 commit=$(git rev-parse HEAD 2>/dev/null || echo 0)
-# The operator does not depend on the other modules, so Maven tests it beside them.
-maven=(mvn -B -T 2 "-Dseed.base=${commit:0:12}")
+
+step() { printf '== %s (after %d:%02d)\n' "$1" $((SECONDS / 60)) $((SECONDS % 60)); }
+
+select_postgresql() {
+  if [ -n "${OMNISQL_TEST_POSTGRES_PROGRAMS:-}" ] && ! is_postgresql_17 "$OMNISQL_TEST_POSTGRES_PROGRAMS"; then
+    echo "run-tests.sh: OMNISQL_TEST_POSTGRES_PROGRAMS must be a folder with postgres, pg_rewind, psql and pgbench of PostgreSQL 17" >&2
+    exit 2
+  fi
+  local programs
+  if programs=$(find_postgresql_17); then
+    export OMNISQL_TEST_POSTGRES_PROGRAMS=$programs
+  else
+    echo "SKIPPED: the tests that need pg_rewind: no complete PostgreSQL 17 is installed (see --help)" >&2
+  fi
+}
+
+# A build with -Dquick compiles without static analysis. So only the classes that this script has compiled are kept.
+delete_unchecked_classes() {
+  local classes
+  for classes in ./*/target/classes; do
+    if [ ! -f "$classes.checked" ] || [ -n "$(find "$classes" -name '*.class' -newer "$classes.checked" -print -quit 2>&1)" ]; then
+      rm -rf "$classes"
+    fi
+  done
+}
+
+mark_classes_as_checked() {
+  local classes
+  for classes in ./*/target/classes; do
+    [ ! -d "$classes" ] || touch "$classes.checked"
+  done
+}
 
 # Maven goes on with the other modules after a failure, so the failed test can be thousands of lines before the end of the output.
 print_failed_tests() {
@@ -101,10 +132,30 @@ print_failed_tests() {
   grep -h -A 12 -E '<<< (FAILURE|ERROR)!$' ./*/target/{surefire,failsafe}-reports/*.txt 2>/dev/null | cut -c 1-400 | head -n 60
 }
 
-build_and_test() {
-  rm -rf ./*/target/classes # A build with -Dquick may have compiled them without static analysis.
+print_slowest_classes() {
+  echo "The slowest test classes:"
+  sed -n 's/^Tests run.*Time elapsed: \([0-9]*\)[.0-9]* s.* in .*\.\([^.]*\)$/\1 s \2/p' ./*/target/{surefire,failsafe}-reports/*.txt 2>/dev/null |
+    sort -rn | sed -n '1,10s/^/  /p'
+}
+
+# The operator does not depend on the other modules, so Maven tests it beside them. scripts/lint.sh runs Spotless and Checkstyle.
+maven() {
+  local status=0
+  delete_unchecked_classes
   rm -rf ./*/target/{surefire,failsafe}-reports
-  "${maven[@]}" verify "$@" || { print_failed_tests >&2 || true; exit 1; }
+  mvn -B -T 2 "-Dseed.base=${commit:0:12}" -Dspotless.check.skip -Dcheckstyle.skip "$@" || status=$?
+  mark_classes_as_checked
+  print_slowest_classes || true
+  [ "$status" = 0 ] || print_failed_tests >&2 || true
+  return "$status"
+}
+
+lint_and_test() {
+  step "lint"
+  scripts/lint.sh
+  step "build and tests"
+  select_postgresql
+  maven verify "$@"
 }
 
 check_deployment() { scripts/check-terraform.sh && scripts/check-helm.sh; }
@@ -118,27 +169,33 @@ side_by_side() {
   wait $! && return "$status"
 }
 
+# A class that is asked for by its name runs although it has the tag long.
+short=(-Dseeds=100)
+[[ " $*" == *" -Dtest="* || " $*" == *" -Dit.test="* ]] || short+=(-DexcludedGroups=long)
+
 case "$what" in
-  standard)
-    build_and_test -DexcludedGroups=long "$@"
-    side_by_side scripts/tour.sh check_deployment
-    ;;
+  standard) lint_and_test "${short[@]}" "$@" ;;
   all)
-    build_and_test "$@"
+    lint_and_test "$@"
+    step "applications, Terraform, Helm and the commands of the documents"
     side_by_side scripts/check-applications.sh check_deployment scripts/tour.sh
     ;;
-  fast) "${maven[@]}" verify -DskipITs "$@" ;;
-  simulate) "${maven[@]}" -pl node -am test -Dtest="$simulation" -Dsurefire.failIfNoSpecifiedTests=false "$@" ;;
-  cluster) "${maven[@]}" -pl node -am verify -DskipUnitTests=true "$@" ;;
-  random-sql) "${maven[@]}" -pl node -am verify -DskipUnitTests=true -Dit.test=RandomSqlIT "$@" ;;
+  fast) lint_and_test "${short[@]}" -DskipITs "$@" ;;
+  lint) scripts/lint.sh ;;
+  simulate) maven -pl node -am test -Dtest="$simulation" "$@" ;;
+  cluster) select_postgresql && maven -pl node -am verify -DskipUnitTests=true "$@" ;;
+  random-sql) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=RandomSqlIT "$@" ;;
   e2e)
     # The program that scripts/check-helm.sh has built.
     [ -n "${HELM:-}" ] || HELM=$(find "${XDG_CACHE_HOME:-$HOME/.cache}/omnisql/helm" -name helm -type f -perm -u+x 2>/dev/null | sort -V | tail -n 1) || HELM=""
     export HELM
     if [ -z "${OMNISQL_E2E_NODE_IMAGE:-}" ] || [ -z "${OMNISQL_E2E_POSTGRES_IMAGE:-}" ] || [ -z "${OMNISQL_E2E_OPERATOR_IMAGE:-}" ]; then
+      step "images"
       images/build.sh
     fi
-    "${maven[@]}" -pl e2e verify -De2e.skip=false "$@"
+    step "tests on Kubernetes"
+    maven -pl e2e verify -De2e.skip=false "$@"
     ;;
   tour) scripts/tour.sh ;;
 esac
+step "passed"

@@ -1,20 +1,21 @@
 #!/usr/bin/env bash
 # Measures how fast a node of a cluster of five catches up while clients write to the other nodes: after it was down, and after it lost its disk.
 # Prints a Markdown table, and the largest size of the logs on disk. Fails if a log needs more disk than omnisql.log.retained-bytes and two
-# files of 64 MiB, or if the databases differ at the end. Needs pgbench, psql and curl.
+# files of 64 MiB, or if the databases differ at the end. Needs curl.
 #
 # Environment variables and their defaults:
-#   ENTRIES=1000000             number of log entries that the node is behind
+#   ENTRIES=1000000             number of writes that the node is behind
 #   RATE=1000                   writes per second while it catches up
 #   CONNECTIONS=64              connections that write
 #   RETAINED_BYTES=1073741824   omnisql.log.retained-bytes. With a smaller value the node needs a snapshot
 #   PATIENCE_SECONDS=3600       time after which the script gives up
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-for program in pgbench psql curl; do
-  command -v "$program" >/dev/null || { echo "$program is needed (Debian: apt-get install postgresql-client postgresql-contrib curl)" >&2; exit 1; }
-done
+port_offset=9600
+# shellcheck source=benchmarks/common.sh
+. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+
+command -v curl >/dev/null || fail "curl is needed"
 entries=${ENTRIES:-1000000}
 connections=${CONNECTIONS:-64}
 rate=${RATE:-1000}
@@ -22,21 +23,12 @@ patience=${PATIENCE_SECONDS:-3600}
 retained=${RETAINED_BYTES:-1073741824}
 export OMNISQL_LOG_RETAINED_BYTES=$retained OMNISQL_READY_SECONDS=$patience
 bound=$((retained + 2 * (64 << 20)))
-work=$(mktemp -d "${TMPDIR:-/tmp}"/omnisql-catch-up.XXXXXX)
-chmod 755 "$work"
 load=
 watch=
-cluster() { "$root/run-local-cluster.sh" --data "$work/omnisql" --port-offset 9600 "$@"; }
-# The URI without its password, because all users of the machine can see the arguments of commands. PGPASSWORD has the password.
-address() { cluster url "$1" | sed 's/:[^:@]*@/@/'; }
-cleanup() {
-  local status=$?
+end_processes() {
   [ -z "$load" ] || kill "$load" 2>/dev/null || true
   [ -z "$watch" ] || kill "$watch" 2>/dev/null || true
-  cluster stop >/dev/null 2>&1 || true
-  if [ $status = 0 ]; then rm -rf "$work"; else echo "catch-up.sh: the logs of the nodes are in $work/omnisql" >&2; fi
 }
-trap cleanup EXIT
 
 cat >"$work/upsert.sql" <<'SQL'
 \set k random(1, 100000)
@@ -50,7 +42,7 @@ field() {
   echo "${found:-0}"
 }
 http_of() { cluster http "$1" | sed 's,/*$,,; /^http/!s,^,http://,' >"$work/http-$1"; }
-installed() { cat "$work/omnisql/node-$1"/*.log 2>/dev/null | grep -c 'Snapshot installed:' || true; }
+installed() { cat "$work/cluster/node-$1"/*.log 2>/dev/null | grep -c 'Snapshot installed:' || true; }
 
 watch_disks() {
   local max=0 node bytes
@@ -62,13 +54,13 @@ watch_disks() {
   done
 }
 
-# await_caught_up NODE: waits until the node lacks fewer than 1,000 of the entries that node 1 has executed.
+# await_caught_up NODE: waits until the node lacks fewer than 1,000 of the entries that node 1 has applied.
 await_caught_up() {
   local deadline=$((SECONDS + patience)) goal
   while :; do
     goal=$(field 1 appliedIndex)
     [ "$(field "$1" appliedIndex)" -lt $((goal - 1000)) ] || [ "$goal" = 0 ] || return 0
-    [ $SECONDS -lt $deadline ] || { echo "catch-up.sh: node $1 did not catch up within $patience s" >&2; exit 1; }
+    [ $SECONDS -lt $deadline ] || fail "node $1 did not catch up within $patience s"
     sleep 0.2
   done
 }
@@ -92,9 +84,7 @@ measure() {
     'BEGIN { printf "| %s | %d | %s | %.1f | %.0f |\n", what, behind, way, ms / 1000, written * 1000 / ms }'
 }
 
-cluster start >&2
-PGPASSWORD=$(cat "$work/omnisql/password")
-export PGPASSWORD
+start_cluster
 cluster add-node 4 >&2
 cluster add-node 5 >&2
 first=$(address 1)
@@ -110,7 +100,7 @@ watch=$!
 
 began=$(date +%s%N)
 pgbench -n -M prepared -f "$work/upsert.sql" -c "$connections" -j 2 -t $(((entries + connections - 1) / connections)) "$first" >"$work/pgbench.out" 2>&1
-awk -v ms=$((($(date +%s%N) - began) / 1000000)) -v n="$entries" 'BEGIN { printf "%d entries written in %.1f s, %.0f a second\n\n", n, ms / 1000, n * 1000 / ms }'
+awk -v ms=$((($(date +%s%N) - began) / 1000000)) -v n="$entries" 'BEGIN { printf "%d writes in %.1f s, %.0f a second\n\n", n, ms / 1000, n * 1000 / ms }'
 
 pgbench -n -M prepared -f "$work/upsert.sql" -c "$connections" -j 2 -T $((2 * patience)) -R "$rate" "$first" >"$work/load.out" 2>&1 &
 load=$!
@@ -132,11 +122,11 @@ sums=
 for node in 1 2 3 4 5; do
   sum=$(psql -qtA "$(address "$node")" -c "SET omnisql.read_level = 'linearizable'" -c 'SELECT count(*), sum(v), sum(k * v) FROM bench_table')
   echo "node $node: $sum" >&2
-  [ -z "$sums" ] || [ "$sum" = "$sums" ] || { echo "catch-up.sh: the databases differ" >&2; exit 1; }
+  [ -z "$sums" ] || [ "$sum" = "$sums" ] || fail "the databases differ"
   sums=$sum
 done
 disk=$(cat "$work/disk-max")
 echo
 echo "Log on the disks of nodes 1 to 3: at most $((disk >> 20)) MiB; limit $((bound >> 20)) MiB ($((retained >> 20)) MiB and two files). All five databases are equal."
-echo "$(nproc) cores, $(awk '/MemTotal/ {print int($2/1048576)}' /proc/meminfo) GiB, $(uname -sr)"
-[ "$disk" -le "$bound" ] || { echo "catch-up.sh: a log was larger than the limit" >&2; exit 1; }
+machine
+[ "$disk" -le "$bound" ] || fail "a log was larger than the limit"

@@ -1,27 +1,23 @@
 #!/usr/bin/env bash
 # Measures the first transactions of a new cluster, without and with the JDK's ahead-of-time cache. The cache comes from a leader that has
-# executed the same load. Prints a Markdown table with the time and the processor time of the three Java processes. Needs pgbench.
+# executed the same load. Prints a Markdown table with the time and the processor time of the three Java processes.
 #
 # Environment variables and their defaults:
 #   ROUNDS=2            how often each variant is measured
 #   TRANSACTIONS=4000   transactions of pgbench's standard script in each of the two steps
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+port_offset=9700
+# shellcheck source=benchmarks/common.sh
+. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 # shellcheck source=scripts/jdk.sh
 . "$root/scripts/jdk.sh"
 find_jdk25
 transactions=${TRANSACTIONS:-4000}
-work=$(mktemp -d)
-cluster() { "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset 9600 "$@"; }
-trap 'cluster stop >&2 || true; rm -rf "$work"' EXIT
 
-# The URI has no password, because all users of the machine can see the arguments of commands.
-bench() {
-  PGPASSWORD=$(cat "$work/cluster/password") pgbench "$@" "$(cluster url 1 | sed 's/:[^:@]*@/@/')" >"$work/out" 2>&1 || { tail "$work/out" >&2; exit 1; }
-}
-start() { OMNISQL_JAVA_OPTS=$1 cluster --fresh start >&2; }
-load() { bench -n -M prepared -c 4 -t $((transactions / 4)); }
+start() { OMNISQL_JAVA_OPTS=$1 start_cluster; }
+fill() { bench -i "$(address 1)"; }
+load() { bench -n -M prepared -c 4 -t $((transactions / 4)) "$(address 1)"; }
 
 java_ticks() {
   local file
@@ -42,7 +38,7 @@ cell() {
 row() {
   printf '| %s |' "$1"
   cell start "$2"
-  bench -i
+  fill
   cell load
   cell load
   echo
@@ -50,7 +46,7 @@ row() {
 }
 
 start "-XX:AOTMode=record -XX:AOTConfiguration=$work/%p.training"
-bench -i
+fill
 load
 leader=$(cat "$work/cluster/node-1/node.pid")
 cluster stop >&2

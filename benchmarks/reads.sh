@@ -10,28 +10,16 @@
 #   WARM_UP=15              seconds of load for each read level before the first round
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-# shellcheck source=scripts/postgresql.sh
-. "$root/scripts/postgresql.sh"
-use_postgresql_17
+port_offset=9300
+# shellcheck source=benchmarks/common.sh
+. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+
 read -r -a connections <<<"${CONNECTIONS:-1 16 64}"
 levels=(local leader linearizable)
 rival="PostgreSQL, alone"
 port=${BENCH_PORT:-25440}
-work=$(mktemp -d)
-cluster() { "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset 9300 "$@"; }
 bouncer=""
-cleanup() {
-  [ -z "$bouncer" ] || kill "$bouncer" 2>/dev/null || true
-  cluster stop >/dev/null 2>&1 || true
-  stop_plain_postgresql "$work" >/dev/null 2>&1 || true
-  rm -rf "$work"
-}
-trap cleanup EXIT
-
-bench() {
-  pgbench "$@" >"$work/out" 2>&1 || { tail "$work/out" >&2 && exit 1; }
-}
+end_processes() { [ -z "$bouncer" ] || kill "$bouncer" 2>/dev/null; }
 
 # load URL CONNECTIONS SECONDS [OPTION...]
 load() { bench -n -S -M prepared -j 2 -c "$2" -T "$3" "${@:4}" "$1"; }
@@ -44,13 +32,12 @@ measure() {
   rm "$work"/log.*
 }
 
-cluster start >&2
-PGPASSWORD=$(cat "$work/cluster/password")
-export PGPASSWORD
-start_plain_postgresql "$work" "$port" "-c listen_addresses=127.0.0.1 -c max_connections=200"
-plain=postgresql://postgres@127.0.0.1:$port/postgres
+start_cluster
+start_single "$port"
+plain=$(plain_address "$port")
 bench -i "$plain"
 if command -v pgbouncer >/dev/null; then
+  (umask 077 && echo "\"postgres\" \"$PGPASSWORD\"" >"$work/pgbouncer.users")
   cat >"$work/pgbouncer.ini" <<INI
 [databases]
 postgres = host=$work port=$port user=postgres pool_size=100
@@ -58,13 +45,14 @@ postgres = host=$work port=$port user=postgres pool_size=100
 listen_addr = 127.0.0.1
 listen_port = $((port + 1))
 unix_socket_dir =
-auth_type = any
+auth_type = scram-sha-256
+auth_file = $work/pgbouncer.users
 INI
   "${as_postgres[@]}" pgbouncer "$work/pgbouncer.ini" 2>"$work/pgbouncer.log" &
   bouncer=$!
 fi
-# The URI has no password, because all users of the machine can see the arguments of commands. Node 1 leads.
-follower=$(cluster url 2 | sed 's/:[^:@]*@/@/')
+node=$(node_of_role follower)
+follower=$(address "$node")
 bench -i "$follower"
 at_level() { echo "$follower?options=-c%20omnisql.read_level%3D$1"; }
 
@@ -77,10 +65,10 @@ for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
       measure "OmniSQL, $level at a follower" "$(at_level "$level")" "$c" "$round"
     done
     measure "$rival" "$plain" "$c" "$round"
-    [ -z "$bouncer" ] || measure PgBouncer "postgresql://postgres@127.0.0.1:$((port + 1))/postgres" "$c" "$round"
+    [ -z "$bouncer" ] || measure PgBouncer "$(plain_address $((port + 1)))" "$c" "$round"
   done
 done
-[[ $(cluster status) == *'node 2  follower '* ]] || { echo "reads.sh: node 2 is not a follower" >&2 && exit 1; }
+[ "$(node_of_role follower)" = "$node" ] || fail "the leader has changed"
 
-echo "$(nproc) cores, $(awk '/MemTotal/ { print int($2 / 1048576) }' /proc/meminfo) GiB, $(uname -sr)"
+machine
 python3 "$root/benchmarks/report.py" "$work" "$rival"

@@ -676,7 +676,8 @@ spec:
                         type: "string"
                       ordinal:
                         description: "Ordinal of the pod whose member continues. If\
-                          \ missing: the answering member with the most log entries."
+                          \ missing: the answering member with a usable PostgreSQL\
+                          \ and the most log entries."
                         maximum: 99.0
                         minimum: 0.0
                         type: "integer"

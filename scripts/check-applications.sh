@@ -126,7 +126,7 @@ for name in "${names[@]}"; do
   fi
 done
 names=("${installed[@]}")
-cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; fail "the cluster does not start"; }
+cluster --fresh --postgres-programs "$postgresql_17" start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; fail "the cluster does not start"; }
 await_leader
 for name in "${names[@]}"; do run "$name" 1 leader; done
 for name in "${names[@]}"; do run "$name" 2 follower; done

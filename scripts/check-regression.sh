@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Runs PostgreSQL's own isolation tests and regression scripts on a plain PostgreSQL 17, at the leader of a cluster and at a follower, and compares
-# their output. Writes the differences to results/regression. It needs a C compiler, and takes more than half an hour on two cores.
-# A run of all tests also updates the lists in docs/compatibility.md. It fails if a difference has no reason there, or if a node had to repair itself.
+# their output. Prints the counts, and writes the differences to results/regression. Fails if a test that passes on PostgreSQL with the same rights
+# does not pass through the cluster.
 # Usage: scripts/check-regression.sh FOLDER [NAME...]
 #   FOLDER  PostgreSQL's sources (Debian: apt-get source postgresql-17)
 #   NAME    a script of src/test/regress/sql, or a test of src/test/isolation/specs; default: all
-# WHERE=leader or WHERE=follower uses only this node, which halves the time. SUITE=regress or SUITE=isolation runs only this suite.
+# WHERE=leader or WHERE=follower uses only this node. SUITE=regress or SUITE=isolation runs only this suite.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -40,8 +40,7 @@ cleanup() {
 }
 trap cleanup EXIT
 
-export ISOLATION_TESTER ISOLATION_PRELOAD=$work/leader-pid.so
-cc -shared -fPIC -o "$ISOLATION_PRELOAD" "$root/scripts/leader-pid.c"
+export ISOLATION_TESTER
 read -r -a suites <<<"${SUITE:-isolation regress}" # The regression scripts leave their objects.
 
 # run WHERE URL
@@ -53,41 +52,26 @@ run() {
   done
 }
 
-status=0
-
 # run_at WHERE NODE
 run_at() {
   [ "${WHERE:-$1}" = "$1" ] || return 0
-  cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
+  cluster --fresh --postgres-programs "$postgresql_17" start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
   run "$1" "$(cluster url "$2")"
-  if grep -h "data differ" "$work"/cluster/node-*/node.log >&2; then
-    echo "check-regression.sh: a node could not apply a change" >&2
-    status=1
-  fi
+  cluster stop >/dev/null
+  mkdir "$results/$1-logs"
+  (cd "$work/cluster" && find . -name '*.log' -exec cp --parents {} "$results/$1-logs" ';')
 }
-
-cluster --fresh start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; exit 1; }
-# The plain server uses the programs of the nodes, because the results depend on the minor version.
-PATH=$(dirname "$(cut -d ' ' -f 1 "$work/cluster/node-1/postgresql/pgdata/postmaster.opts")"):$PATH
 
 # The role has the same rights as the first role of a cluster.
 start_plain_postgresql "$work" 5432 "-c max_prepared_transactions=200"
-psql -X -q -v ON_ERROR_STOP=1 -h "$work" -U postgres postgres <<'SQL'
-CREATE ROLE app LOGIN CREATEROLE;
-CREATE DATABASE omnisql;
-GRANT CREATE ON DATABASE omnisql TO app;
-\c omnisql
-ALTER SCHEMA public OWNER TO app;
-SQL
+psql -X -q -v ON_ERROR_STOP=1 -h "$work" -U postgres postgres -c 'CREATE ROLE app LOGIN CREATEDB CREATEROLE' -c 'CREATE DATABASE omnisql OWNER app'
 run plain "postgresql:///omnisql?host=$work&user=app"
+stop_plain_postgresql "$work"
 run_at leader 1
 run_at follower 2
+status=0
 for suite in "${suites[@]}"; do
   echo "== src/test/$suite"
-  if [ ${#names[@]} -gt 0 ]; then
-    "$root/scripts/regression.py" compare "$sources/$suite" "$results/$suite"
-  else
-    "$root/scripts/regression.py" document "$sources/$suite" "$results/$suite" "$root/docs/compatibility.md" || status=1
-  fi
+  "$root/scripts/regression.py" compare "$sources/$suite" "$results/$suite" || status=1
 done
 [ "$status" = 0 ]

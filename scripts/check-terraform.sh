@@ -37,7 +37,7 @@ build_provider() {
   platform=$(go env GOOS)_$(go env GOARCH)
   folder=$work/mirror/registry.terraform.io/hashicorp/google/$version/$platform
   mkdir -p "$folder"
-  (cd terraform/check/provider && go build -trimpath -o "$folder/terraform-provider-google_v$version" .)
+  (cd terraform/check/provider && go vet -trimpath . && go build -trimpath -o "$folder/terraform-provider-google_v$version" .)
   cat >"$work/terraformrc" <<TEXT
 disable_checkpoint = true
 provider_installation {

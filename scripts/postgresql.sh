@@ -1,22 +1,46 @@
 # shellcheck shell=bash
-# To be sourced. use_postgresql_17 puts psql, pg_dump, pgbench and a server of PostgreSQL 17 first in PATH. Distributions often have an older
-# version; conda-forge has this one. Returns 1, after a message, if there is none.
-use_postgresql_17() {
-  local programs own=${XDG_CACHE_HOME:-$HOME/.cache}/omnisql/postgresql
-  for programs in "$(dirname "$(command -v pg_ctl)")" /usr/lib/postgresql/17/bin "$own/bin"; do
-    if [[ $("$programs/postgres" --version 2>/dev/null) == *' 17.'* ]] && [ -x "$programs/pgbench" ]; then
-      PATH=$programs:$PATH
+# To be sourced. Finds or installs a complete PostgreSQL 17, and runs plain servers for comparisons.
+
+# For root the folder is outside its home: PostgreSQL refuses to run as root, so other users must be able to enter it.
+if [ "$(id -u)" = 0 ]; then
+  postgresql_17_cache=/var/cache/omnisql-pg17
+else
+  postgresql_17_cache=${XDG_CACHE_HOME:-$HOME/.cache}/omnisql/postgresql
+fi
+
+# Whether FOLDER contains a server of PostgreSQL 17 with pg_rewind and the client programs.
+is_postgresql_17() {
+  [[ $("$1/postgres" --version 2>/dev/null) == *' 17.'* ]] && [ -x "$1/pg_rewind" ] && [ -x "$1/pgbench" ] && [ -x "$1/psql" ]
+}
+
+# Prints the folder with the programs. Returns 1 if there is none.
+find_postgresql_17() {
+  local programs
+  for programs in "${OMNISQL_TEST_POSTGRES_PROGRAMS:-}" /usr/lib/postgresql/17/bin "$postgresql_17_cache/bin" "$(dirname "$(command -v pg_ctl)")"; do
+    if [[ $programs == /* ]] && is_postgresql_17 "$programs"; then
+      echo "$programs"
       return
     fi
   done
+  return 1
+}
+
+# Distributions often have an older version; conda-forge has this one.
+install_postgresql_17() {
   if ! command -v micromamba >/dev/null; then
     echo "Install your system's package of PostgreSQL 17's server (Debian 13: postgresql-17), or micromamba, which fetches it from conda-forge." >&2
     return 1
   fi
-  echo "Installing PostgreSQL 17 ..."
-  rm -rf "$own"
-  micromamba create -y -q -p "$own" --override-channels -c conda-forge postgresql=17 >&2 || return 1
-  PATH=$own/bin:$PATH
+  echo "Installing PostgreSQL 17 in $postgresql_17_cache ..." >&2
+  rm -rf "$postgresql_17_cache"
+  (umask 022 && micromamba create -y -q -p "$postgresql_17_cache" --override-channels -c conda-forge postgresql=17 >&2)
+}
+
+# Puts the programs first in PATH and their folder in postgresql_17; installs them if necessary. Returns 1, after a message, if that fails.
+use_postgresql_17() {
+  find_postgresql_17 >/dev/null || install_postgresql_17 || return 1
+  postgresql_17=$(find_postgresql_17) || return 1
+  PATH=$postgresql_17:$PATH
 }
 
 # start_plain_postgresql FOLDER PORT [OPTIONS]: a server for tests, which listens only on a socket in FOLDER. PostgreSQL refuses to run as root; in a user

@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Runs PostgreSQL's regression scripts and isolation tests, and compares the outputs of several runs. Used by check-regression.sh."""
 
-import datetime
 import difflib
 import os
 import pathlib
@@ -17,8 +16,6 @@ LEFT_OUT = {"tablespace", "event_trigger", "publication", "subscription", "misc"
 LOAD = re.compile(r"\\set filename :abs_srcdir '([^']*)'\nCOPY ([^;]*?) FROM :'filename'([^;]*);", re.IGNORECASE)
 # Numbers that differ from run to run.
 NUMBERS = re.compile(r"(?<=<unnamed portal )\d+|(?<=ConstraintTrigger_[ac]_)\d+|(?<=pg_temp_)\d+")
-# A row of the lists in docs/compatibility.md.
-REASON = re.compile(r"^\| `(\S+)` \|[^|]*\| (.+) \|$", re.MULTILINE)
 SETTINGS = {"PGTZ": "America/Los_Angeles", "PGDATESTYLE": "Postgres, MDY", "PGOPTIONS": "-c intervalstyle=postgres_verbose"}
 # The tester cancels a step after twice this time.
 ISOLATION_SETTINGS = {"PG_TEST_TIMEOUT_DEFAULT": "3"}
@@ -28,7 +25,8 @@ SET client_min_messages = warning;
 SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts \\gexec
 SELECT format('DROP SCHEMA %I CASCADE', nspname) FROM pg_namespace WHERE nspowner = current_user::regrole \\gexec
 SELECT format('DROP ROLE %I', rolname) FROM pg_roles WHERE rolname LIKE 'regress%' \\gexec
-CREATE SCHEMA public;
+DROP SCHEMA IF EXISTS public CASCADE;
+CREATE SCHEMA public AUTHORIZATION pg_database_owner;
 GRANT USAGE ON SCHEMA public TO PUBLIC;
 """
 
@@ -75,12 +73,12 @@ def run_scripts(sources, results, url, names):
 
 
 def run_isolation(sources, results, url, names):
-    """ISOLATION_TESTER is PostgreSQL's program, and ISOLATION_PRELOAD the compiled leader-pid.c."""
+    """ISOLATION_TESTER is PostgreSQL's program."""
     for name in schedule(sources / "isolation_schedule"):
         if names and name not in names:
             continue
         await_server(url)
-        settings = ISOLATION_SETTINGS | {"PGAPPNAME": f"isolation/{name}", "LD_PRELOAD": os.environ["ISOLATION_PRELOAD"]}
+        settings = ISOLATION_SETTINGS | {"PGAPPNAME": f"isolation/{name}"}
         text = (sources / "specs" / f"{name}.spec").read_text()
         if not execute([os.environ["ISOLATION_TESTER"], url], text, results / f"{name}.out", settings):
             await_server(url)
@@ -99,8 +97,8 @@ def is_expected(sources, output):
 
 
 def compare(sources, results):
-    """Prints the comparison. Returns how many scripts pass on PostgreSQL, and for each node the names of those that fail there."""
-    failed = {}
+    """Prints the comparison. Returns whether all scripts that pass on PostgreSQL also pass at each node."""
+    failed = set()
     outputs = sorted((results / "plain").glob("*.out"))
     passing = {plain.stem for plain in outputs if is_expected(sources, plain)}
     for where in [name for name in ["leader", "follower"] if (results / name).is_dir()]:
@@ -111,27 +109,13 @@ def compare(sources, results):
             if difference:
                 different.add(plain.stem)
                 (results / where / f"{plain.stem}.diff").write_text("\n".join(difference) + "\n")
-        failed[where] = passing & different
+        failed |= passing & different
         print(f"{where}: {len(passing - different)} of the {len(passing)} scripts pass that pass on PostgreSQL with the same rights")
         print("  failed:", *sorted(passing & different))
         print(f"{where}: {len(outputs) - len(different)} of all {len(outputs)} scripts print the same as on PostgreSQL")
         print("  also different:", *sorted(different - passing))
     print(f"The differences are in {results}/*/*.diff")
-    return len(passing), failed
-
-
-def document(page, suite, count, failed):
-    """Replaces the page's list for the suite. The reasons are written by hand, so they are kept. Returns the names that have none."""
-    before, rest = page.read_text().split(f"<!-- begin {suite} -->\n")
-    old, after = rest.split(f"<!-- end {suite} -->\n")
-    reasons = dict(REASON.findall(old))
-    names = sorted(set().union(*failed.values()))
-    counts = " and ".join(f"{count - len(own)} ({100 - 100 * len(own) / count:.1f} %) at the {where}" for where, own in failed.items())
-    text = [f"On {datetime.date.today()}, {count} tests in `src/test/{suite}` passed on PostgreSQL. Of these, {counts} passed too.", ""]
-    text += ["| Test | Fails at | Reason |", "|---|---|---|"]
-    text += [f"| `{name}` | {', '.join(where for where in failed if name in failed[where])} | {reasons.get(name, '')} |" for name in names]
-    page.write_text(before + "\n".join([f"<!-- begin {suite} -->", "", *text, "", f"<!-- end {suite} -->", after]))
-    return [name for name in names if name not in reasons]
+    return not failed
 
 
 if __name__ == "__main__":
@@ -139,7 +123,5 @@ if __name__ == "__main__":
     if sys.argv[1] == "run":
         folder.mkdir(parents=True)
         (run_isolation if suite.name == "isolation" else run_scripts)(suite, folder, sys.argv[4], sys.argv[5:])
-    elif sys.argv[1] == "compare":
-        compare(suite, folder)
-    elif unexplained := document(pathlib.Path(sys.argv[4]), suite.name, *compare(suite, folder)):
-        sys.exit(f"regression.py: add a reason to {sys.argv[4]} for: {' '.join(unexplained)}")
+    elif not compare(suite, folder):
+        sys.exit(1)

@@ -1,4 +1,4 @@
-# Alerts that need the attention of an administrator. docs/operations.md describes the metrics.
+# Alerts that need the attention of an administrator.
 groups:
   - name: omnisql
     rules:
@@ -20,28 +20,42 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is not connected to a quorum that agrees on a leader"
-      - alert: OmniSqlDivergence
-        expr: omnisql_divergences > 0
+      - alert: OmniSqlPeerDisconnected
+        expr: omnisql_peer_connected == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not reach member {{ $labels.peer }}"
+      - alert: OmniSqlNoPrimary
+        expr: sum(omnisql_postgres_activity{activity="primary"}) == 0
+        for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "The data of {{ $labels.instance }} differ from those of another node: stop it and keep its data folder for analysis"
+          summary: "No node runs the primary, so writes wait. Look at replication.canLead and replication.problem in /v1/status of each node"
+      - alert: OmniSqlNodeProblem
+        expr: omnisql_problem == 1
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot do its job: replication.problem in /v1/status says why"
+      - alert: OmniSqlNodeCannotLead
+        expr: omnisql_can_lead == 0 and omnisql_reader == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no data with which it could replace the leader"
       - alert: OmniSqlPostgresDown
         expr: omnisql_postgres_ready == 0 or omnisql_applier_running == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not apply writes"
+          summary: "{{ $labels.instance }} has no usable PostgreSQL"
       - alert: OmniSqlApplyLag
         expr: omnisql_lag_entries > 10000
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has not applied {{ $value }} decided log entries"
-      - alert: OmniSqlWriteStuck
-        expr: omnisql_slow_seconds > 120
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.instance }} has been executing one write for {{ $value }} s, and all other writes wait: cancel it in the client or by POST /admin/v1/cancel-write"
       - alert: OmniSqlSlowLog
         expr: histogram_quantile(0.99, sum by (instance, le) (rate(omnisql_log_sync_seconds_bucket[5m]))) > 0.05
         for: 5m

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Three machines on this one: each a network namespace with a systemd of its own (systemd-nspawn) over a copy-on-write view of this machine's
-# files. They run startup.sh, install.sh and the unit as machines of Google Compute Engine do. Needs root and Debian's package systemd-container.
+# Three machines on this one: each a network namespace with a systemd of its own (systemd-nspawn) over a copy-on-write view of a minimal
+# Debian 13. They run startup.sh, install.sh and the unit as machines of Google Compute Engine do. Needs root, systemd-container and debootstrap.
 # Usage: gcp/vm/emulate.sh check      brings them up, runs a consistency workload through killed, restarted and rebooted nodes, takes them down
 #        gcp/vm/emulate.sh up|down|status
 #        gcp/vm/emulate.sh on N COMMAND...    in machine N, for example: on 2 journalctl -u omnisql-node
@@ -11,6 +11,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/scripts/jdk.sh"
 
 state=${OMNISQL_VM_STATE:-/var/tmp/omnisql-vm}
+debian=${XDG_CACHE_HOME:-$HOME/.cache}/omnisql/debian-13
 package=$root/gcp/vm/target/omnisql-node.tar.gz
 client=$root/client/target/omnisql-client.jar
 machines=(1 2 3)
@@ -38,9 +39,24 @@ address() { echo "10.99.0.1$1"; }
 need() {
   local program
   [ "$(id -u)" = 0 ] || fail "root is needed for network namespaces"
-  for program in systemd-nspawn ip curl psql python3 nsenter; do
-    command -v "$program" >/dev/null || fail "$program is missing (Debian: systemd-container, iproute2, curl, postgresql-client, python3, util-linux)"
+  for program in systemd-nspawn debootstrap ip curl psql python3 nsenter; do
+    command -v "$program" >/dev/null || fail "$program is missing (Debian: systemd-container, debootstrap, iproute2, curl, postgresql-client, python3, util-linux)"
   done
+}
+
+# The machines have no route to a mirror, so the packages that install.sh installs are downloaded into apt's cache here.
+make_debian() {
+  [ ! -d "$debian" ] || return 0
+  echo "Making a minimal Debian 13 in $debian ..."
+  local mirror
+  # shellcheck disable=SC2016 # apt-get expands it.
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
+  rm -rf "$debian.new"
+  mkdir -p "$debian.new"
+  debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,curl,ca-certificates trixie "$debian.new" ${mirror:+"$mirror"} >/dev/null
+  chroot "$debian.new" apt-get -qq update
+  chroot "$debian.new" apt-get -qq install --download-only --no-install-recommends postgresql-17 tzdata-legacy
+  mv "$debian.new" "$debian"
 }
 
 make_network() {
@@ -57,7 +73,6 @@ make_network() {
     ip -n "$(machine "$n")" link set lo up
     ip -n "$(machine "$n")" addr add "$(address "$n")/24" dev eth0
     ip -n "$(machine "$n")" link set eth0 up
-    ip -n "$(machine "$n")" addr add 169.254.169.254/32 dev lo
   done
 }
 
@@ -82,9 +97,7 @@ TEXT
 make_machine() {
   local n=$1 folder=$state/$1 top=$state/$1/root
   mkdir -p "$folder"/{upper,work,root}
-  mount -t overlay overlay -o "lowerdir=/,upperdir=$folder/upper,workdir=$folder/work" "$top"
-  # None of this machine's own services.
-  rm -rf "$top"/etc/systemd/system/*.wants "$top"/etc/systemd/system/*.service "$top"/var/log/journal
+  mount -t overlay overlay -o "lowerdir=$debian,upperdir=$folder/upper,workdir=$folder/work" "$top"
   : >"$top/etc/machine-id"
   mkdir -p "$top/omnisql" "$top/etc/systemd/system/multi-user.target.wants"
   cp "$package" "$top/omnisql/package.tar.gz"
@@ -97,6 +110,7 @@ make_machine() {
 Description=Startup script
 [Service]
 Type=oneshot
+Environment=GCE_METADATA_HOST=127.0.0.1:8169
 ExecStart=/omnisql/startup.sh
 TimeoutStartSec=300
 TEXT
@@ -148,7 +162,8 @@ await_node() {
 up() {
   need
   [ ! -e "$state" ] || fail "$state is there: gcp/vm/emulate.sh down"
-  [ -f "$package" ] || "$root/gcp/vm/package.sh"
+  "$root/gcp/vm/package.sh"
+  make_debian
   mkdir -p "$state"
   (umask 077 && od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$state/password")
   (umask 077 && od -An -N32 -tx1 /dev/urandom | tr -d ' \n' >"$state/peer-secret")

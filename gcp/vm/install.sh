@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs the node from the archive that contains this script, or updates its release or settings. A second run changes nothing.
+# Installs PostgreSQL 17 and the node from the archive that contains this script, or updates its release or settings. A second run changes nothing.
 # Usage: install.sh SETTINGS PASSWORD PEER-SECRET    (files: environment variables of the node; password of the first role; shared secret of the nodes)
 set -euo pipefail
 
@@ -24,6 +24,21 @@ put() {
   fi
 }
 
+# Debian's PostgreSQL has pg_rewind and gets security updates. The node creates and runs the server, so the package must not create one.
+install_postgresql() {
+  [ ! -x /usr/lib/postgresql/17/bin/pg_rewind ] || return 0
+  mkdir -p /etc/postgresql-common/createcluster.d
+  echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/omnisql.conf
+  local apt=(apt-get -q -y -o DPkg::Lock::Timeout=300 -o Acquire::Retries=3)
+  "${apt[@]}" update || echo "install.sh: the package lists could not be updated, so the existing ones are used" >&2
+  # Drivers send time zone names such as Asia/Calcutta at login, which are in tzdata-legacy.
+  DEBIAN_FRONTEND=noninteractive "${apt[@]}" install --no-install-recommends postgresql-17 tzdata-legacy || {
+    echo "install.sh: postgresql-17 cannot be installed. The machine needs Debian 13 and access to its package mirror." >&2
+    exit 1
+  }
+}
+
+install_postgresql
 id omnisql >/dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/omnisql --no-create-home --shell /usr/sbin/nologin omnisql
 install -d -m 0700 -o omnisql -g omnisql /var/lib/omnisql
 

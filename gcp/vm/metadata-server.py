@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The part of Google's metadata server that startup.sh asks. Usage: metadata-server.py FILE (lines NAME=VALUE), at 169.254.169.254:80."""
+"""The part of Google's metadata server that startup.sh asks. Usage: metadata-server.py FILE (lines NAME=VALUE), at 127.0.0.1:8169."""
 
 import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -29,4 +29,4 @@ class Metadata(BaseHTTPRequestHandler):
         pass
 
 
-ThreadingHTTPServer(("169.254.169.254", 80), Metadata).serve_forever()
+ThreadingHTTPServer(("127.0.0.1", 8169), Metadata).serve_forever()

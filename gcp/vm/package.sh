@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Creates the archive for a virtual machine: the node, a Java runtime and the scripts of this folder. The machine needs no access to the
-# Internet.
+# Creates the archive for a virtual machine: the node, a Java runtime and the scripts of this folder. The machine installs PostgreSQL from
+# Debian's packages.
 # Usage: gcp/vm/package.sh [FILE]     (default: gcp/vm/target/omnisql-node.tar.gz)
 set -euo pipefail
 
@@ -25,6 +25,7 @@ if [ ! -f "$jar" ] || [ -n "$(find "$root/pom.xml" "$root/omnipaxos/pom.xml" "$r
   touch "$jar"
 fi
 cp -r "$root/node/target/quarkus-app" "$package/app"
+rm "$package"/app/lib/main/io.zonky.test.postgres.*.jar # The embedded PostgreSQL.
 make_java_runtime "$package/runtime"
 cp "$root"/gcp/vm/{install.sh,omnisql-node.service,omnisql-journald.conf} "$package/"
 chmod -R a+rX "$package"

@@ -13,7 +13,8 @@
 set -euo pipefail
 umask 077
 
-metadata_server=http://169.254.169.254/computeMetadata/v1
+# Google's client libraries accept the same variable.
+metadata_server=http://${GCE_METADATA_HOST:-169.254.169.254}/computeMetadata/v1
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -141,7 +142,7 @@ write_settings() {
     echo "OMNISQL_PEER_PORT=$(sed -n "s/.*\(^\|,\)$node=[^,:]*:\([0-9]*\).*/\2/p" <<<"$members")"
     echo "OMNISQL_PEER_SECRET_FILE=/etc/omnisql/peer-secret"
     echo "OMNISQL_POSTGRES_MODE=embedded"
-    echo "OMNISQL_POSTGRES_BINARIES_FOLDER=/var/lib/omnisql/postgres-binaries"
+    echo "OMNISQL_POSTGRES_PROGRAMS_FOLDER=/usr/lib/postgresql/17/bin"
     echo "OMNISQL_BOOTSTRAP_PASSWORD_FILE=/etc/omnisql/password"
     [ -z "$leader" ] || echo "OMNISQL_CLUSTER_INITIAL_LEADER=$leader"
     [ -z "$quorums" ] || echo "OMNISQL_CLUSTER_PREPARE_QUORUM=${quorums%,*}"

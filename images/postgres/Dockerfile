@@ -1,13 +1,14 @@
 # PostgreSQL 17 beside a node: Debian's programs, started and stopped by our entrypoint as the node wants it.
 # PgBouncer and postgres_exporter run in optional containers of the same pod.
 FROM debian:trixie-slim
+# Drivers send time zone names such as Asia/Calcutta at login, which are in tzdata-legacy.
 # No cluster is made at installation. What compiles queries at run time (jit = off), and what nobody reads here, is taken away again.
 RUN groupadd --gid 10001 omnisql \
     && useradd --uid 10001 --gid 10001 --no-create-home --home-dir /tmp --shell /usr/sbin/nologin omnisql \
     && mkdir -p /etc/postgresql-common \
     && echo 'create_main_cluster = false' > /etc/postgresql-common/createcluster.conf \
     && apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends postgresql-17 pgbouncer prometheus-postgres-exporter \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends postgresql-17 tzdata-legacy pgbouncer prometheus-postgres-exporter \
     && rm -rf /usr/lib/postgresql/17/lib/llvmjit.so /usr/lib/postgresql/17/lib/bitcode /usr/lib/*/libLLVM* /usr/lib/*/libz3.so* \
         /usr/share/doc/* /usr/share/man/* /usr/share/locale/* /usr/share/postgresql/17/man /etc/ssl/private/* \
         /var/lib/apt/lists/* /var/cache/apt/* /var/log/apt /var/log/dpkg.log \

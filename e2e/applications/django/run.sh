@@ -7,3 +7,5 @@ python -m django makemigrations shop
 python -m django migrate
 python -m django makemigrations --check shop
 python main.py
+# The test runner creates a database of its own and drops it.
+python -m django test --noinput shop

@@ -21,9 +21,8 @@ for database in first copy; do administrator createdb --owner "$PGUSER" "$databa
 
 restore() { psql -X -q -v ON_ERROR_STOP=1 >"$work/restore.log"; }
 
-# contents FILE: the dump without the server's version and the random key. The cluster replicates tables without a primary key by all their columns,
-# which the dump of such a table says too.
-contents() { grep -v '^$\|^-- Dumped \|^\\\(un\)\?restrict \| REPLICA IDENTITY FULL;$' "$1"; }
+# contents FILE: the dump without the server's version and the random key.
+contents() { grep -v '^$\|^-- Dumped \|^\\\(un\)\?restrict ' "$1"; }
 compare() { diff <(contents "$1") <(contents "$2"); }
 
 plain first psql -X -q -v ON_ERROR_STOP=1 -f tables.sql
@@ -31,8 +30,7 @@ echo "From the plain PostgreSQL to the cluster"
 plain first pg_dump >"$work/first.sql"
 restore <"$work/first.sql"
 echo "From the cluster to the plain PostgreSQL"
-# A pg_dump before 17.12 writes an internal column option of newer servers, which older servers refuse.
-pg_dump | grep -v '^ALTER .* SET (pg_attver=' >"$work/cluster.sql"
+pg_dump >"$work/cluster.sql"
 plain copy restore <"$work/cluster.sql"
 plain copy pg_dump >"$work/copy.sql"
 compare "$work/first.sql" "$work/cluster.sql"

@@ -39,6 +39,32 @@ resource "google_compute_subnetwork" "region" {
   }
 }
 
+# The machines install PostgreSQL and its security updates from Debian's mirror.
+resource "google_compute_router" "region" {
+  for_each = toset(local.regions)
+
+  project = var.project_id
+  name    = "${var.name}-${each.value}"
+  network = google_compute_network.this.id
+  region  = each.value
+}
+
+resource "google_compute_router_nat" "region" {
+  for_each = toset(local.regions)
+
+  project                            = var.project_id
+  name                               = "${var.name}-${each.value}"
+  router                             = google_compute_router.region[each.value].name
+  region                             = each.value
+  nat_ip_allocate_option             = "AUTO_ONLY"
+  source_subnetwork_ip_ranges_to_nat = "ALL_SUBNETWORKS_ALL_IP_RANGES"
+
+  log_config {
+    enable = true
+    filter = "ERRORS_ONLY"
+  }
+}
+
 resource "google_compute_firewall" "deny_ingress" {
   project       = var.project_id
   name          = "${var.name}-deny-ingress"
@@ -244,6 +270,7 @@ resource "google_compute_instance" "node" {
   }
 
   depends_on = [
+    google_compute_router_nat.region,
     google_storage_bucket_iam_member.package,
     google_secret_manager_secret_iam_member.password,
     google_secret_manager_secret_iam_member.peers,

@@ -92,6 +92,10 @@ run "five_regions_have_five_subnets" {
     error_message = "A range for each region."
   }
   assert {
+    condition     = toset([for nat in values(google_compute_router_nat.region) : nat.region]) == toset(keys(google_compute_subnetwork.region))
+    error_message = "Every region reaches Debian's mirror."
+  }
+  assert {
     condition     = google_compute_instance.node["5"].metadata["omnisql-quorums"] == "4,2" && google_compute_instance.node["5"].metadata["omnisql-initial-leader"] == "5"
     error_message = "Quorums and leader reach the machine."
   }

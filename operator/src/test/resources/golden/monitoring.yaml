@@ -115,14 +115,42 @@ spec:
       annotations:
         summary: "{{ $labels.instance }} is not connected to a quorum that agrees\
           \ on a leader"
-    - alert: "OmniSqlDivergence"
-      expr: "omnisql_divergences{namespace=\"demo\",app_kubernetes_io_instance=\"\
-        orders\"} > 0"
+    - alert: "OmniSqlPeerDisconnected"
+      expr: "omnisql_peer_connected{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"} == 0"
+      for: "5m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "{{ $labels.instance }} does not reach member {{ $labels.peer }}"
+    - alert: "OmniSqlNoPrimary"
+      expr: "sum(omnisql_postgres_activity{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\",activity=\"primary\"}) == 0"
+      for: "30s"
       labels:
         severity: "critical"
       annotations:
-        summary: "The data of {{ $labels.instance }} differ from those of another\
-          \ node: stop it and keep its data folder for analysis"
+        summary: "No node runs the primary, so writes wait. Look at replication.canLead\
+          \ and replication.problem in /v1/status of each node"
+    - alert: "OmniSqlNodeProblem"
+      expr: "omnisql_problem{namespace=\"demo\",app_kubernetes_io_instance=\"orders\"\
+        } == 1"
+      for: "30s"
+      labels:
+        severity: "critical"
+      annotations:
+        summary: "{{ $labels.instance }} cannot do its job: replication.problem in\
+          \ /v1/status says why"
+    - alert: "OmniSqlNodeCannotLead"
+      expr: "omnisql_can_lead{namespace=\"demo\",app_kubernetes_io_instance=\"orders\"\
+        } == 0 and omnisql_reader{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"} == 0"
+      for: "10m"
+      labels:
+        severity: "warning"
+      annotations:
+        summary: "{{ $labels.instance }} has no data with which it could replace the\
+          \ leader"
     - alert: "OmniSqlPostgresDown"
       expr: "omnisql_postgres_ready{namespace=\"demo\",app_kubernetes_io_instance=\"\
         orders\"} == 0 or omnisql_applier_running{namespace=\"demo\",app_kubernetes_io_instance=\"\
@@ -131,7 +159,7 @@ spec:
       labels:
         severity: "critical"
       annotations:
-        summary: "{{ $labels.instance }} does not apply writes"
+        summary: "{{ $labels.instance }} has no usable PostgreSQL"
     - alert: "OmniSqlApplyLag"
       expr: "omnisql_lag_entries{namespace=\"demo\",app_kubernetes_io_instance=\"\
         orders\"} > 10000"
@@ -141,14 +169,6 @@ spec:
       annotations:
         summary: "{{ $labels.instance }} has not applied {{ $value }} decided log\
           \ entries"
-    - alert: "OmniSqlWriteStuck"
-      expr: "omnisql_slow_seconds{namespace=\"demo\",app_kubernetes_io_instance=\"\
-        orders\"} > 120"
-      labels:
-        severity: "critical"
-      annotations:
-        summary: "{{ $labels.instance }} has been executing one write for {{ $value\
-          \ }} s, and all other writes wait: cancel it in the client or by POST /admin/v1/cancel-write"
     - alert: "OmniSqlSlowLog"
       expr: "histogram_quantile(0.99, sum by (instance, le) (rate(omnisql_log_sync_seconds_bucket{namespace=\"\
         demo\",app_kubernetes_io_instance=\"orders\"}[5m]))) > 0.05"

@@ -61,7 +61,7 @@ class EdgeCasesIT {
             assertThat(psql.query("SELECT seven FROM " + table)).isEqualTo("7");
             assertThat(psql.query("DROP TABLE " + table)).isEqualTo("DROP TABLE");
             assertThat(cluster.nodes().psqlInPostgresContainer(pod).refusalOf("CREATE TABLE past (i int)"))
-                    .as("a change that only this node would have")
+                    .as("a change by the superuser")
                     .contains("25006");
         }
     }

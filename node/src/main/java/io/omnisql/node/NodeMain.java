@@ -1,15 +1,15 @@
 package io.omnisql.node;
 
-import io.omnisql.node.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.EventLoops;
 import io.omnisql.node.runtime.NodeLifecycle;
 import io.omnisql.node.runtime.NodeParts;
 import io.omnisql.node.runtime.PrivateFiles;
-import io.omnisql.node.settings.ClusterSettings;
-import io.omnisql.node.settings.EffectiveConfig;
-import io.omnisql.node.settings.Exposure;
-import io.omnisql.node.settings.NodeConfig;
-import io.omnisql.node.tls.Certificates;
+import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
+import io.omnisql.node.runtime.settings.ClusterSettings;
+import io.omnisql.node.runtime.settings.EffectiveConfig;
+import io.omnisql.node.runtime.settings.Exposure;
+import io.omnisql.node.runtime.settings.NodeConfig;
+import io.omnisql.node.runtime.tls.Certificates;
 import io.quarkus.runtime.ApplicationLifecycleManager;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;

@@ -30,6 +30,8 @@ final class BallotLeaderElection {
     private boolean happy = true;
     private long round;
     private int timeoutsToGiveWay;
+    private boolean isCandidate = true;
+    private int unhappyTimeouts;
 
     BallotLeaderElection(Members members, Configuration configuration, int priority, Ballot promise, Outbox outbox) {
         this.members = members;
@@ -61,6 +63,10 @@ final class BallotLeaderElection {
     /** Applies from the next ballot of this node on. The priority influences an election but never causes one. */
     void setPriority(int priority) {
         this.priority = priority;
+    }
+
+    void setCandidate(boolean isCandidate) {
+        this.isCandidate = isCandidate;
     }
 
     /** Creates a ballot of this node that is higher than every ballot it knows. */
@@ -134,9 +140,11 @@ final class BallotLeaderElection {
         followHighest();
         happy = computeHappy(isAccepting);
         timeoutsToGiveWay = Math.max(0, timeoutsToGiveWay - 1);
+        unhappyTimeouts = happy ? 0 : Math.min(unhappyTimeouts + 1, TIMEOUTS_GIVEN_WAY);
+        boolean stands = timeoutsToGiveWay == 0 && (isCandidate || unhappyTimeouts == TIMEOUTS_GIVEN_WAY);
         // The replies of this round can be older than the promise, so they prove nothing about its leader.
         boolean hasNewLeader = promise.compareTo(leader) > 0;
-        if (!happy && !hasNewLeader && timeoutsToGiveWay == 0 && isConnectedToPrepareQuorum() && isNoPeerHappy()) {
+        if (!happy && !hasNewLeader && stands && isConnectedToPrepareQuorum() && isNoPeerHappy()) {
             own = ballot(leader.number() + 1);
             leader = own;
             happy = true;

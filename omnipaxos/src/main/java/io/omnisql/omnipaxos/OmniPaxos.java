@@ -26,6 +26,7 @@ public final class OmniPaxos {
     private final DecidedLogFeed logFeed;
     private @Nullable Voter voter;
     private int priority;
+    private boolean isCandidate = true;
     private long returnedDecidedIndex;
     private int resendTicks;
 
@@ -159,6 +160,19 @@ public final class OmniPaxos {
     }
 
     /**
+     * Like {@link #propose}, but only if this node leads in the accept phase under this ballot. The entry is never forwarded and never
+     * waits for another ballot or configuration, so the entries of one ballot are decided in their order and before those of any later one.
+     */
+    public ProposeResult append(Ballot ballot, long proposalId, Entry.Command command) {
+        if (voter == null || !voter.isLeading() || !acceptor.promise().equals(ballot)) {
+            return new ProposeResult.NoLeader();
+        }
+        return acceptor.log().isSealed()
+                ? new ProposeResult.Outdated()
+                : voter.sequencePaxos().propose(proposalId, command);
+    }
+
+    /**
      * Proposes the next configuration, in the same way as {@link #propose}. It is in force when its stop sign is decided; {@link #status}
      * shows this. Check the status before you repeat the proposal, whatever its outcome was.
      *
@@ -268,6 +282,17 @@ public final class OmniPaxos {
         this.priority = priority;
         if (voter != null) {
             voter.setPriority(priority);
+        }
+    }
+
+    /**
+     * Sets whether the host could do a leader's work. If not, this node leaves an election to the others for a few election timeouts.
+     * It stands after that, because it may be the only node that is connected to a quorum.
+     */
+    public void setCandidate(boolean isCandidate) {
+        this.isCandidate = isCandidate;
+        if (voter != null) {
+            voter.setCandidate(isCandidate);
         }
     }
 
@@ -382,6 +407,7 @@ public final class OmniPaxos {
         if (acceptor.configurationState().votes(self) && !acceptor.promise().isUnknown()) {
             Voter next = new Voter(self, settings, acceptor, outbox, proposals);
             next.setPriority(priority);
+            next.setCandidate(isCandidate);
             voter = next;
         } else {
             logFollower.onConfiguration();

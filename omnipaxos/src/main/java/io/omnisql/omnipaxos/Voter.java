@@ -153,6 +153,10 @@ final class Voter {
         election.setPriority(priority);
     }
 
+    void setCandidate(boolean isCandidate) {
+        election.setCandidate(isCandidate);
+    }
+
     void tryBecomeLeader() {
         if (sequencePaxos.leader() == null) {
             sequencePaxos.onLeader(election.takeOver(acceptor.promise()));

@@ -43,6 +43,24 @@ class HeartbeatLinkTest {
     }
 
     @Test
+    void nodeThatIsNoCandidateStandsOnlyIfNoOtherDoes() {
+        settledBallotOf(3);
+        group.node(1).core.setCandidate(false);
+        group.node(2).core.setCandidate(false);
+        group.node(3).crash();
+        report(1, 3, false);
+        report(2, 3, false);
+        group.deliverAll();
+
+        timeOut(1, 2, 1, 2, 1, 2, 1, 2);
+        assertThat(group.node(1).status().isLeading()).isFalse();
+        assertThat(group.node(2).status().isLeading()).isFalse();
+
+        timeOut(1);
+        assertThat(group.node(1).status().isLeading()).isTrue();
+    }
+
+    @Test
     void oneBrokenLinkKeepsTheLeader() {
         Ballot before = settledBallotOf(3);
 

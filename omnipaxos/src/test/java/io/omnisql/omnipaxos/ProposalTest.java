@@ -17,6 +17,25 @@ class ProposalTest {
     private final ReplicaGroup group = ReplicaGroup.of(new Settings(0, 1, 10, 1L << 20, 100, 3, 1L << 20), 1, 2, 3);
 
     @Test
+    void appendedEntryIsNeverForwardedAndCountsOnlyForItsBallot() {
+        ReplicaGroup three = ReplicaGroup.of(1, 2, 3);
+        three.elect(1);
+        Ballot first = three.node(1).status().promise();
+        Entry.Command entry = ReplicaGroup.entry("wal");
+
+        assertThat(three.node(2).core.append(first, 1, entry)).isEqualTo(new ProposeResult.NoLeader());
+        three.elect(2);
+        three.elect(1);
+        assertThat(three.node(1).core.append(first, 2, entry)).isEqualTo(new ProposeResult.NoLeader());
+        assertThat(three.node(1).core.append(three.node(1).status().promise(), 3, entry))
+                .isEqualTo(new ProposeResult.Accepted());
+        three.node(1).settle();
+        three.deliverAll();
+
+        assertThat(three.node(1).status().decidedIndex()).isEqualTo(1);
+    }
+
+    @Test
     void proposalWithoutALeaderIsRefusedForGood() {
         ProposeResult result = group.propose(1, 1, "a");
         group.elect();

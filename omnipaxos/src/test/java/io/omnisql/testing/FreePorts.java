@@ -3,35 +3,44 @@ package io.omnisql.testing;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Ports for servers that a test starts, some of them more than once.
  *
  * <p>The ports are below the kernel's range for outgoing connections, because such a connection could take a free port
- * before the server opens it. A JVM returns each port once. The parallel JVMs of one build have separate ranges, because a test
- * may stop a server and start it again on the same port.
+ * before the server opens it. A JVM returns each port once. It reserves a block of ports by listening on the block's
+ * first port until it ends, so no other JVM of the machine takes the port of a server that a test has stopped.
  */
 public final class FreePorts {
-    private static final int RANGES = 4;
-    private static final int COUNT = 2_500;
-    private static final int FIRST = 20_000 + COUNT * (Integer.getInteger("test.fork", 0) % RANGES);
-    private static final int STRIDE = 977;
+    private static final int FIRST = 20_000;
+    private static final int END = 30_000;
+    private static final int BLOCK = 50;
 
-    private static final AtomicInteger GIVEN =
-            new AtomicInteger(Math.floorMod(ProcessHandle.current().pid() * STRIDE, COUNT));
+    private static final List<ServerSocket> RESERVATIONS = new ArrayList<>();
+    private static int last = FIRST - 1;
 
     private FreePorts() {}
 
     /** Returns a free loopback port that was not returned before. */
-    public static int next() {
-        for (int tried = 0; tried < COUNT; tried++) {
-            int port = FIRST + Math.floorMod(GIVEN.getAndIncrement(), COUNT);
-            if (isFree(port)) {
-                return port;
+    public static synchronized int next() {
+        while (++last < END) {
+            if (last % BLOCK == 0) {
+                last += reserve(last) ? 0 : BLOCK - 1;
+            } else if (isFree(last)) {
+                return last;
             }
         }
-        throw new IllegalStateException("no free port from %d on".formatted(FIRST));
+        throw new IllegalStateException("No free port from %d to %d".formatted(FIRST, END));
+    }
+
+    private static boolean reserve(int port) {
+        try {
+            return RESERVATIONS.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
+        } catch (IOException taken) {
+            return false;
+        }
     }
 
     private static boolean isFree(int port) {

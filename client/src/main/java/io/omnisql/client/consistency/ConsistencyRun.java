@@ -30,8 +30,10 @@ public final class ConsistencyRun {
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong processes = new AtomicLong();
+    private final AtomicLong acknowledgedWrites = new AtomicLong();
     private final List<String> unread = new ArrayList<>();
     private final long beginNanos = System.nanoTime();
+    private volatile boolean isStopped;
 
     /** Creates a run. Start time and seed distinguish its rows from those of other runs. */
     public ConsistencyRun(WorkloadKind kind, ConsistencySettings settings) {
@@ -68,6 +70,16 @@ public final class ConsistencyRun {
                 count(operations, Outcome.FAILED),
                 count(operations, Outcome.UNKNOWN),
                 violations);
+    }
+
+    /** Returns the number of writes that were acknowledged so far. Thread-safe. */
+    public long acknowledgedWrites() {
+        return acknowledgedWrites.get();
+    }
+
+    /** Ends the workload before its duration is over. {@link #run} continues with the final reads. Thread-safe. */
+    public void stop() {
+        isStopped = true;
     }
 
     private void setUp() throws IOException {
@@ -119,12 +131,15 @@ public final class ConsistencyRun {
         long process = processes.getAndIncrement();
         try (NodeSession session = new NodeSession(settings.session().startingAt(worker))) {
             long turn = startNanos;
-            while (System.nanoTime() - endNanos < 0 && history.size() < settings.operationsMax()) {
+            while (!isStopped && System.nanoTime() - endNanos < 0 && history.size() < settings.operationsMax()) {
                 await(Math.min(turn, endNanos));
                 turn = Math.max(turn, System.nanoTime() - pauseNanos()) + pauseNanos();
                 Operation operation = perform(process, session, workload.next(numbers.getAndIncrement(), random));
                 history.add(operation);
                 workload.ended(operation);
+                if (isAcknowledgedWrite(operation)) {
+                    acknowledgedWrites.incrementAndGet();
+                }
                 process = operation.outcome() == Outcome.UNKNOWN ? processes.getAndIncrement() : process;
             }
         }

@@ -101,6 +101,15 @@ public final class NodePods {
                 .toList();
     }
 
+    /** Returns the log of the pod's node since the start of its container. */
+    public String log(String pod) {
+        return client.pods()
+                .inNamespace(namespace)
+                .withName(pod)
+                .inContainer("node")
+                .getLog();
+    }
+
     /** Runs a command in a container and returns its output. */
     public String exec(String pod, String container, String... command) {
         return new PsqlPod(client.pods().inNamespace(namespace).withName(pod).inContainer(container)).run(command);

@@ -19,10 +19,10 @@ final class OrphanedProcesses {
 
     private OrphanedProcesses() {}
 
-    /** Kills all of them and returns their number. No durable commit is lost: PostgreSQL recovers from its own log. */
-    static int kill(Path data) throws IOException {
+    /** Kills all of them. No durable commit is lost: PostgreSQL recovers from its own log. */
+    static void kill(Path data) throws IOException {
         if (!Files.isDirectory(data)) {
-            return 0;
+            return;
         }
         Path folder = data.toRealPath();
         List<ProcessHandle> found = ProcessHandle.allProcesses()
@@ -39,7 +39,6 @@ final class OrphanedProcesses {
             throw new IOException("Earlier PostgreSQL processes do not end: " + found, e);
         }
         Files.deleteIfExists(data.resolve("postmaster.pid"));
-        return found.size();
     }
 
     /** The working directory of every PostgreSQL process is its data folder. */

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.tukaani.xz.XZInputStream;
 
 /**
- * PostgreSQL's programs, which are unpacked once from the archive on the classpath.
+ * PostgreSQL's programs: those of an installation, or those that are unpacked once from the archive on the classpath.
  *
- * @param folder contains bin, lib and share
+ * @param folder contains the programs
  */
 public record PostgresBinaries(Path folder) {
     private static final int EXECUTABLE = 0100;
@@ -46,7 +46,7 @@ public record PostgresBinaries(Path folder) {
             open(fresh);
             renameOrDrop(fresh, folder);
         }
-        return new PostgresBinaries(folder);
+        return new PostgresBinaries(folder.resolve("bin"));
     }
 
     /** Throws {@link IOException} with the reason if the user cannot run the programs here. */
@@ -57,7 +57,7 @@ public record PostgresBinaries(Path folder) {
             Process version =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             said = new String(version.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            if (version.waitFor() == 0) {
+            if (version.waitFor() == 0 && said.contains(" 17.")) {
                 return;
             }
         } catch (InterruptedException e) {
@@ -66,14 +66,14 @@ public record PostgresBinaries(Path folder) {
         } catch (IOException e) {
             said = String.valueOf(e.getMessage());
         }
-        throw new IOException("PostgreSQL cannot be run by \"" + String.join(" ", command) + "\": " + said
+        throw new IOException("PostgreSQL 17 cannot be run by \"" + String.join(" ", command) + "\": " + said
                 + ". It needs the program setpriv of util-linux 2.33 or newer. If the node is root, it also needs the right to start"
                 + " processes of other users, and a folder omnisql.postgres.binaries-folder that all users can enter");
     }
 
-    /** The path of a program: initdb, pg_ctl or postgres. */
+    /** The path of a program: initdb, postgres or pg_rewind. */
     public String program(String name) {
-        return folder.resolve("bin").resolve(name).toString();
+        return folder.resolve(name).toString();
     }
 
     private static String archiveArchitecture() {
@@ -140,7 +140,7 @@ public record PostgresBinaries(Path folder) {
         try {
             Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException e) { // An atomic move has no special exception for "Directory not empty".
-            ClusterFolder.delete(fresh);
+            Folders.delete(fresh);
             if (!Files.isDirectory(folder)) {
                 throw e;
             }

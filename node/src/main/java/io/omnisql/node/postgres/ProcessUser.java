@@ -72,8 +72,8 @@ enum ProcessUser {
     }
 
     /**
-     * Makes PostgreSQL's user the owner of a file, or of a folder with its contents, if it is not yet. Folders of earlier versions
-     * belong to root or nobody, those of a snapshot to the node. The folder itself changes last: after a crash the next call completes
+     * Makes PostgreSQL's user the owner of a file, or of a folder with its contents, if it is not yet. The files of initdb
+     * belong to nobody, those of a snapshot to the node. The folder itself changes last: after a crash the next call completes
      * the change, and PostgreSQL's user cannot replace files by links meanwhile.
      */
     void give(Path path) throws IOException {

@@ -7,105 +7,95 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Writes PostgreSQL's configuration files. They are replaced at every start, because the data folder may come from another node's
- * snapshot.
+ * Writes PostgreSQL's configuration files. They are replaced at every start, because the data may come from another node. They are the
+ * same for a primary and a standby, so a promotion needs no change.
  *
- * @param special settings of this kind of instance or this node; they override the common ones
+ * @param chosen the administrator's settings; they override the node's values
  */
-record ServerSettings(ClusterFolder cluster, Path socketFolder, int clientConnectionsMax, Map<String, String> special) {
-    /** Number of the node's own sessions, in addition to those of clients: applier, readers, analysis, supervision, snapshots. */
+record ServerSettings(DataFolder files, Path socketFolder, int clientConnectionsMax, Map<String, String> chosen) {
+    /** Number of the node's own sessions, in addition to those of clients. */
     private static final int INTERNAL_SESSIONS = 64;
 
-    /** Part of the socket's name; PostgreSQL does not listen on a TCP port. */
-    private static final int PORT = 5432;
+    private static final int PREPARED_TRANSACTIONS_MAX = 200;
 
-    /** For an embedded PostgreSQL, which writes its log to files. */
-    static ServerSettings of(EmbeddedPostgres.Settings settings, ClusterFolder cluster) {
-        var special = new LinkedHashMap<String, String>();
-        special.put("logging_collector", "on");
-        special.put("log_directory", "../" + cluster.log().getFileName()); // Relative to the data folder.
-        special.put("log_filename", "postgresql-%a.log"); // PostgreSQL overwrites each weekday's file after a week.
-        special.put("log_truncate_on_rotation", "on");
-        special.put("log_rotation_age", "1d");
-        special.put("log_rotation_size", "0");
-        special.putAll(settings.extra());
-        return new ServerSettings(cluster, settings.socketFolder(), settings.clientConnectionsMax(), special);
+    /** The libpq connection string of the socket with this port. */
+    static String connection(Path socketFolder, int port) {
+        String host = socketFolder.toString().replace("\\", "\\\\").replace("'", "\\'");
+        return "host='" + host + "' port=" + port + " user=" + Names.SUPERUSER + " dbname="
+                + Names.MAINTENANCE_DATABASE;
     }
 
-    /** For an external PostgreSQL, which writes its log to the container's output. */
-    static ServerSettings of(ExternalPostgres.Settings settings, ClusterFolder cluster) {
-        var special = new LinkedHashMap<String, String>();
-        special.put("logging_collector", "off");
-        special.put("log_destination", "stderr");
-        special.putAll(settings.extra());
-        return new ServerSettings(cluster, settings.socketFolder(), settings.clientConnectionsMax(), special);
-    }
-
-    void write() throws IOException {
-        cluster.write("postgresql.conf", lines(values()));
-        cluster.write("postgresql.auto.conf", "");
-        cluster.write("pg_hba.conf", """
+    /** Writes the files. {@code overrides} take precedence over all other settings. */
+    void write(Map<String, String> overrides) throws IOException {
+        var values = new LinkedHashMap<String, String>();
+        putGeneral(values);
+        putReplication(values);
+        putLogging(values);
+        values.putAll(chosen);
+        values.putAll(overrides);
+        files.write("postgresql.conf", lines(values));
+        files.write("postgresql.auto.conf", "");
+        files.write("pg_hba.conf", """
                 # Only the node itself reaches the folder of the unix socket; it has checked who its clients are.
                 local all         all trust
                 local replication %s trust
-                """.formatted(EmbeddedPostgres.SUPERUSER));
+                """.formatted(Names.SUPERUSER));
     }
 
-    private Map<String, String> values() {
-        var values = new LinkedHashMap<String, String>();
-        values.put("listen_addresses", ""); // Clients must connect to the node: writes go through its log.
-        values.put("port", Integer.toString(PORT));
-        values.put("unix_socket_directories", socketFolder.toString());
+    private void putGeneral(Map<String, String> values) {
+        values.put("listen_addresses", ""); // Clients must connect to the node.
+        values.put("port", Integer.toString(PostgresServer.PORT));
+        values.put("unix_socket_directories", '"' + socketFolder.toString().replace("\"", "\"\"") + '"');
         values.put("unix_socket_permissions", "0700");
+        // A standby refuses to run with lower values of these two than its primary has.
         values.put("max_connections", Integer.toString(clientConnectionsMax + INTERNAL_SESSIONS));
-        // The node prepares every transaction with isolation level SERIALIZABLE.
-        values.put(
-                "max_prepared_transactions",
-                Integer.toString(
-                        clientConnectionsMax + INTERNAL_SESSIONS + PostgresInstance.PREPARED_TRANSACTIONS_MAX));
+        values.put("max_prepared_transactions", Integer.toString(PREPARED_TRANSACTIONS_MAX));
         values.put("superuser_reserved_connections", "16");
         values.put("shared_buffers", "64MB");
-        values.put("wal_level", "logical");
-        values.put("max_wal_senders", "8");
-        // Also the number of replication origins that the node's sessions can use.
-        values.put("max_replication_slots", "32");
-        // PostgreSQL invalidates a slot that needs more of its log; change capture then starts again.
-        values.put("max_slot_wal_keep_size", "4GB");
         values.put("max_wal_size", "512MB");
         values.put("fsync", "on");
         values.put("password_encryption", "scram-sha-256");
-        // After the crash of a backend, asynchronous commits may be lost. The node must notice this, so PostgreSQL must
-        // not restart by itself.
+        // After a crash recovery undecided commits are visible, so only the node may start PostgreSQL.
         values.put("restart_after_crash", "off");
         values.put("allow_alter_system", "off");
         values.put("jit", "off");
-        values.put("synchronize_seqscans", "off");
         values.put("timezone", "UTC");
         values.put("datestyle", "ISO, MDY");
-        values.put("lc_messages", "C");
         values.put("default_text_search_config", "pg_catalog.english");
+    }
+
+    private void putReplication(Map<String, String> values) {
+        values.put("wal_level", "replica");
+        values.put("synchronous_standby_names", PostgresServer.SYNCHRONOUS_STANDBY);
+        values.put("wal_keep_size", "32MB"); // Covers the moment between a promotion and the creation of the slot.
+        values.put("wal_sender_timeout", "0"); // Without a majority the node stops reading, for any length of time.
+        values.put("primary_conninfo", connection(socketFolder, PostgresServer.SOURCE_PORT));
+        values.put("wal_retrieve_retry_interval", "20ms");
+        values.put("wal_receiver_status_interval", "1s");
+        values.put("hot_standby_feedback", "on");
+        values.put("max_standby_streaming_delay", "1s");
+        values.put("max_standby_archive_delay", "1s");
+    }
+
+    /** {@link ServerLog} depends on these. */
+    private static void putLogging(Map<String, String> values) {
+        values.put("logging_collector", "off");
+        values.put("log_destination", "stderr");
+        values.put("log_min_messages", "warning");
+        values.put("lc_messages", "C");
+        // Without statement and context a warning is short, so one atomic write puts it into the pipe.
+        values.put("log_min_error_statement", "panic");
+        values.put("log_error_verbosity", "terse");
         values.put("log_timezone", "UTC");
-        // Clients get the errors of their statements. In the log they would only expose clients' data.
-        values.put("log_min_messages", "log");
-        values.putAll(special);
-        // Parameters of the node's own statements contain its tokens, so no setting may make PostgreSQL log parameters.
+        // Parameters of the node's own statements contain secrets.
         values.put("log_parameter_max_length", "0");
         values.put("log_parameter_max_length_on_error", "0");
-        return values;
     }
 
     private static String lines(Map<String, String> values) {
         return values.entrySet().stream()
-                .map(entry -> entry.getKey() + " = '" + entry.getValue().replace("'", "''") + "'\n")
+                .map(entry -> entry.getKey() + " = '"
+                        + entry.getValue().replace("\\", "\\\\").replace("'", "''") + "'\n")
                 .collect(Collectors.joining("", "# Written by the node at every start.\n", ""));
-    }
-
-    /** The path of the socket. Throws {@link IOException} if it is longer than 107 bytes. */
-    Path socketPath() throws IOException {
-        Path path = socketFolder.resolve(".s.PGSQL." + PORT);
-        if (path.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8).length > 107) {
-            throw new IOException("The path of PostgreSQL's socket is longer than 107 bytes: " + path);
-        }
-        return path;
     }
 }

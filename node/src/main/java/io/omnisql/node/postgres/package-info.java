@@ -1,6 +1,3 @@
-/**
- * The PostgreSQL instance of the node. An embedded one is unpacked, initialized, started, supervised and stopped here; an external one
- * runs in another container of the pod.
- */
+/** Runs this node's PostgreSQL, embedded or in a sidecar, and manages its files. The caller decides when and in which role it runs. */
 @org.jspecify.annotations.NullMarked
 package io.omnisql.node.postgres;

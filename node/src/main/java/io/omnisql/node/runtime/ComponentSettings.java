@@ -1,14 +1,13 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.apply.CancellationVote;
+import io.omnisql.node.cluster.transport.TransportSettings;
+import io.omnisql.node.log.replica.TrimPolicy;
 import io.omnisql.node.postgres.PostgresParameters;
-import io.omnisql.node.replica.TrimPolicy;
-import io.omnisql.node.settings.Limits;
-import io.omnisql.node.settings.NodeConfig;
-import io.omnisql.node.settings.PeerSecretFile;
-import io.omnisql.node.snapshot.Snapshots;
-import io.omnisql.node.tls.Certificates;
-import io.omnisql.node.transport.TransportSettings;
+import io.omnisql.node.replication.snapshot.SnapshotSource;
+import io.omnisql.node.runtime.settings.Limits;
+import io.omnisql.node.runtime.settings.NodeConfig;
+import io.omnisql.node.runtime.settings.PeerSecretFile;
+import io.omnisql.node.runtime.tls.Certificates;
 import io.omnisql.omnipaxos.Settings;
 import java.time.Duration;
 import java.util.Map;
@@ -23,8 +22,6 @@ import java.util.Map;
  * @param snapshotRateKib maximum rate at which a snapshot is taken and sent, in KiB/s
  * @param protocol settings of the protocol core, with the default priority
  * @param tick interval between two ticks of the protocol
- * @param executionMax maximum time PostgreSQL may execute a write before all members cancel it
- * @param comparisonInterval pause between two comparisons of tables; zero for none
  */
 record ComponentSettings(
         FirstRole firstRole,
@@ -32,9 +29,7 @@ record ComponentSettings(
         TrimPolicy trimPolicy,
         int snapshotRateKib,
         Settings protocol,
-        Duration tick,
-        Duration executionMax,
-        Duration comparisonInterval) {
+        Duration tick) {
     private static final long LOG_RETAINED_BYTES_MIN = 1 << 20;
     private static final long LOG_SLACK_ENTRIES = 10_000;
 
@@ -45,18 +40,9 @@ record ComponentSettings(
                 FirstRole.of(config),
                 PostgresParameters.checked(config.postgres().parameters()),
                 trimPolicy(config.log()),
-                Snapshots.Parts.checkedRate(config.snapshot().rateKib()),
+                SnapshotSource.checkedRate(config.snapshot().rateKib()),
                 protocol(config.timing()),
-                tick(config.timing()),
-                CancellationVote.checkedExecutionMax(config.sql().executionMax()),
-                comparisonInterval(config.comparison().interval()));
-    }
-
-    private static Duration comparisonInterval(Duration interval) {
-        if (interval.isNegative()) {
-            throw new IllegalArgumentException("omnisql.comparison.interval: " + interval + " is negative");
-        }
-        return interval;
+                tick(config.timing()));
     }
 
     private static TrimPolicy trimPolicy(NodeConfig.Log log) {

@@ -1,15 +1,15 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.membership.ClusterMembership;
-import io.omnisql.node.membership.DiscoveryMessage;
-import io.omnisql.node.membership.IdentityFile;
-import io.omnisql.node.membership.Json;
-import io.omnisql.node.membership.NodeIdentity.Belonging;
-import io.omnisql.node.membership.Progress;
-import io.omnisql.node.replica.FatalError;
-import io.omnisql.node.replica.ReplicaLoop;
-import io.omnisql.node.settings.ClusterSettings;
-import io.omnisql.node.transport.PeerTransport;
+import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.node.cluster.membership.DiscoveryMessage;
+import io.omnisql.node.cluster.membership.IdentityFile;
+import io.omnisql.node.cluster.membership.Json;
+import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
+import io.omnisql.node.cluster.membership.Progress;
+import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.log.replica.FatalError;
+import io.omnisql.node.log.replica.ReplicaLoop;
+import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
@@ -19,7 +19,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a new configuration, which the replica already uses, to the other components of the node: first the identity on disk, then
@@ -57,15 +56,6 @@ final class ConfigurationSwitch implements AutoCloseable {
 
     ClusterMembership membership(Configuration configuration) {
         return settings.membership(configuration, identity);
-    }
-
-    /** Number of other members that do not lead and have a lower id than this node. */
-    int followersBefore(@Nullable Status status) {
-        return status == null
-                ? 0
-                : (int) others().stream()
-                        .filter(other -> other.compareTo(status.node()) < 0 && !other.equals(status.leader()))
-                        .count();
     }
 
     List<NodeId> others() {

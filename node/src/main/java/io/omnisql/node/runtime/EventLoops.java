@@ -32,7 +32,7 @@ public final class EventLoops implements AutoCloseable {
         this.contexts = contexts;
     }
 
-    /** Half of the cores: the log, the applier and PostgreSQL need the others. */
+    /** Half of the cores: the log and PostgreSQL need the others. */
     private static int forSessions() {
         return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }

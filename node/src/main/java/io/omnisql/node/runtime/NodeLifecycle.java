@@ -1,17 +1,17 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.membership.ClusterBootstrap;
-import io.omnisql.node.membership.DiscoveryMessage;
-import io.omnisql.node.membership.IdentityFile;
-import io.omnisql.node.membership.ReaderJoining;
-import io.omnisql.node.membership.ReaderWatch;
-import io.omnisql.node.recovery.QuorumLossRecovery;
-import io.omnisql.node.recovery.RecoveryOrder;
-import io.omnisql.node.settings.ClusterSettings;
-import io.omnisql.node.settings.NodeConfig;
-import io.omnisql.node.tls.Certificates;
-import io.omnisql.node.transport.DiscoveryService;
-import io.omnisql.node.transport.TransportSettings;
+import io.omnisql.node.cluster.membership.ClusterBootstrap;
+import io.omnisql.node.cluster.membership.DiscoveryMessage;
+import io.omnisql.node.cluster.membership.IdentityFile;
+import io.omnisql.node.cluster.membership.ReaderJoining;
+import io.omnisql.node.cluster.membership.ReaderWatch;
+import io.omnisql.node.cluster.transport.DiscoveryService;
+import io.omnisql.node.cluster.transport.TransportSettings;
+import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
+import io.omnisql.node.runtime.recovery.RecoveryOrder;
+import io.omnisql.node.runtime.settings.ClusterSettings;
+import io.omnisql.node.runtime.settings.NodeConfig;
+import io.omnisql.node.runtime.tls.Certificates;
 import io.omnisql.omnipaxos.InvariantViolation;
 import io.quarkus.runtime.Quarkus;
 import io.vertx.core.Vertx;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts, restarts and stops the components of a node within one process. The node first waits until it belongs to a cluster. It
- * restarts its components to install a fetched snapshot, after it has given up its identity, and after it has become a cluster of its
+ * restarts its components after it has given up its identity, and after it has become a cluster of its
  * own. HTTP stays available, and unready, during a restart.
  */
 public final class NodeLifecycle implements AutoCloseable {
@@ -37,7 +37,7 @@ public final class NodeLifecycle implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(NodeLifecycle.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
     private static final Duration ASK_MAX = Duration.ofSeconds(2);
-    private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
+    private static final Duration HAND_OVER_MAX = Duration.ofSeconds(10);
     private static final int FAILED = 1;
 
     private final NodeConfig config;
@@ -63,9 +63,9 @@ public final class NodeLifecycle implements AutoCloseable {
         ComponentSettings _ = ComponentSettings.of(config);
         certificates.check();
         TransportSettings _ = ComponentSettings.transport(config, certificates);
+        IdentityFile.checkFormat(folder(config));
         PrivateFiles.close(folder(config));
-        IdentityFile file =
-                IdentityFile.open(folder(config), settings.bootstrap().orElse(null));
+        IdentityFile file = IdentityFile.open(folder(config));
         settings.check(file.get());
         synchronized (this) {
             identityFile = file;
@@ -117,32 +117,13 @@ public final class NodeLifecycle implements AutoCloseable {
         if (closing.getCount() == 0) {
             return;
         }
-        var cluster = new NodeRuntime.Cluster(settings, file, this::scheduleRestart, parts::membersChanged);
+        var cluster = new NodeRuntime.Cluster(settings, file, parts::membersChanged);
         var fresh = new NodeRuntime(config, vertx, certificates, cluster);
         runtime = fresh;
-        if (!isStarted(fresh)) {
-            return;
-        }
+        fresh.start(); // After a failure close() stops what has started.
         parts.publish(fresh, settings);
         if (settings.isReader()) {
             watch(fresh.components().membership(), settings, file);
-        }
-    }
-
-    /** Starts the components. Returns false if the node stops in the meantime; {@link #close} then closes what has started. */
-    private boolean isStarted(NodeRuntime fresh) throws IOException {
-        if (closing.getCount() == 0) {
-            return false; // Otherwise close() has seen the runtime and can cancel its start.
-        }
-        try {
-            fresh.start();
-            return true;
-        } catch (IOException | RuntimeException e) {
-            if (closing.getCount() > 0) {
-                throw e;
-            }
-            LOG.infof("The node stops before it has started: cause=%s", e.getMessage());
-            return false;
         }
     }
 
@@ -217,30 +198,6 @@ public final class NodeLifecycle implements AutoCloseable {
                     plan.get(), file, (address, request) -> discovery.ask(address, request, ASK_MAX));
             discovery.listen(plan.get().members().values(), bootstrap::answer);
             bootstrap.run(closing);
-        }
-    }
-
-    /** Restarts in another thread, because the caller is one of the components that are stopped. */
-    private void scheduleRestart() {
-        Thread.ofPlatform().name("node-restart").start(this::restart);
-    }
-
-    private void restart() {
-        try {
-            IdentityFile file;
-            synchronized (this) {
-                file = identityFile;
-                if (closing.getCount() == 0 || file == null) {
-                    return;
-                }
-                LOG.info("The node restarts its components to install a snapshot");
-                stop();
-            }
-            begin(ClusterSettings.of(config), file);
-        } catch (IOException
-                | RuntimeException
-                | InvariantViolation e) { // This thread has no caller that could report the failure.
-            end("The node could not restart", e);
         }
     }
 
@@ -332,6 +289,7 @@ public final class NodeLifecycle implements AutoCloseable {
         Optional<NodeRuntime.Components> components = running == null ? Optional.empty() : running.built();
         try {
             if (components.isPresent()) {
+                components.get().replicator().leave();
                 components.get().membership().handOver().transferLeadership(HAND_OVER_MAX);
             }
         } catch (InterruptedException e) {
@@ -344,10 +302,7 @@ public final class NodeLifecycle implements AutoCloseable {
     public void close() {
         closing.countDown();
         parts.drain(true);
-        NodeRuntime running = runtime;
-        if (running != null) {
-            running.cancelStart(); // The starting thread holds the lock.
-        }
+
         transferLeadership();
         synchronized (this) {
             stop();

@@ -1,27 +1,26 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.apply.DatabaseBootstrap;
-import io.omnisql.node.apply.SlowCommand;
-import io.omnisql.node.membership.Change;
-import io.omnisql.node.membership.ClusterMembership;
-import io.omnisql.node.membership.DiscoveryMessage;
-import io.omnisql.node.membership.HandOver;
-import io.omnisql.node.membership.IdentityFile;
-import io.omnisql.node.membership.Member;
-import io.omnisql.node.membership.MembershipAdmin;
-import io.omnisql.node.membership.MembershipView;
-import io.omnisql.node.membership.MembershipView.State;
-import io.omnisql.node.membership.NewMemberCheck;
-import io.omnisql.node.membership.NodeIdentity;
-import io.omnisql.node.membership.ReaderId;
-import io.omnisql.node.membership.Reply;
-import io.omnisql.node.membership.RoleRequest;
-import io.omnisql.node.membership.SchemaRequest;
-import io.omnisql.node.membership.SurvivorCheck;
-import io.omnisql.node.recovery.QuorumLossRecovery;
-import io.omnisql.node.roles.RoleChanges;
-import io.omnisql.node.settings.ClusterSettings;
-import io.omnisql.node.snapshot.Snapshots;
+import io.omnisql.node.api.roles.RoleChanges;
+import io.omnisql.node.cluster.membership.Change;
+import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.node.cluster.membership.DiscoveryMessage;
+import io.omnisql.node.cluster.membership.HandOver;
+import io.omnisql.node.cluster.membership.IdentityFile;
+import io.omnisql.node.cluster.membership.Member;
+import io.omnisql.node.cluster.membership.MembershipAdmin;
+import io.omnisql.node.cluster.membership.MembershipView;
+import io.omnisql.node.cluster.membership.MembershipView.State;
+import io.omnisql.node.cluster.membership.NewMemberCheck;
+import io.omnisql.node.cluster.membership.NodeIdentity;
+import io.omnisql.node.cluster.membership.ReaderId;
+import io.omnisql.node.cluster.membership.Reply;
+import io.omnisql.node.cluster.membership.RoleRequest;
+import io.omnisql.node.cluster.membership.SchemaRequest;
+import io.omnisql.node.cluster.membership.SurvivorCheck;
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.replication.snapshot.Snapshots;
+import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
+import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
 import java.time.Duration;
@@ -89,8 +88,7 @@ final class NodeMembership implements MembershipAdmin {
     public MembershipView view() {
         NodeIdentity identity = identityFile.get();
         Optional<NodeRuntime.Components> components = lifecycle.components();
-        Status status =
-                components.map(running -> running.replica().loop().status()).orElse(null);
+        Status status = components.map(running -> running.loop().status()).orElse(null);
         ClusterMembership membership = components
                 .map(running -> running.membership().configuration().current())
                 .orElseGet(() -> identity.beginning() == null
@@ -108,9 +106,7 @@ final class NodeMembership implements MembershipAdmin {
                         : status.leader().value(),
                 status == null ? 0 : status.acceptedIndex(),
                 status == null ? 0 : status.decidedIndex(),
-                components
-                        .map(running -> running.replica().appliedIndex().get())
-                        .orElse(0L),
+                components.map(running -> running.replicator().appliedIndex()).orElse(0L),
                 status == null ? 0 : status.compactedIndex(),
                 components
                         .map(running -> running.membership().progress().isCaughtUp())
@@ -253,9 +249,9 @@ final class NodeMembership implements MembershipAdmin {
     public Reply takeSnapshot() {
         return withComponents(components -> guarded(() -> {
             try {
-                Snapshots.Progress progress = components.snapshots().take();
+                Snapshots.Progress progress = take(components.replicator().snapshots());
                 return new Reply.Done(Map.of(
-                        "appliedIndex", components.replica().appliedIndex().get(),
+                        "appliedIndex", components.replicator().appliedIndex(),
                         "taking", progress.isTaking(),
                         "bytes", progress.servedBytes()));
             } catch (IOException refused) {
@@ -264,14 +260,19 @@ final class NodeMembership implements MembershipAdmin {
         }));
     }
 
+    private static Snapshots.Progress take(Snapshots snapshots) throws IOException {
+        snapshots.take();
+        return snapshots.progress();
+    }
+
     @Override
     public Reply trim() {
         return withComponents(components -> guarded(() -> {
-            long goal = components.applier().durableAppliedIndex();
-            boolean _ = components.replica().loop().trim(goal);
+            long goal = components.replicator().storeApplied();
+            boolean _ = components.loop().trim(goal);
             Optional<Status> trimmed =
                     components.membership().watch().await(status -> status.compactedIndex() >= goal, TRIM_MAX);
-            Status now = components.replica().loop().status();
+            Status now = components.loop().status();
             return new Reply.Done(Map.of(
                     "goal",
                     goal,
@@ -327,6 +328,12 @@ final class NodeMembership implements MembershipAdmin {
             return Reply.conflict("no_member", "this node is no member, but " + view.state(), current);
         }
         return withComponents(components -> guarded(() -> {
+            if (!components.replicator().canLead()) {
+                return Reply.conflict(
+                        "no_usable_data",
+                        "this node's PostgreSQL has no usable data: nothing was changed; choose another member",
+                        current);
+            }
             var survivorCheck = new SurvivorCheck(discoveryMessage(), lifecycle.asking());
             Optional<Reply> objection = survivorCheck.objection(current, view.acceptedIndex());
             return objection.isPresent()
@@ -335,22 +342,14 @@ final class NodeMembership implements MembershipAdmin {
         }));
     }
 
+    /** Writes run only on the primary, where pg_cancel_backend ends them. No entry of the log can take long. */
     @Override
     public Reply cancelWrite(long slot, boolean anyway) {
-        return withComponents(components -> guarded(() -> {
-            Optional<SlowCommand> slow = components.applier().slowCommand();
-            if (slow.filter(command -> command.slot() == slot).isEmpty()) {
-                String alternative =
-                        slow.map(command -> "slot " + command.slot() + " does").orElse("no command does");
-                return Reply.conflict(
-                        "not_slow",
-                        "slot " + slot + " does not take a long time here, " + alternative,
-                        components.membership().configuration().current());
-            }
-            components.applier().cancelWrite(slot, anyway);
-            return new Reply.Done(
-                    Map.of("slot", slot, "slowSeconds", slow.get().since().toSeconds()));
-        }));
+        return withComponents(components -> Reply.conflict(
+                "not_slow",
+                "slot " + slot
+                        + " does not take a long time here, no command does; cancel a statement with pg_cancel_backend",
+                components.membership().configuration().current()));
     }
 
     @Override
@@ -358,8 +357,8 @@ final class NodeMembership implements MembershipAdmin {
         if (settings.isReader()) {
             return reads(ASK_A_MEMBER);
         }
-        return withComponents(components -> guarded(
-                () -> new RoleChanges(components.gateway(), components.postgres(), firstRole.name()).apply(wanted)));
+        return withComponents(
+                components -> guarded(() -> new RoleChanges(components.sqlServer(), firstRole.name()).apply(wanted)));
     }
 
     @Override
@@ -368,8 +367,7 @@ final class NodeMembership implements MembershipAdmin {
             return reads(ASK_A_MEMBER);
         }
         return withComponents(components ->
-                guarded(() -> new RoleChanges(components.gateway(), components.postgres(), firstRole.name())
-                        .apply(wanted, DatabaseBootstrap.DATABASE)));
+                guarded(() -> new RoleChanges(components.sqlServer(), firstRole.name()).apply(wanted, Names.DATABASE)));
     }
 
     private Reply withComponents(Function<NodeRuntime.Components, Reply> order) {

@@ -1,63 +1,45 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.postgres.EmbeddedPostgres;
-import io.omnisql.node.postgres.ExternalPostgres;
 import io.omnisql.node.postgres.PostgresBinaries;
-import io.omnisql.node.postgres.PostgresInstance;
-import io.omnisql.node.settings.Limits;
-import io.omnisql.node.settings.NodeConfig;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.runtime.settings.Limits;
+import io.omnisql.node.runtime.settings.NodeConfig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Starts the PostgreSQL that the settings describe. Its data can be replaced just before the start.
- *
- * @param config of this node
- * @param parameters validated PostgreSQL settings
- * @param limits of this node
- * @param folder of PostgreSQL's files
- */
-record NodePostgres(NodeConfig.Postgres config, Map<String, String> parameters, Limits limits, Path folder) {
+/** Creates the PostgreSQL that the settings describe. */
+final class NodePostgres {
+    private NodePostgres() {}
 
-    /** Replaces PostgreSQL's data if a fetched snapshot is ready. */
-    @FunctionalInterface
-    interface Replacement {
-        /** Called while PostgreSQL does not run. */
-        void replace() throws IOException;
-    }
-
-    /** Throws {@link IllegalArgumentException} with the key's name if a setting that PostgreSQL needs is missing. */
+    /** Throws {@link IllegalArgumentException} with the key's name if a setting that PostgreSQL needs is missing or wrong. */
     static void check(NodeConfig.Postgres config) {
         if (config.mode() == NodeConfig.Postgres.Mode.EXTERNAL) {
             Path _ = needed("control-folder", config.controlFolder());
             Path _ = needed("socket-folder", config.socketFolder());
+        } else if (config.programsFolder()
+                .filter(folder -> !Files.isExecutable(folder.resolve("postgres")))
+                .isPresent()) {
+            throw new IllegalArgumentException("omnisql.postgres.programs-folder: "
+                    + config.programsFolder().get() + " has no program postgres");
         }
     }
 
-    /** Starts PostgreSQL; returns before it accepts sessions. */
-    PostgresInstance start(Replacement replacement) throws IOException {
+    /** PostgreSQL does not run yet. */
+    static PostgresServer open(NodeConfig.Postgres config, Map<String, String> parameters, Limits limits, Path folder)
+            throws IOException {
+        Path sockets = config.socketFolder().isPresent()
+                ? config.socketFolder().get()
+                : PostgresServer.defaultSocketFolder(folder);
+        // A client that is still authenticating may also have a PostgreSQL session.
+        var settings = new PostgresServer.Settings(
+                folder, sockets, limits.clientConnectionsMax() + limits.unauthenticatedConnectionsMax(), parameters);
         return switch (config.mode()) {
-            case EMBEDDED -> {
-                replacement.replace();
-                yield EmbeddedPostgres.start(new EmbeddedPostgres.Settings(
-                        folder, binaries(), socketFolder(), sessionsOfClients(), parameters));
-            }
-            case EXTERNAL -> {
-                Path control = needed("control-folder", config.controlFolder());
-                Path socket = needed("socket-folder", config.socketFolder());
-                ExternalPostgres.stop(control);
-                replacement.replace();
-                yield ExternalPostgres.start(
-                        new ExternalPostgres.Settings(folder, control, socket, sessionsOfClients(), parameters));
-            }
+            case EMBEDDED -> PostgresServer.embedded(settings, binaries(config));
+            case EXTERNAL -> PostgresServer.sidecar(settings, needed("control-folder", config.controlFolder()));
         };
-    }
-
-    /** A client that is still authenticating also has a PostgreSQL session. */
-    private int sessionsOfClients() {
-        return limits.clientConnectionsMax() + limits.unauthenticatedConnectionsMax();
     }
 
     private static Path needed(String key, Optional<Path> folder) {
@@ -65,13 +47,11 @@ record NodePostgres(NodeConfig.Postgres config, Map<String, String> parameters, 
                 () -> new IllegalArgumentException("omnisql.postgres." + key + ": an external PostgreSQL needs it"));
     }
 
-    private Path socketFolder() throws IOException {
-        Optional<Path> chosen = config.socketFolder();
-        return chosen.isPresent() ? chosen.get() : EmbeddedPostgres.defaultSocketFolder(folder);
-    }
-
-    private Path binaries() throws IOException {
-        Optional<Path> chosen = config.binariesFolder();
-        return chosen.isPresent() ? chosen.get() : PostgresBinaries.defaultCache();
+    private static PostgresBinaries binaries(NodeConfig.Postgres config) throws IOException {
+        if (config.programsFolder().isPresent()) {
+            return new PostgresBinaries(config.programsFolder().get().toAbsolutePath());
+        }
+        Optional<Path> cache = config.binariesFolder();
+        return PostgresBinaries.unpackedIn(cache.isPresent() ? cache.get() : PostgresBinaries.defaultCache());
     }
 }

@@ -1,45 +1,31 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.apply.CancellationVote;
-import io.omnisql.node.apply.CapturedChanges;
-import io.omnisql.node.apply.DatabaseBootstrap;
-import io.omnisql.node.apply.PostgresApplier;
-import io.omnisql.node.apply.PostgresPreparedTransactions;
-import io.omnisql.node.gateway.DivergenceMonitor;
-import io.omnisql.node.gateway.Gateway;
-import io.omnisql.node.gateway.PendingWrites;
-import io.omnisql.node.gateway.ReplicaAccess;
-import io.omnisql.node.membership.HandOver;
-import io.omnisql.node.membership.IdentityFile;
-import io.omnisql.node.membership.NodeIdentity.Belonging;
-import io.omnisql.node.membership.Progress;
-import io.omnisql.node.membership.Reconfiguration;
-import io.omnisql.node.membership.StatusWatch;
-import io.omnisql.node.pgwire.PgServer;
-import io.omnisql.node.planning.SimpleWritePlanner;
-import io.omnisql.node.postgres.LoginVerifiers;
-import io.omnisql.node.postgres.PostgresInstance;
-import io.omnisql.node.read.PostgresReader;
-import io.omnisql.node.repair.TableComparison;
-import io.omnisql.node.replica.AppliedIndex;
-import io.omnisql.node.replica.LogActivity;
-import io.omnisql.node.replica.LogTrimmer;
-import io.omnisql.node.replica.PeerTraffic;
-import io.omnisql.node.replica.ReplicaLoop;
-import io.omnisql.node.scram.ScramVerifier;
-import io.omnisql.node.settings.ClusterSettings;
-import io.omnisql.node.settings.Limits;
-import io.omnisql.node.settings.NodeConfig;
-import io.omnisql.node.tls.Certificates;
-import io.omnisql.node.transaction.TransactionCoordinator;
-import io.omnisql.node.transaction.TransactionEntryCodec;
-import io.omnisql.node.transport.Identity;
-import io.omnisql.node.transport.PeerTransport;
-import io.omnisql.node.wal.WalSettings;
-import io.omnisql.node.wal.WriteAheadLog;
-import io.omnisql.node.write.PostgresIndexBuilds;
-import io.omnisql.node.write.PostgresWriter;
-import io.omnisql.node.write.SequenceRecorder;
+import io.omnisql.node.cluster.membership.HandOver;
+import io.omnisql.node.cluster.membership.IdentityFile;
+import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
+import io.omnisql.node.cluster.membership.Progress;
+import io.omnisql.node.cluster.membership.Reconfiguration;
+import io.omnisql.node.cluster.membership.StatusWatch;
+import io.omnisql.node.cluster.transport.Identity;
+import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.log.replica.LogActivity;
+import io.omnisql.node.log.replica.LogTrimmer;
+import io.omnisql.node.log.replica.PeerTraffic;
+import io.omnisql.node.log.replica.ReplicaLoop;
+import io.omnisql.node.log.storage.WalSettings;
+import io.omnisql.node.log.storage.WriteAheadLog;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.engine.Bootstrap;
+import io.omnisql.node.replication.engine.Replicator;
+import io.omnisql.node.replication.engine.StoredReplication;
+import io.omnisql.node.runtime.settings.ClusterSettings;
+import io.omnisql.node.runtime.settings.Limits;
+import io.omnisql.node.runtime.settings.NodeConfig;
+import io.omnisql.node.runtime.tls.Certificates;
+import io.omnisql.node.session.PgServer;
+import io.omnisql.node.session.SqlServer;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.ConfigurationState;
 import io.omnisql.omnipaxos.DurableState;
@@ -48,39 +34,35 @@ import io.omnisql.omnipaxos.OmniPaxos;
 import io.omnisql.omnipaxos.Settings;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.function.Supplier;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates and starts the components of a node in this order: PostgreSQL, log, applier, gateway, replica, peers, client port. Stops them
- * in reverse order.
- */
+/** Creates and starts the components of a node in this order: log, replica, peers, replication, client port. Stops them in reverse order. */
 final class NodeRuntime implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(NodeRuntime.class);
-
-    /** Crash recovery may take long. If the node gave up earlier, the recovery would start again from the beginning. */
-    private static final Duration POSTGRES_START = Duration.ofHours(1);
-
     private static final int INITIAL_LEADER_PRIORITY = 10;
     private static final long FIRST_CONFIGURATION_ID = 1;
+    private static final Duration PORT_MAX = Duration.ofSeconds(30);
+    private static final Duration STOP_GRACE = Duration.ofSeconds(5);
 
     private final NodeConfig config;
     private final ComponentSettings settings;
     private final Vertx vertx;
     private final Certificates certificates;
-    private final NodeSqlServer sqlServer;
     private final Cluster cluster;
+    private final Path folder;
     private final Limits limits = Limits.defaults();
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
-    private final StartWaits waits = new StartWaits();
     private volatile @Nullable Components components;
 
     /** For a node that belongs to a cluster. */
@@ -89,19 +71,16 @@ final class NodeRuntime implements AutoCloseable {
         this.settings = ComponentSettings.of(config);
         this.vertx = vertx;
         this.certificates = certificates;
-        this.sqlServer = new NodeSqlServer(
-                config.sql(), limits, certificates.ofSqlPort().orElse(null), cluster.settings.isReader());
         this.cluster = cluster;
+        this.folder = config.node().dataFolder().toAbsolutePath();
     }
 
     /**
      * The parts that remain when the components are restarted.
      *
-     * @param snapshotFetched called when the components must restart to install a snapshot
      * @param membersChanged called when another configuration is in force
      */
-    record Cluster(
-            ClusterSettings settings, IdentityFile identityFile, Runnable snapshotFetched, Runnable membersChanged) {
+    record Cluster(ClusterSettings settings, IdentityFile identityFile, Runnable membersChanged) {
         Belonging identity() {
             return identityFile.get().belonging();
         }
@@ -115,218 +94,176 @@ final class NodeRuntime implements AutoCloseable {
             HandOver handOver,
             Progress progress) {}
 
-    /** The components that status, metrics and HTTP use. */
+    /** The components that status, metrics, HTTP and the admin API use. */
     record Components(
             Membership membership,
-            PostgresInstance postgres,
-            ReplicaAccess replica,
-            PendingWrites pendingWrites,
-            PostgresApplier applier,
-            PostgresReader reader,
-            DivergenceMonitor divergence,
-            Gateway gateway,
-            PgServer sqlServer,
+            PostgresServer postgres,
+            ReplicaLoop loop,
+            Replicator replicator,
+            SqlServer sqlServer,
             LogActivity log,
-            PeerTraffic traffic,
-            NodeSnapshots snapshots,
-            TableComparison comparison) {}
+            PeerTraffic traffic) {}
 
     Belonging identity() {
         return cluster.identity();
     }
 
-    /** The components; empty until they have been created. */
+    /** The components; empty until they run. */
     Optional<Components> built() {
         return Optional.ofNullable(components);
     }
 
     Components components() {
-        Components built = components;
-        if (built == null) {
-            throw new IllegalStateException("The node has not started");
-        }
-        return built;
+        return built().orElseThrow(() -> new IllegalStateException("The node has not started"));
     }
 
     /**
-     * Starts all components. Returns when the node serves clients, or when it waits for a snapshot. {@link #close} also stops the
+     * Starts all components. Returns when the ports are open; PostgreSQL starts in the background. {@link #close} also stops the
      * components that were started before a failure.
      */
     void start() throws IOException {
-        Path folder = config.node().dataFolder().toAbsolutePath();
-        Base base = base(folder);
-        NodeSnapshots.Beginning beginning = base.snapshots.begin(base.postgres, base.log.recovered());
-        OmniPaxos core = core(base.log.recovered());
-        beginning.installed().ifPresent(core::snapshotInstalled);
-        EventLoops loops = closing(EventLoops.begin(vertx));
-        var transport = closing(transport(loops));
-        Components built = build(base, transport, core.status().configuration());
-        components = built;
-        if (built.membership.configuration.isRemoved()) {
-            built.gateway.startedRemoved(); // No member notifies this node again: its own log contains the removal.
-        }
-        run(base, built, transport, core);
-        closing(LogTrimmer.start(base.loop, base.log, built.applier::durableAppliedIndex, settings.trimPolicy()));
-        if (beginning.lacksEntries()) {
-            // Clients must not see the outdated, perhaps empty, data of this PostgreSQL.
-            base.snapshots.required(
-                    cluster.identity().self(), base.log.recovered().compactedIndex());
-        } else {
-            closing(sqlServer.open(built.sqlServer, loops.sessions()));
-            if (cluster.identity().beginning().initialMember()) {
-                bootstrap(built.gateway, base.postgres);
-            }
-        }
-    }
-
-    /** Makes {@link #start} fail soon if it still waits for PostgreSQL. */
-    void cancelStart() {
-        waits.cancel();
-    }
-
-    /** The components on which the others depend: the log and a PostgreSQL that has recovered. */
-    private record Base(
-            PostgresInstance postgres,
-            ReplicaLoop loop,
-            AppliedIndex applied,
-            WriteAheadLog log,
-            NodeSnapshots snapshots) {}
-
-    private Base base(Path folder) throws IOException {
-        var snapshots = new NodeSnapshots(folder, settings.snapshotRateKib());
-        var installation =
-                new NodePostgres(config.postgres(), settings.postgresParameters(), limits, snapshots.postgresFolder());
-        PostgresInstance postgres = closing(waits.run(() -> installation.start(snapshots::replaceData)));
-        var loop = closing(new ReplicaLoop(limits.inputsMax(), Limits.inputBytesMax(), new ProcessHalt()));
-        var applied = new AppliedIndex(limits.appliedWaitersMax());
+        var loop = new ReplicaLoop(limits.inputsMax(), Limits.inputBytesMax(), new ProcessHalt());
         WriteAheadLog log = closing(
                 WriteAheadLog.open(folder.resolve("log"), FIRST_CONFIGURATION_ID, WalSettings.defaults(), loop));
+        closing(loop); // Is closed before the log, because it writes to the log.
         cluster.identityFile.logBegun(); // Must be durable before the log contains a promise.
-        waits.awaitReady(postgres, POSTGRES_START);
-        DatabaseBootstrap.prepare(postgres);
-        return new Base(postgres, loop, applied, log, snapshots);
-    }
-
-    private Components build(Base base, PeerTransport transport, Configuration first) throws IOException {
-        Membership membership = membership(base, transport, first);
-        PostgresInstance postgres = base.postgres;
-        var replica = new ReplicaAccess(base.loop, base.applied);
-        var deliveries = Executors.newVirtualThreadPerTaskExecutor();
-        started.push(deliveries::shutdown);
-        var pendingWrites = new PendingWrites(deliveries);
-        Path folder = config.node().dataFolder().toAbsolutePath();
-        CancellationVote vote = new Members(base.loop, cluster.identity().self())
-                .cancellationVote(folder, settings.executionMax(), base.log, transport);
-        CapturedChanges captures = closing(CapturedChanges.start(postgres, folder));
-        TransactionCoordinator transactions = transactions(postgres, captures);
-        var applier = closing(new PostgresApplier(
-                new PostgresApplier.Parts(postgres, base.log, base.applied, pendingWrites, vote, transactions),
-                limits));
-        var reader = closing(new PostgresReader(
-                postgres,
-                base.applied,
-                applier::catalogVersion,
-                limits,
-                config.sql().timeout()));
-        var divergence = new DivergenceMonitor(applier.digests(), transport, membership.configuration::others);
-        var writer = closing(new PostgresWriter(postgres, transactions, applier::catalogVersion, limits));
-        var planner = closing(new SimpleWritePlanner(postgres, applier::catalogVersion));
-        @Nullable Supplier<List<NodeId>> asked = cluster.settings.isReader() ? membership.configuration::others : null;
-        var gateway = closing(new Gateway(
-                new Gateway.Parts(
-                        replica, planner, writer, pendingWrites, reader.forClients(), transport, divergence, asked),
-                new Gateway.Bounds(limits.entryBytesMax(), limits.writesInFlightMax(), limits.appliedWaitersMax())));
-        transactions.start(gateway::propose, closing(SequenceRecorder.start(postgres, transactions)));
-        var statements =
-                new NodeStatements(gateway, cluster.settings.isReader() ? null : transactions, base.loop, transport);
-        PgServer server = sqlServer.build(vertx, postgres, closing(new LoginVerifiers(postgres)), gateway, statements);
-        writer.prefer(server);
-        var repair = new OutvotedNode(this::components, transactions);
-        return new Components(
-                membership,
-                postgres,
-                replica,
-                pendingWrites,
-                applier,
-                reader,
-                divergence,
-                gateway,
-                server,
-                base.log,
-                transport.traffic(),
-                closing(base.snapshots),
-                closing(new TableComparison(postgres, base.loop, transport, settings.comparisonInterval(), repair)));
-    }
-
-    private TransactionCoordinator transactions(PostgresInstance postgres, CapturedChanges captures) {
-        var entries = new TransactionEntryCodec(limits.entryBytesMax());
-        var transactions = closing(new TransactionCoordinator(
-                cluster.identity().self(),
-                captures,
-                closing(new PostgresPreparedTransactions(postgres)),
-                new PostgresIndexBuilds(postgres),
-                entries::encode,
-                ScramVerifier::textOf));
-        captures.serve(transactions);
-        return transactions;
-    }
-
-    /** The cluster has removed this node: the gateway will refuse requests, and client sessions end after their current transaction. */
-    private void removed() {
-        built().ifPresent(components -> {
-            components.gateway().removed();
-            components.sqlServer().drain(true);
-        });
-    }
-
-    private Membership membership(Base base, PeerTransport transport, Configuration first) {
-        var watch = new StatusWatch(base.loop);
+        var stored = new StoredReplication(folder, log, log.recovered());
+        stored.check();
+        OmniPaxos core = core(log.recovered());
+        stored.installedSnapshot().ifPresent(core::snapshotInstalled);
+        EventLoops loops = closing(EventLoops.begin(vertx));
+        PeerTransport transport = closing(transport(loops));
         var followers = new ConfigurationSwitch.Followers(
-                base.loop, transport, cluster.membersChanged, this::removed, new ProcessHalt());
-        var configuration = closing(new ConfigurationSwitch(cluster.settings, cluster.identityFile, first, followers));
+                loop, transport, cluster.membersChanged, this::removed, new ProcessHalt());
+        var configuration = closing(new ConfigurationSwitch(
+                cluster.settings, cluster.identityFile, core.status().configuration(), followers));
+        PostgresServer postgres = closing(NodePostgres.open(
+                config.postgres(), settings.postgresParameters(), limits, folder.resolve("postgresql")));
+        var parts = new Replicator.Parts(
+                identity().self(),
+                folder,
+                postgres,
+                loop,
+                log,
+                transport,
+                loops.sessions().getFirst(),
+                cluster.settings.isReader() ? configuration::others : null,
+                config.cluster().initialLeader().map(NodeId::new),
+                bootstrap(),
+                settings.snapshotRateKib(),
+                new ProcessHalt());
+        Replicator replicator = closing(new Replicator(parts, stored));
+        var built = new Components(
+                membership(loop, transport, configuration, replicator),
+                postgres,
+                loop,
+                replicator,
+                sqlServer(replicator),
+                log,
+                transport.traffic());
+        run(built, log, transport, core);
+        closing(LogTrimmer.start(loop, log, replicator::storeApplied, settings.trimPolicy()));
+        open(built.sqlServer, loops);
+    }
+
+    private Bootstrap bootstrap() throws IOException {
+        Optional<Path> file = config.bootstrap()
+                .passwordFile()
+                .filter(present -> identity().beginning().initialMember());
+        Optional<String> password = file.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Files.readString(file.get()).strip());
+        return new Bootstrap(
+                settings.firstRole().name(), password, config.bootstrap().sql().orElse(List.of()));
+    }
+
+    private SqlServer sqlServer(Replication replication) {
+        NodeConfig.Sql sql = config.sql();
+        var port = new PgServer.Settings(
+                sql.host(),
+                sql.port(),
+                sql.defaultReadLevel(),
+                sql.timeout(),
+                limits.clientConnectionsMax(),
+                limits.unauthenticatedConnectionsMax());
+        return new PgServer(vertx, port, certificates.ofSqlPort().orElse(null), replication);
+    }
+
+    private Membership membership(
+            ReplicaLoop loop, PeerTransport transport, ConfigurationSwitch configuration, Replicator replicator) {
+        var watch = new StatusWatch(loop);
         return new Membership(
                 configuration,
                 watch,
-                new Reconfiguration(base.loop, watch, configuration::membership),
-                new HandOver(base.loop, watch, transport),
-                closing(Progress.start(base.loop, transport, base.applied::get)));
+                new Reconfiguration(loop, watch, configuration::membership),
+                new HandOver(loop, watch, transport, new Primaries(replicator)),
+                closing(Progress.start(loop, transport, replicator::appliedIndex, replicator::hasUsableData)));
     }
 
-    private void run(Base base, Components built, PeerTransport transport, OmniPaxos core) throws IOException {
+    private record Primaries(Replicator replicator) implements HandOver.Primaries {
+        @Override
+        public boolean handOver(@Nullable NodeId to) {
+            return replicator.handOver(to);
+        }
+
+        @Override
+        public @Nullable NodeId admitting() {
+            Term term = replicator.term();
+            return term == null ? null : term.node();
+        }
+    }
+
+    private void run(Components built, WriteAheadLog log, PeerTransport transport, OmniPaxos core) throws IOException {
         Membership membership = built.membership;
-        NodeId self = cluster.identity().self();
-        base.snapshots.start(
-                new NodeSnapshots.Context(self, base.postgres, base.loop, base.applied, transport),
-                cluster.snapshotFetched);
-        built.applier.onDifference(new PostgresApplier.Repair(
-                index -> base.snapshots.replaceDivergedData(self, index),
-                () -> membership.configuration.followersBefore(base.loop.status()),
-                built.comparison::reached));
-        built.applier.start();
-        built.gateway.start();
-        base.loop.start(new ReplicaLoop.Parts(
+        Replicator replicator = built.replicator;
+        if (membership.configuration.isRemoved()) {
+            replicator
+                    .reads()
+                    .startedRemoved(); // No member notifies this node again: its own log contains the removal.
+        }
+        var events = new ReplicaEvents(replicator, membership.configuration, membership.watch);
+        built.loop.start(new ReplicaLoop.Parts(
                 core,
-                base.log,
+                log,
                 transport,
-                built.applier,
-                new ReplicaEvents(built.gateway, membership.configuration, membership.watch),
-                base.snapshots,
+                replicator,
+                events,
+                replicator.snapshotNeeds(),
                 new DeferringExecutor(),
                 settings.tick()));
-        closing(base.loop); // Is closed before the log, because it writes to the log.
-        built.comparison.start();
+        replicator.start(built.sqlServer);
+        components = built;
         transport.start(
                 cluster.settings.directory(membership.configuration.current()),
                 new PeerTransport.Handlers(
-                        base.loop,
+                        built.loop,
                         new PeerRequestRouter(built),
                         request -> membership.configuration.answerDiscovery(request, membership.progress),
-                        built.sqlServer::acceptRelayed));
-        if (isInitialLeader(base.log.recovered())) {
-            InitialLeadership.claim(vertx, base.loop);
-        } else {
-            base.loop.setPriority(membership.configuration.priority());
+                        built.sqlServer::acceptRelayed,
+                        replicator::acceptRewind));
+        if (!isInitialLeader(log.recovered())) {
+            built.loop.setPriority(membership.configuration.priority());
         }
+    }
+
+    private void open(SqlServer server, EventLoops loops) throws IOException {
+        started.push(() -> server.stop(STOP_GRACE));
+        try {
+            server.start(loops.sessions()).toCompletableFuture().get(PORT_MAX.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("The SQL port " + config.sql().port() + " cannot be opened: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted at the start", e);
+        }
+    }
+
+    /** The cluster has removed this node: reads will be refused, and client sessions end after their current transaction. */
+    private void removed() {
+        built().ifPresent(running -> {
+            running.replicator.reads().removed();
+            running.sqlServer.drain(true);
+        });
     }
 
     private <T extends AutoCloseable> T closing(T part) {
@@ -335,7 +272,7 @@ final class NodeRuntime implements AutoCloseable {
     }
 
     private PeerTransport transport(EventLoops loops) {
-        Belonging identity = cluster.identity();
+        Belonging identity = identity();
         return new PeerTransport(
                 vertx,
                 new PeerTransport.Loops(loops.messages(), loops.heartbeats()),
@@ -344,9 +281,9 @@ final class NodeRuntime implements AutoCloseable {
                 ComponentSettings.transport(config, certificates));
     }
 
-    /** Whether this node claims the first leadership. The setting applies only to a new cluster. */
+    /** Whether this node should win the first election. The setting applies only to a new cluster. */
     private boolean isInitialLeader(DurableState recovered) {
-        Belonging identity = cluster.identity();
+        Belonging identity = identity();
         return recovered.promise().isNone()
                 && identity.beginning().initialMember()
                 && config.cluster()
@@ -356,7 +293,7 @@ final class NodeRuntime implements AutoCloseable {
     }
 
     private OmniPaxos core(DurableState recovered) {
-        Belonging identity = cluster.identity();
+        Belonging identity = identity();
         Settings protocol =
                 isInitialLeader(recovered) ? settings.protocol(INITIAL_LEADER_PRIORITY) : settings.protocol();
         Configuration first = identity.beginning().configuration().configuration();
@@ -364,15 +301,6 @@ final class NodeRuntime implements AutoCloseable {
                 ? ConfigurationState.initial(first)
                 : ConfigurationState.joining(identity.self(), first);
         return new OmniPaxos(identity.self(), state, protocol, recovered);
-    }
-
-    private void bootstrap(Gateway gateway, PostgresInstance postgres) throws IOException {
-        var _ = new Bootstrap(config, gateway, postgres, settings.firstRole())
-                .run()
-                .exceptionally(failure -> {
-                    LOG.error("The cluster could not be initialized", failure);
-                    return null;
-                });
     }
 
     @Override

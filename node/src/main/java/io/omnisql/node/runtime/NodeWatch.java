@@ -1,9 +1,11 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.postgres.CatalogQueries;
-import io.omnisql.node.replica.LogActivity;
-import io.omnisql.node.replica.LogActivity.DiskUse;
-import io.omnisql.node.replica.LogActivity.Retained;
+import io.omnisql.node.log.replica.LogActivity;
+import io.omnisql.node.log.replica.LogActivity.DiskUse;
+import io.omnisql.node.log.replica.LogActivity.Retained;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.replication.Replication;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -11,62 +13,48 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Queries PostgreSQL and the size of the log every few seconds on its own virtual thread. Status, health checks and metrics read the
- * latest results and never wait.
- */
+/** Measures PostgreSQL and the log every few seconds on its own virtual thread. Status and metrics read the results and never wait. */
 final class NodeWatch implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(NodeWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(2);
-    /** Until PostgreSQL answers again. */
-    private static final Duration PERIOD_AFTER_FAILURE = Duration.ofSeconds(1);
-    /** From this number of consecutive queries without an answer on, this node should not lead. */
-    private static final int FAILURES_MAX = 2;
-    /** Tolerates several failed queries, which are normal on a busy machine. */
-    private static final Duration FRESH = Duration.ofSeconds(30);
+    private static final Duration PERIOD_WITHOUT_POSTGRES = Duration.ofMillis(200);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+    private static final String QUERY = """
+            SELECT current_setting('server_version'),
+                   (SELECT coalesce(sum(pg_database_size(oid)), 0) FROM pg_database WHERE oid >= 16384),
+                   (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend')
+            """;
 
-    private final Query query;
+    private final PostgresServer postgres;
+    private final Replication replication;
     private final LogActivity log;
-    private final Runnable whenPostgresHangs;
-    private int failures; // Only the watch's own thread uses it.
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile CatalogQueries.@Nullable Answer answer;
-    private volatile long answeredNanos;
+    private volatile Answer answer = new Answer("unknown", 0, 0);
     private volatile DiskUse diskUse = new DiskUse(0, 0);
     private volatile Retained retained = new Retained(0, 0);
-    private String lastProblem = ""; // Only the watch's own thread uses it.
 
-    /** {@link CatalogQueries#ask}. */
-    @FunctionalInterface
-    interface Query {
-        CatalogQueries.Answer ask() throws IOException;
-    }
+    /**
+     * The answer of PostgreSQL.
+     *
+     * @param databaseBytes size of the clients' databases on this node's disk
+     * @param sessions number of client backends, including the node's own sessions
+     */
+    record Answer(String version, long databaseBytes, long sessions) {}
 
-    private NodeWatch(Query query, LogActivity log, Runnable whenPostgresHangs) {
-        this.whenPostgresHangs = whenPostgresHangs;
-        this.query = query;
+    private NodeWatch(PostgresServer postgres, Replication replication, LogActivity log) {
+        this.postgres = postgres;
+        this.replication = replication;
         this.log = log;
     }
 
-    /**
-     * Returns after the first query.
-     *
-     * @param whenPostgresHangs called again and again while PostgreSQL does not answer. May block for a few seconds
-     */
-    static NodeWatch start(Query query, LogActivity log, Runnable whenPostgresHangs) {
-        var watch = new NodeWatch(query, log, whenPostgresHangs);
-        watch.check();
+    static NodeWatch start(PostgresServer postgres, Replication replication, LogActivity log) {
+        var watch = new NodeWatch(postgres, replication, log);
         Thread.ofVirtual().name("node-watch").start(watch::run);
         return watch;
     }
 
-    /** Whether PostgreSQL has answered within the last 30 seconds. */
-    boolean postgresAnswers() {
-        return answer != null && System.nanoTime() - answeredNanos < FRESH.toNanos();
-    }
-
-    /** PostgreSQL's latest answer; null if it has never answered. */
-    CatalogQueries.@Nullable Answer answer() {
+    /** PostgreSQL's latest answer. */
+    Answer answer() {
         return answer;
     }
 
@@ -80,37 +68,37 @@ final class NodeWatch implements AutoCloseable {
 
     private void run() {
         try {
-            Duration pause = PERIOD;
+            Duration pause = Duration.ZERO;
             while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
-                check();
-                pause = failures == 0 ? PERIOD : PERIOD_AFTER_FAILURE;
-                if (failures >= FAILURES_MAX) {
-                    whenPostgresHangs.run();
-                }
+                boolean hasPostgres = replication.primary() != null || replication.standby() != null;
+                measure(hasPostgres);
+                pause = hasPostgres ? PERIOD : PERIOD_WITHOUT_POSTGRES;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void check() {
+    private void measure(boolean hasPostgres) {
         try {
             diskUse = log.diskUse();
             retained = log.retained();
-            failures++; // Until PostgreSQL answers.
-            answer = query.ask();
-            answeredNanos = System.nanoTime();
-            lastProblem = "";
-            failures = 0;
-        } catch (IOException | RuntimeException e) {
-            logIfNew(String.valueOf(e.getMessage()));
+            if (hasPostgres) {
+                answer = ask();
+            }
+        } catch (IOException | RuntimeException e) { // Replication reports a PostgreSQL that fails.
+            LOG.debugf("The figures of the status stay as they are: cause=%s", e.getMessage());
         }
     }
 
-    private void logIfNew(String problem) {
-        if (!problem.equals(lastProblem)) {
-            lastProblem = problem;
-            LOG.warnf("Self-check failed: cause=%s", problem);
+    private Answer ask() throws IOException {
+        try (PostgresSession session = postgres.session(ANSWER_MAX)) {
+            session.deadline(ANSWER_MAX);
+            @Nullable String[] row = session.rows(QUERY).getFirst();
+            return new Answer(
+                    String.valueOf(row[0]),
+                    Long.parseLong(String.valueOf(row[1])),
+                    Long.parseLong(String.valueOf(row[2])));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.replica.FatalError;
+import io.omnisql.node.log.replica.FatalError;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jboss.logging.Logger;
 

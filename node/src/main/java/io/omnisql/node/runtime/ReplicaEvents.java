@@ -1,33 +1,28 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.gateway.Gateway;
-import io.omnisql.node.membership.StatusWatch;
-import io.omnisql.node.replica.ReplicaListener;
-import io.omnisql.omnipaxos.Output.ProposalOutcome;
+import io.omnisql.node.cluster.membership.StatusWatch;
+import io.omnisql.node.log.replica.ReplicaListener;
+import io.omnisql.node.replication.engine.Replicator;
+import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Output.ReadOutcome;
-import io.omnisql.omnipaxos.ProposeResult;
 import io.omnisql.omnipaxos.Status;
 
 /** Forwards the replica's events to the components that need them. */
-record ReplicaEvents(Gateway gateway, ConfigurationSwitch configuration, StatusWatch watch) implements ReplicaListener {
+record ReplicaEvents(Replicator replicator, ConfigurationSwitch configuration, StatusWatch watch)
+        implements ReplicaListener {
     @Override
-    public void notProposed(long proposalId, ProposeResult reason) {
-        gateway.notProposed(proposalId, reason);
-    }
-
-    @Override
-    public void proposal(ProposalOutcome outcome) {
-        gateway.proposal(outcome);
+    public void notAppended(Ballot ballot) {
+        replicator.notAppended(ballot);
     }
 
     @Override
     public void read(ReadOutcome outcome) {
-        gateway.read(outcome);
+        replicator.read(outcome);
     }
 
     @Override
     public void changed(Status status) {
-        gateway.changed(status);
+        replicator.changed(status);
         configuration.changed(status);
         watch.changed();
     }

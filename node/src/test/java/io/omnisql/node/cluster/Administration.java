@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster;
 
+import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -15,18 +16,17 @@ import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 
 /** Changes the members of a cluster through the admin API, like the operator. */
-final class Administration {
+public final class Administration {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String RECONFIGURE = "/admin/v1/reconfigure";
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final TestCluster cluster;
 
-    Administration(TestCluster cluster) {
+    public Administration(TestCluster cluster) {
         this.cluster = cluster;
     }
 
-    JsonNode membership(int node) {
+    public JsonNode membership(int node) {
         try {
             String body = cluster.node(node).get("/admin/v1/membership");
             return body.isEmpty() ? JSON.createObjectNode() : JSON.readTree(body);
@@ -35,15 +35,15 @@ final class Administration {
         }
     }
 
-    String state(int node) {
+    public String state(int node) {
         return membership(node).path("state").asText();
     }
 
-    long memberId(int node) {
+    public long memberId(int node) {
         return membership(node).path("memberId").asLong();
     }
 
-    void awaitState(int node, String state) {
+    public void awaitState(int node, String state) {
         Awaitility.await("node " + node + " is " + state + "; its log is "
                         + cluster.node(node).logFile())
                 .atMost(TIMEOUT)
@@ -52,12 +52,12 @@ final class Administration {
     }
 
     /** Returns the number of the leader. */
-    int leader() {
+    public int leader() {
         return cluster.awaitLeader();
     }
 
     /** Returns a voting node other than this one. */
-    int anotherThan(int node) {
+    public int anotherThan(int node) {
         return cluster.ids().stream()
                 .filter(id ->
                         id != node && cluster.node(id).isRunning() && state(id).equals("Voting"))
@@ -66,7 +66,7 @@ final class Administration {
     }
 
     /** Adds a node as a learner with the next free id, and waits until it has caught up. */
-    void join(int node) {
+    public void join(int node) {
         awaitState(node, "Joining");
         JsonNode known = membership(anotherThan(node));
         ObjectNode order = JSON.createObjectNode();
@@ -98,7 +98,7 @@ final class Administration {
     }
 
     /** Makes exactly these nodes the members, with a request to node {@code via}. */
-    void reconfigure(int via, List<Integer> nodes) {
+    public void reconfigure(int via, List<Integer> nodes) {
         String order = reconfiguration(via, nodes);
         HttpResponse<String> first = Awaitility.await("every newcomer may vote")
                 .atMost(TIMEOUT)
@@ -113,7 +113,7 @@ final class Administration {
     }
 
     /** Checks that the request is refused because a new member is not ready to vote. */
-    void assertRefused(int via, String order, String reason) {
+    public void assertRefused(int via, String order, String reason) {
         JsonNode before = membership(via).path("configuration");
         HttpResponse<String> answer = cluster.node(via).order(RECONFIGURE, order);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(409);
@@ -122,7 +122,7 @@ final class Administration {
     }
 
     /** Returns the request that makes these nodes the members. */
-    String reconfiguration(int via, List<Integer> nodes) {
+    public String reconfiguration(int via, List<Integer> nodes) {
         JsonNode current = membership(via).path("configuration");
         ObjectNode order = JSON.createObjectNode();
         order.set("expectedConfigurationId", current.path("id"));
@@ -148,25 +148,25 @@ final class Administration {
     }
 
     /** Transfers leadership to another member and returns its number. */
-    int handOver(int via) {
+    public int handOver(int via) {
         int before = leader();
         accepted(cluster.node(via).order("/admin/v1/leadership", "{}"));
-        return Awaitility.await("another node is the leader").atMost(TIMEOUT).until(this::leader, now -> now != before);
+        return cluster.awaitLeaderOtherThan(before).id();
     }
 
     /** Resets the identity of a removed node. */
-    void retire(int node) {
+    public void retire(int node) {
         awaitState(node, "Retired");
         accepted(cluster.node(node).order("/admin/v1/retire", "{}"));
         awaitState(node, "Joining");
     }
 
-    static void accepted(HttpResponse<String> answer) {
+    public static void accepted(HttpResponse<String> answer) {
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     }
 
     /** Returns the voting nodes. */
-    List<Integer> voting() {
+    public List<Integer> voting() {
         List<Integer> voting = new ArrayList<>(cluster.ids());
         voting.removeIf(id -> !state(id).equals("Voting"));
         return voting;

@@ -1,141 +1,201 @@
 package io.omnisql.node.cluster;
 
+import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 
 /**
- * Clients that insert unique rows continuously into a table without a unique constraint. In the end, acknowledged rows
- * must exist exactly once, and all others at most once.
+ * Clients at all nodes that record numbered transfers: half of them move money in transaction blocks, the others send a
+ * single INSERT. In the end an acknowledged transfer must exist once, one with an unknown outcome at most once, and a
+ * refused one not at all.
  */
 final class CheckedLoad implements AutoCloseable {
-    private static final int CLIENTS = 3;
+    private static final int CLIENTS_PER_KIND = 3;
+    private static final int ACCOUNTS = 30;
+    private static final int PROGRESS = 20;
+    /** Leaves processor time for nodes that start or rejoin. */
+    private static final Duration PAUSE = Duration.ofMillis(20);
 
-    /** The pause between two writes of a client, which leaves processor time for joining and restarting nodes. */
-    private static final long PAUSE_NANOS = 5_000_000;
+    /** Errors that promise that the write had no effect. */
+    private static final Set<String> REFUSED = Set.of("40001", "40P01", "57P03", "53100");
+    /** Errors of a client whose session, node or PostgreSQL fails. */
+    private static final Set<String> LOST = Set.of("40003", "57P01", "57P02", "08000", "08001", "08003", "08006");
+
+    /** An error that a client got from a node. */
+    record Failure(int node, boolean isInBlock, String sqlState, String message) {}
 
     private final TestCluster cluster;
-    private final List<Integer> nodes;
-    private final AtomicLong ids = new AtomicLong();
-    private final Set<Long> acknowledged = new ConcurrentSkipListSet<>();
+    private final AtomicLong numbers = new AtomicLong();
+    private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
+    /** The transfers whose commit was sent and not refused. */
+    private final Set<Long> possible = ConcurrentHashMap.newKeySet();
+    private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
     private final List<Thread> clients = new ArrayList<>();
-    private volatile boolean ended;
-    private volatile long lastNanos = System.nanoTime();
-    private long longestNanos;
-    private int writes;
+    private volatile List<Integer> nodes;
+    private volatile boolean isEnded;
 
-    /** Clients connect to {@code nodes} in turn. */
-    CheckedLoad(TestCluster cluster, List<Integer> nodes) throws SQLException {
+    /** Creates the tables again and starts the clients. */
+    CheckedLoad(TestCluster cluster) throws SQLException {
         this.cluster = cluster;
-        this.nodes = new CopyOnWriteArrayList<>(nodes);
-        try (Connection connection = cluster.connect(nodes.getFirst(), "leader");
-                Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TABLE checked (id bigint, client int)");
-        }
-        for (int client = 0; client < CLIENTS; client++) {
-            int number = client;
-            clients.add(Thread.ofPlatform().name("client-" + client).start(() -> run(number)));
+        this.nodes = cluster.ids();
+        cluster.execute(
+                "DROP TABLE IF EXISTS transfer, account",
+                "CREATE TABLE account (id int PRIMARY KEY, balance bigint NOT NULL)",
+                "CREATE TABLE transfer (serial bigserial PRIMARY KEY, number bigint, source int, target int)",
+                "INSERT INTO account SELECT generate_series(0, " + ACCOUNTS + "), 0");
+        for (int client = 0; client < CLIENTS_PER_KIND; client++) {
+            int first = client;
+            clients.add(Thread.ofPlatform().daemon().start(() -> run(first, true)));
+            clients.add(Thread.ofPlatform().daemon().start(() -> run(first, false)));
         }
     }
 
     /** Replaces the nodes to which clients connect. */
     void connectTo(List<Integer> others) {
-        nodes.addAll(others);
-        nodes.removeIf(node -> !others.contains(node));
+        nodes = List.copyOf(others);
     }
 
-    private void run(int client) {
-        int turn = client;
-        while (!ended) {
-            List<Integer> choice = List.copyOf(nodes);
-            int node = choice.get(turn++ % choice.size());
-            try (Connection connection = cluster.connect(node, "leader");
-                    PreparedStatement insert = connection.prepareStatement("INSERT INTO checked VALUES (?, ?)")) {
-                while (!ended && nodes.contains(node)) {
-                    long id = ids.incrementAndGet();
-                    insert.setLong(1, id);
-                    insert.setInt(2, client);
-                    insert.executeUpdate();
-                    acknowledged(id);
-                    LockSupport.parkNanos(PAUSE_NANOS);
+    private void run(int first, boolean isInBlock) {
+        for (int turn = first; !isEnded; turn++) {
+            List<Integer> choice = nodes;
+            int node = choice.get(turn % choice.size());
+            Map<String, String> properties = Map.of("socketTimeout", "40", "loginTimeout", "5");
+            try (Connection connection =
+                    cluster.node(node).connect(TestCluster.ROLE, TestCluster.DATABASE, properties)) {
+                connection.setAutoCommit(!isInBlock);
+                writeUntilLost(connection, node, isInBlock);
+            } catch (SQLException | IllegalArgumentException unreachableOrRemoved) {
+                pause();
+            }
+        }
+    }
+
+    private void writeUntilLost(Connection connection, int node, boolean isInBlock) throws SQLException {
+        while (!isEnded && nodes.contains(node)) {
+            long number = numbers.incrementAndGet();
+            try {
+                if (isInBlock) {
+                    transfer(connection, number);
+                } else {
+                    possible.add(number);
+                    update(connection, "INSERT INTO transfer (number) VALUES (?)", number);
                 }
-            } catch (SQLException | IllegalArgumentException refusedOrUnknown) {
-                LockSupport.parkNanos(PAUSE_NANOS); // The row has an unknown outcome. The next one uses another node.
+                acknowledged.add(number);
+            } catch (SQLException e) {
+                String state = String.valueOf(e.getSQLState());
+                failures.add(new Failure(node, isInBlock, state, String.valueOf(e.getMessage())));
+                if (REFUSED.contains(state)) {
+                    possible.remove(number);
+                }
+                if (!isInBlock || !state.equals("40001")) {
+                    return;
+                }
+                connection.rollback();
+            }
+            pause();
+        }
+    }
+
+    /** Moves as much money as the transfer's number. It locks the lower account first, so there is no deadlock. */
+    private void transfer(Connection connection, long number) throws SQLException {
+        long source = number % ACCOUNTS;
+        long target = source + 1;
+        update(connection, "UPDATE account SET balance = balance - ? WHERE id = ?", number, source);
+        update(connection, "UPDATE account SET balance = balance + ? WHERE id = ?", number, target);
+        update(connection, "INSERT INTO transfer (number, source, target) VALUES (?, ?, ?)", number, source, target);
+        possible.add(number);
+        connection.commit();
+    }
+
+    private static void update(Connection connection, String sql, long... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setLong(i + 1, parameters[i]);
+            }
+            int rows = statement.executeUpdate();
+            if (rows != 1) {
+                throw new SQLException(sql + " reports " + rows + " rows");
             }
         }
     }
 
-    private synchronized void acknowledged(long id) {
-        long now = System.nanoTime();
-        longestNanos = Math.max(longestNanos, now - lastNanos);
-        lastNanos = now;
-        writes++;
-        acknowledged.add(id);
+    /** Lets a client of a load rest for a moment. */
+    static void pause() {
+        LockSupport.parkNanos(PAUSE.toNanos());
     }
 
-    /** Restarts the measurement. */
-    synchronized void begin() {
-        lastNanos = System.nanoTime();
-        longestNanos = 0;
-        writes = 0;
+    /** Returns the number of acknowledged transfers. */
+    int acknowledged() {
+        return acknowledged.size();
     }
 
-    /** Returns the number of acknowledged writes since {@link #begin}. */
-    synchronized int writes() {
-        return writes;
+    /** Returns the errors of statements so far. Failed connection attempts are not among them. */
+    List<Failure> failures() {
+        return List.copyOf(failures);
     }
 
-    /** Prints and returns the longest time without an acknowledged write since {@link #begin}. */
-    synchronized Duration end(String what) {
-        longestNanos = Math.max(longestNanos, System.nanoTime() - lastNanos);
-        Duration longest = Duration.ofNanos(longestNanos);
-        System.out.printf(
-                "MEMBERSHIP %s: %d writes, longest gap without one %d ms%n", what, writes, longest.toMillis());
-        assertThat(writes).as("writes during: " + what).isPositive();
-        return longest;
+    /** Waits until more transfers are acknowledged than can have been under way. */
+    void awaitProgress(String when) {
+        int goal = acknowledged() + PROGRESS;
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(acknowledged())
+                        .as("transfers %s; errors: %s", when, Set.copyOf(failures))
+                        .isGreaterThanOrEqualTo(goal));
     }
 
-    /** Stops the load and checks the rows on every node. */
-    void stopAndCheck(List<Integer> voting) throws SQLException {
+    /** Stops the load, compares the data with the clients' results, and checks that all running nodes are equal. */
+    void stopAndCheck() throws SQLException {
         close();
-        List<String> first = List.of();
-        for (int node : voting) {
-            try (Connection connection = cluster.connect(node, "linearizable")) {
-                List<String> rows = TestCluster.query(connection, "SELECT id, client FROM checked ORDER BY id, client");
-                assertThat(rows).as("every row once at node " + node).doesNotHaveDuplicates();
-                first = first.isEmpty() ? rows : first;
-                assertThat(rows).as("node " + node).isEqualTo(first);
-            }
-        }
-        Set<Long> there = new ConcurrentSkipListSet<>();
-        first.forEach(row -> there.add(Long.valueOf(row.substring(0, row.indexOf('|')))));
-        assertThat(there).as("acknowledged rows are there").containsAll(acknowledged);
-        assertThat(voting.stream().map(node -> cluster.node(node).status("divergences")))
-                .as("replicas agree")
-                .containsOnly("[]");
+        cluster.assertEqualDumps();
+        List<Long> stored = cluster.query("SELECT number FROM transfer").stream()
+                .map(Long::valueOf)
+                .toList();
+        assertThat(stored).as("stored transfers").doesNotHaveDuplicates();
+        assertThat(without(acknowledged, Set.copyOf(stored))).as("lost transfers").isEmpty();
+        assertThat(without(Set.copyOf(stored), possible)).as("refused transfers that are stored").isEmpty();
+        assertThat(cluster.query("""
+                        SELECT id FROM account WHERE balance <>
+                            (SELECT coalesce(sum(number), 0) FROM transfer WHERE target = id)
+                            - (SELECT coalesce(sum(number), 0) FROM transfer WHERE source = id)"""))
+                .as("accounts that differ from their transfers")
+                .isEmpty();
+        assertThat(failures)
+                .filteredOn(failure -> !REFUSED.contains(failure.sqlState()) && !LOST.contains(failure.sqlState()))
+                .as("unexpected errors")
+                .isEmpty();
+    }
+
+    private static Set<Long> without(Set<Long> all, Set<Long> removed) {
+        Set<Long> rest = new TreeSet<>(all);
+        rest.removeAll(removed);
+        return rest;
     }
 
     @Override
     public void close() {
-        ended = true;
+        isEnded = true;
         awaitEnd(clients);
     }
 
     static void awaitEnd(List<Thread> clients) {
-        for (Thread client : clients) {
-            Awaitility.await("the load ends").atMost(Duration.ofMinutes(2)).until(() -> !client.isAlive());
-        }
+        Awaitility.await("the load ends")
+                .atMost(TIMEOUT)
+                .until(() -> clients.stream().noneMatch(Thread::isAlive));
     }
 }

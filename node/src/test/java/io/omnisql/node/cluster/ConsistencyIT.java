@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster;
 
+import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.client.connection.ReadLevel;
@@ -15,50 +16,159 @@ import io.omnisql.client.consistency.WorkloadKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.SplittableRandom;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
+import java.util.function.Consumer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks the histories of clients while nodes and their PostgreSQL are killed, paused and isolated. No acknowledged
- * write may be lost or repeated.
+ * Checks the histories of all consistency workloads, with linearizable reads at every node, during faults. {@code
+ * -Dseed=N} repeats the order of the faults and the choices of the clients.
  */
 @Tag("long")
 class ConsistencyIT {
-    private static final Duration FAULTS_FOR = Duration.ofSeconds(25);
-    private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(4);
+    private static final long SEED = Long.getLong("seed", System.getProperty("seed.base", "1").hashCode());
+    private static final int PROGRESS = 10;
+    private static final SmallDisks DISKS = new SmallDisks();
 
     @TempDir
     static Path folder;
 
-    @AutoClose
-    static TestCluster cluster;
+    private static TestCluster cluster;
+
+    private final List<ConsistencyRun> runs = new ArrayList<>();
 
     @BeforeAll
     static void startThreeNodes() throws IOException {
-        cluster = TestCluster.start(folder, 3, TestCluster.PRODUCT_TIMING);
+        Map<String, String> settings = new HashMap<>(TestCluster.PRODUCT_TIMING);
+        settings.putAll(Rewind.settings());
+        settings.put("OMNISQL_LOG_RETAINED_BYTES", Integer.toString(64 << 20));
+        cluster = TestCluster.configure(folder, 3, settings);
+        DISKS.mount(cluster);
+        cluster.startAll();
     }
 
-    private static long seed() {
-        String commit = System.getProperty("seed.base", "1");
-        return Long.getLong("seed", Long.parseUnsignedLong(commit, 0, Math.min(12, commit.length()), 16));
+    @AfterAll
+    static void stopNodes() throws IOException {
+        try (DISKS) {
+            cluster.close();
+        }
     }
 
-    private static ConsistencySettings settings(WorkloadKind kind) throws IOException {
+    @BeforeEach
+    void everyNodeRuns() {
+        cluster.recover();
+    }
+
+    @Test
+    void historiesAreValidUnderKillsPausesAndPartitions() throws Exception {
+        List<Consumer<TestNode>> faults = new ArrayList<>(List.of(
+                TestNode::kill,
+                TestNode::killNodeOnly,
+                TestNode::killPostgres,
+                TestNode::pause,
+                node -> cluster.isolate(node.id())));
+        var random = new Random(SEED);
+        Collections.shuffle(faults, random);
+
+        checkDuring(WriteRetry.NEVER, () -> {
+            for (Consumer<TestNode> fault : faults) {
+                fault.accept(cluster.leader());
+                awaitProgress();
+                cluster.recover();
+            }
+            faults.getFirst().accept(cluster.followers().get(random.nextInt(2)));
+            awaitProgress();
+        });
+    }
+
+    @Test
+    void historiesAreValidWhileTheLeadersDiskIsFull() throws Exception {
+        DISKS.assumeMounted();
+
+        checkDuring(WriteRetry.NEVER, () -> {
+            TestNode full = cluster.leader();
+            DISKS.fill(full);
+            try {
+                cluster.awaitLeaderOtherThan(full.id());
+                awaitProgress();
+                assertThat(full.isReady()).as("the node with the full disk is ready").isFalse();
+            } finally {
+                DISKS.free(full);
+            }
+        });
+    }
+
+    /** Clients repeat writes with an unknown outcome under their idempotency keys. */
+    @Test
+    void historiesAreValidUnderChangesOfMembers() throws Exception {
+        checkDuring(WriteRetry.WITH_KEY, () -> {
+            var administration = new Administration(cluster);
+            cluster.addNode(4);
+            administration.join(4);
+            administration.reconfigure(1, List.of(1, 2, 3, 4));
+            awaitProgress();
+            cluster.leader().kill();
+            awaitProgress();
+            cluster.recover();
+            administration.reconfigure(1, List.of(1, 2, 3));
+            administration.awaitState(4, "Retired");
+            cluster.removeNode(4);
+        });
+    }
+
+    private interface Faults {
+        void inject() throws IOException;
+    }
+
+    private void checkDuring(WriteRetry retry, Faults faults) throws Exception {
+        for (WorkloadKind kind : WorkloadKind.values()) {
+            runs.add(new ConsistencyRun(kind, settings(retry)));
+        }
+        try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<Verdict>> verdicts =
+                    runs.stream().map(run -> executor.submit(run::run)).toList();
+            try {
+                awaitProgress();
+                faults.inject();
+                cluster.recover();
+                awaitProgress();
+            } finally {
+                runs.forEach(ConsistencyRun::stop);
+            }
+            for (Future<Verdict> verdict : verdicts) {
+                assertThat(verdict.get(3, TimeUnit.MINUTES).violations())
+                        .as("-Dseed=" + SEED)
+                        .isEmpty();
+            }
+        }
+        cluster.assertEqualDumps();
+    }
+
+    private void awaitProgress() {
+        Map<ConsistencyRun, Long> goals = new HashMap<>();
+        runs.forEach(run -> goals.put(run, run.acknowledgedWrites() + PROGRESS));
+        goals.forEach((run, goal) -> Awaitility.await("writes of every workload, -Dseed=" + SEED)
+                .atMost(TIMEOUT)
+                .until(() -> run.acknowledgedWrites() >= goal));
+    }
+
+    private static ConsistencySettings settings(WriteRetry retry) throws IOException {
         List<Target> targets = cluster.ids().stream()
                 .map(id -> Target.parse(cluster.uri(id)).named("node " + id))
                 .toList();
@@ -69,70 +179,9 @@ class ConsistencyIT {
                 Duration.ZERO,
                 LevelBy.SET,
                 Duration.ofSeconds(10),
-                WriteRetry.NEVER,
+                retry,
                 Duration.ofSeconds(30));
-        Path output = Files.createDirectories(folder.resolve("history-" + kind));
-        return new ConsistencySettings(session, 6, FAULTS_FOR, 300, 20_000, seed(), Duration.ofSeconds(90), output);
-    }
-
-    /** Two workloads share each series of faults, because the restarts of nodes take most of the time. */
-    @ParameterizedTest(name = "{0} and {1}")
-    @CsvSource({"BANK, SET", "REGISTER, APPEND"})
-    void historiesAreValidUnderFaults(WorkloadKind one, WorkloadKind other) throws Exception {
-        System.out.println("Faults from -Dseed=" + seed());
-        try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<Verdict>> verdicts = Stream.of(one, other)
-                    .map(kind -> executor.submit(() -> new ConsistencyRun(kind, settings(kind)).run()))
-                    .toList();
-            injectFaults(
-                    verdicts.getFirst(),
-                    new SplittableRandom(seed() + one.name().hashCode()));
-            recover();
-            for (Future<Verdict> verdict : verdicts) {
-                assertThat(verdict.get(3, TimeUnit.MINUTES).violations())
-                        .as("-Dseed=" + seed())
-                        .isEmpty();
-                assertThat(verdict.get().ok()).isGreaterThan(100);
-            }
-        }
-        assertEqual(one);
-        assertEqual(other);
-    }
-
-    private static void injectFaults(Future<Verdict> verdict, SplittableRandom random) throws Exception {
-        long end = System.nanoTime() + FAULTS_FOR.toNanos();
-        while (System.nanoTime() - end < 0) {
-            try {
-                Verdict early = verdict.get(BETWEEN_FAULTS.toMillis(), TimeUnit.MILLISECONDS);
-                assertThat(early.violations()).isEmpty();
-                return; // The clients may reach their number of operations first.
-            } catch (TimeoutException goesOn) {
-                recover();
-                TestNode node = cluster.node(1 + random.nextInt(3));
-                switch (random.nextInt(5)) {
-                    case 0 -> node.kill();
-                    case 1 -> node.killNodeOnly();
-                    case 2 -> node.killPostgres();
-                    case 3 -> node.pause();
-                    default -> cluster.isolate(node.id());
-                }
-            }
-        }
-    }
-
-    private static void recover() {
-        cluster.heal();
-        for (int id : cluster.ids()) {
-            cluster.node(id).resume();
-            if (!cluster.node(id).isRunning()) {
-                cluster.node(id).start();
-            }
-        }
-    }
-
-    private static void assertEqual(WorkloadKind kind) throws SQLException {
-        cluster.awaitReady();
-        String table = "check_" + kind.name().toLowerCase(Locale.ROOT);
-        cluster.assertEqualDatabases("SELECT md5(string_agg(t::text, ',' ORDER BY t::text)) FROM " + table + " AS t");
+        Path output = Files.createTempDirectory(Files.createDirectories(Path.of("target", "histories")), "run-");
+        return new ConsistencySettings(session, 3, Duration.ofMinutes(10), 40, 50_000, SEED, TIMEOUT, output);
     }
 }

@@ -97,8 +97,12 @@ class EncryptionIT {
 
             cluster.node(2).kill(); // Forces new connections to its peers.
             cluster.node(2).start();
-            cluster.addReader(4, Map.of("SMALLRYE_CONFIG_LOCATIONS", settings.toString()));
+            cluster.addReader(4);
             cluster.awaitReady();
+            try (Connection relayed = cluster.followers().getFirst().connect("leader")) {
+                TestCluster.execute(relayed, "CREATE TABLE through_an_encrypted_relay ()");
+            }
+            cluster.assertEqualDumps();
         }
     }
 }

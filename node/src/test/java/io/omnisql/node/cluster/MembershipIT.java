@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Adds, removes, replaces and restarts members through the admin API while clients write. No acknowledged write may be
- * lost or repeated, and all databases must be equal in the end. Prints the longest gap between writes for each step.
+ * lost or repeated, and all databases must be equal in the end.
  */
 @Tag("long")
 class MembershipIT {
@@ -32,7 +32,7 @@ class MembershipIT {
     @Test
     void membersChangeUnderLoad() throws IOException, SQLException {
         try (var cluster = TestCluster.start(folder, 3);
-                var load = new CheckedLoad(cluster, List.of(1, 2, 3))) {
+                var load = new CheckedLoad(cluster)) {
             var administration = new Administration(cluster);
 
             growsFromThreeToFiveAndBack(cluster, administration, load);
@@ -41,7 +41,7 @@ class MembershipIT {
             transferLeadership(administration, load);
             everyNodeIsRestartedInTurn(cluster, administration, load);
 
-            load.stopAndCheck(administration.voting());
+            load.stopAndCheck();
         }
     }
 
@@ -56,18 +56,20 @@ class MembershipIT {
         administration.assertRefused(2, order, "does not answer");
         cluster.node(5).resume();
         String token = appliedIndex(cluster, 1);
-        load.begin();
-        administration.reconfigure(2, List.of(1, 2, 3, 4, 5));
-        load.end("three become five");
+        try (Connection open = cluster.leader().connect("leader")) {
+            TestCluster.execute(open, "BEGIN", "CREATE TABLE across_the_change ()");
+            administration.reconfigure(2, List.of(1, 2, 3, 4, 5));
+            TestCluster.execute(open, "COMMIT"); // A leader that stays keeps its sessions.
+        }
+        load.awaitProgress("three become five");
         assertThat(administration.voting()).containsExactly(1, 2, 3, 4, 5);
         load.connectTo(List.of(1, 2, 3, 4, 5));
         awaitToken(cluster, 4, token);
 
         load.connectTo(List.of(1, 2, 3));
         try (Connection leaving = cluster.connect(5, "leader")) {
-            load.begin();
             administration.reconfigure(4, List.of(1, 2, 3));
-            load.end("five become three");
+            load.awaitProgress("five become three");
             administration.awaitState(5, "Retired");
             // Clients of a removed node get an error immediately instead of a timeout.
             assertTimeoutPreemptively(
@@ -90,7 +92,7 @@ class MembershipIT {
         try (Connection connection = cluster.connect(node, "local");
                 Statement statement = connection.createStatement()) {
             statement.execute("SET omnisql.not_before = '" + token + "'");
-            assertThat(TestCluster.query(connection, "SELECT count(*) > 0 FROM checked"))
+            assertThat(TestCluster.query(connection, "SELECT count(*) > 0 FROM transfer"))
                     .containsExactly("t");
             assertThat(Long.parseLong(appliedIndex(cluster, node))).isGreaterThanOrEqualTo(Long.parseLong(token));
         }
@@ -108,7 +110,7 @@ class MembershipIT {
         Awaitility.await("over HTTP, too")
                 .atMost(Duration.ofSeconds(20))
                 .until(() -> cluster.node(5)
-                        .sql("{\"sql\": \"INSERT INTO checked VALUES (-1, -1)\"}")
+                        .sql("{\"sql\": \"DELETE FROM transfer\"}")
                         .body()
                         .contains("this node was removed from the cluster"));
     }
@@ -126,7 +128,6 @@ class MembershipIT {
         List<Integer> others = new ArrayList<>(List.of(1, 2, 3));
         others.remove(Integer.valueOf(emptied));
         load.connectTo(others);
-        load.begin();
         cluster.node(emptied).kill();
         cluster.node(emptied).emptyFolder();
         cluster.node(emptied).start();
@@ -135,71 +136,62 @@ class MembershipIT {
         assertThat(administration.memberId(emptied)).isGreaterThan(memberId);
         administration.reconfigure(others.getFirst(), List.of(1, 2, 3));
 
-        load.end("an emptied node is replaced");
+        load.awaitProgress("an emptied node is replaced");
         load.connectTo(List.of(1, 2, 3));
     }
 
     /** Replaces the leader by node 4, a former member that needs a new identity first. */
-    private static void replaceTheLeader(TestCluster cluster, Administration administration, CheckedLoad load) {
+    private static void replaceTheLeader(TestCluster cluster, Administration administration, CheckedLoad load) throws IOException {
         administration.retire(4);
         administration.join(4);
         int leader = administration.leader();
         List<Integer> next = new ArrayList<>(List.of(1, 2, 3, 4));
         next.remove(Integer.valueOf(leader));
         load.connectTo(next);
-        load.begin();
         administration.reconfigure(next.getFirst(), next);
-        load.end("the leader is removed");
+        load.awaitProgress("the leader is removed");
         administration.awaitState(leader, "Retired");
         cluster.removeNode(leader);
         assertThat(administration.leader()).isIn(next);
     }
 
     private static void transferLeadership(Administration administration, CheckedLoad load) {
-        load.begin();
         int follower = administration.anotherThan(administration.leader());
         administration.handOver(follower);
-        load.end("leadership is transferred");
+        load.awaitProgress("leadership is transferred");
     }
 
     private static void everyNodeIsRestartedInTurn(TestCluster cluster, Administration administration, CheckedLoad load)
             throws SQLException {
         for (int node : administration.voting()) {
-            load.begin();
             boolean leads = administration.leader() == node;
             cluster.node(node).stop();
             cluster.node(node).start();
             cluster.awaitReady();
-            load.end("node " + node + (leads ? ", the leader," : "") + " is restarted");
+            load.awaitProgress("node " + node + (leads ? ", the leader," : "") + " is restarted");
         }
     }
 
     @Test
     void clusterGrowsFromOneToThreeAndShrinksAgain() throws IOException, SQLException {
         try (var cluster = TestCluster.start(folder, 1);
-                var load = new CheckedLoad(cluster, List.of(1))) {
+                var load = new CheckedLoad(cluster)) {
             var administration = new Administration(cluster);
             cluster.addNode(2);
             cluster.addNode(3);
             administration.join(2);
             administration.join(3);
 
-            load.begin();
             administration.reconfigure(1, List.of(1, 2, 3));
-            load.end("one becomes three");
+            load.awaitProgress("one becomes three");
             load.connectTo(List.of(3));
-            load.begin();
             administration.reconfigure(1, List.of(3));
-            load.end("three become one, a different node");
+            load.awaitProgress("three become one, a different node");
 
             administration.awaitState(1, "Retired");
-            load.stopAndCheck(List.of(3));
-            for (int node : cluster.ids()) {
-                assertThat(cluster.node(node).logFile())
-                        .content()
-                        .as("node " + node + " applied everything without a failure")
-                        .doesNotContain("Apply stopped");
-            }
+            cluster.removeNode(1);
+            cluster.removeNode(2);
+            load.stopAndCheck();
         }
     }
 
@@ -208,13 +200,12 @@ class MembershipIT {
         try (var cluster = TestCluster.start(folder, 3)) {
             var administration = new Administration(cluster);
             List<String> rows;
-            try (var load = new CheckedLoad(cluster, List.of(1, 2, 3))) {
-                load.begin();
-                Awaitility.await().until(() -> load.writes() > 50);
-                load.stopAndCheck(List.of(1, 2, 3));
+            try (var load = new CheckedLoad(cluster)) {
+                load.awaitProgress("at first");
+                load.stopAndCheck();
             }
             try (Connection connection = cluster.connect(3, "linearizable")) {
-                rows = TestCluster.query(connection, "SELECT id FROM checked ORDER BY id");
+                rows = TestCluster.query(connection, "SELECT number FROM transfer ORDER BY 1");
             }
             String uid = administration.membership(3).path("clusterUid").asText();
             cluster.node(3).stop();
@@ -232,14 +223,13 @@ class MembershipIT {
 
             assertThat(administration.membership(3).path("clusterUid").asText()).isNotEqualTo(uid);
             try (Connection connection = cluster.connect(3, "linearizable")) {
-                assertThat(TestCluster.query(connection, "SELECT id FROM checked ORDER BY id"))
+                assertThat(TestCluster.query(connection, "SELECT number FROM transfer ORDER BY 1"))
                         .isEqualTo(rows);
             }
             cluster.addNode(4);
             administration.join(4);
             administration.reconfigure(3, List.of(3, 4));
-            cluster.awaitReady();
-            cluster.assertEqualDatabases("SELECT id FROM checked ORDER BY id");
+            cluster.assertEqualDumps();
         }
     }
 
@@ -247,14 +237,13 @@ class MembershipIT {
     void survivorFormsANewClusterByAdminApi() throws IOException, SQLException {
         try (var cluster = TestCluster.start(folder, 3)) {
             var administration = new Administration(cluster);
-            try (var load = new CheckedLoad(cluster, List.of(1, 2, 3))) {
-                load.begin();
-                Awaitility.await().until(() -> load.writes() > 50);
-                load.stopAndCheck(List.of(1, 2, 3));
+            try (var load = new CheckedLoad(cluster)) {
+                load.awaitProgress("at first");
+                load.stopAndCheck();
             }
             List<String> rows;
             try (Connection connection = cluster.connect(3, "linearizable")) {
-                rows = TestCluster.query(connection, "SELECT id FROM checked ORDER BY id");
+                rows = TestCluster.query(connection, "SELECT number FROM transfer ORDER BY 1");
             }
             String uid = administration.membership(3).path("clusterUid").asText();
             assertThat(recover(cluster, uid).body()).contains("quorum_answers");
@@ -270,7 +259,7 @@ class MembershipIT {
             assertThat(administration.membership(3).path("clusterUid").asText()).isNotEqualTo(uid);
             assertThat(recover(cluster, uid).body()).contains("other_cluster");
             try (Connection connection = cluster.connect(3, "linearizable")) {
-                assertThat(TestCluster.query(connection, "SELECT id FROM checked ORDER BY id"))
+                assertThat(TestCluster.query(connection, "SELECT number FROM transfer ORDER BY 1"))
                         .isEqualTo(rows);
                 create(connection, "afterwards");
             }

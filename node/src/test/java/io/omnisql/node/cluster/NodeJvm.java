@@ -41,6 +41,9 @@ final class NodeJvm {
         if (!Files.exists(JAR)) {
             throw new IllegalStateException(JAR + " is missing: these tests run after the package phase");
         }
+        if (Boolean.getBoolean("test.noAotCache")) { // For a short run, the cache costs more than it saves.
+            return "-Xshare:auto";
+        }
         try (var file = FileChannel.open(
                         TARGET.resolve("node.aot.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 var _ = file.lock()) {

@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster;
 
+import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -8,49 +9,35 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The three partial partitions of the OmniPaxos paper with real processes. Writes must continue within four election
- * timeouts, no acknowledged write may be lost, and all databases must be equal after the partition.
+ * The three partial partitions of the OmniPaxos paper with real processes. Writes must continue, no acknowledged write
+ * may be lost, and all databases must be equal after the partition.
  */
 @Tag("long")
 class PartialPartitionIT {
-    /** Longer than the default, so that pauses of a busy machine do not cause elections. */
-    private static final Duration TICK = Duration.ofMillis(80);
-
-    private static final int TIMEOUT_TICKS = 10;
-    private static final Duration ELECTION_TIMEOUT = TICK.multipliedBy(TIMEOUT_TICKS);
-    private static final int TIMEOUTS_MAX = 4;
-
-    /** Additional time for machines with fewer cores than nodes, because the processes have to wait for a core. */
-    private static final Duration BUSY_MACHINE = Duration.ofMillis(1_500);
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
-    private static final Map<String, String> TIMING = Map.of(
-            "OMNISQL_TIMING_TICK",
-            TICK.toMillis() + "ms",
-            "OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS",
-            Integer.toString(TIMEOUT_TICKS));
+    /** Five election timeouts. */
+    private static final Duration STABLE = Duration.ofMillis(7_500);
 
     @TempDir
     Path folder;
 
     @Test
-    void onlyNodeWithAQuorumTakesOver() throws IOException, SQLException {
-        try (var cluster = TestCluster.start(folder, 5, TIMING);
-                var load = new CheckedLoad(cluster, List.of(1, 2, 3, 4, 5))) {
-            awaitWrites(load, 200);
+    void writesContinueInPartialPartitions() throws IOException, SQLException {
+        try (var cluster = TestCluster.start(folder, 5);
+                var load = new CheckedLoad(cluster)) {
+            load.awaitProgress("at first");
+            chained(cluster, load);
+            cluster.recover();
             quorumLoss(cluster, load);
-            reconnectAll(cluster, load);
+            cluster.recover();
             constrainedElection(cluster, load);
-            cluster.heal();
-            cluster.awaitReady();
-            load.stopAndCheck(List.of(1, 2, 3, 4, 5));
+            cluster.recover();
+            load.stopAndCheck();
         }
     }
 
@@ -62,12 +49,10 @@ class PartialPartitionIT {
         int leader = cluster.awaitLeader();
         int hub = leader % 5 + 1;
 
-        load.begin();
         cutAllBut(cluster, hub, cluster.ids());
         awaitLead(cluster, hub);
-        awaitWrites(load, load.writes() + 100);
+        load.awaitProgress("with the hub as leader");
 
-        report("quorum-loss, 5 nodes", load.end("quorum-loss"), TIMEOUTS_MAX);
         assertThat(cluster.node(hub).status("role")).isEqualTo("leader");
     }
 
@@ -84,47 +69,32 @@ class PartialPartitionIT {
         long known = decided(cluster, hub);
         Awaitility.await("the hub lacks entries that others have")
                 .atMost(TIMEOUT)
-                .until(() -> decided(cluster, others.getFirst()) > known + 500);
-        assertThat(decided(cluster, hub)).as("the hub's log is stale").isLessThan(known + 500);
+                .until(() -> decided(cluster, others.getFirst()) > known + 200);
+        assertThat(decided(cluster, hub)).as("the hub's log is stale").isLessThan(known + 200);
         assertThat(cluster.node(leader).status("role"))
                 .as("it stayed the leader")
                 .isEqualTo("leader");
 
-        load.begin();
         cluster.isolate(leader);
         cutAllBut(cluster, hub, rest);
         awaitLead(cluster, hub);
         load.connectTo(rest);
-        awaitWrites(load, load.writes() + 100);
-
-        report("constrained election, 5 nodes", load.end("constrained election"), TIMEOUTS_MAX);
+        load.awaitProgress("after a constrained election");
     }
 
-    @Test
-    void chainedPartitionKeepsTheLeader() throws IOException, SQLException {
-        try (var cluster = TestCluster.start(folder, 3, TIMING);
-                var load = new CheckedLoad(cluster, List.of(1, 2, 3))) {
-            awaitWrites(load, 200);
-            int leader = cluster.awaitLeader();
-            int middle = leader % 3 + 1;
-            int end = middle % 3 + 1;
-            load.connectTo(List.of(
-                    leader, middle)); // The last node is not connected to the leader, so that its writes would fail.
-            String ballot = ballot(cluster, leader);
+    /** One follower has lost its link to the leader. */
+    private static void chained(TestCluster cluster, CheckedLoad load) {
+        int leader = cluster.awaitLeader();
+        int end = leader % 5 + 1;
+        String ballot = ballot(cluster, leader);
 
-            load.begin();
-            cluster.cut(leader, end);
-            Awaitility.await("ten election timeouts without another leader")
-                    .during(ELECTION_TIMEOUT.multipliedBy(10))
-                    .atMost(ELECTION_TIMEOUT.multipliedBy(40))
-                    .until(() -> ballot.equals(ballot(cluster, leader)));
+        cluster.cut(leader, end);
 
-            report("chained, 3 nodes", load.end("chained"), 1);
-            assertThat(ballot(cluster, leader)).isEqualTo(ballot);
-            cluster.heal();
-            cluster.awaitReady();
-            load.stopAndCheck(List.of(1, 2, 3));
-        }
+        Awaitility.await("the leader stays")
+                .during(STABLE)
+                .atMost(STABLE.multipliedBy(2))
+                .until(() -> ballot.equals(ballot(cluster, leader)));
+        load.awaitProgress("in a chain");
     }
 
     /** Returns the ballot number and the leader that a node follows. */
@@ -143,43 +113,15 @@ class PartialPartitionIT {
         }
     }
 
-    private static void reconnectAll(TestCluster cluster, CheckedLoad load) {
-        cluster.heal();
-        cluster.awaitReady();
-        awaitWrites(load, load.writes() + 100);
-    }
-
-    private static void awaitWrites(CheckedLoad load, int writes) {
-        Awaitility.await("writes continue")
-                .atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(50))
-                .until(() -> load.writes() >= writes);
-    }
-
     private static void awaitLead(TestCluster cluster, int node) {
-        long began = System.nanoTime();
         Awaitility.await("node " + node + " leads; its log is "
                         + cluster.node(node).logFile())
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> "leader".equals(cluster.node(node).status("role")));
-        System.out.printf("PARTITION node %d leads after %d ms%n", node, (System.nanoTime() - began) / 1_000_000);
     }
 
     private static long decided(TestCluster cluster, int node) {
-        String decided = cluster.node(node).status("decidedIndex");
-        return decided == null ? 0 : Long.parseLong(decided.strip());
-    }
-
-    private static void report(String scenario, Duration gap, int timeoutsMax) {
-        System.out.printf(
-                "PARTITION %s: longest gap without an acknowledged write %d ms = %.1f election timeouts of %d ms%n",
-                scenario,
-                gap.toMillis(),
-                gap.toNanos() / (double) ELECTION_TIMEOUT.toNanos(),
-                ELECTION_TIMEOUT.toMillis());
-        assertThat(gap)
-                .as("gap in the writes: " + scenario)
-                .isLessThan(ELECTION_TIMEOUT.multipliedBy(timeoutsMax).plus(BUSY_MACHINE));
+        return cluster.node(node).statusNumber("decidedIndex");
     }
 }

@@ -1,52 +1,93 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.node.pgclient.PostgresSession;
-import io.omnisql.node.postgres.TestPostgres;
+import io.omnisql.node.postgres.PostgresBinaries;
+import io.omnisql.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.util.Map;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Properties;
 
-/** A PostgreSQL without a cluster, with the same role and database as {@link TestCluster}. */
-final class PlainPostgres implements AutoCloseable {
-    private final TestPostgres postgres;
-    private final String url;
+/** A PostgreSQL without a cluster, with the same role, password and database as {@link TestCluster}. */
+public final class PlainPostgres implements AutoCloseable {
+    private static final int NOBODY = 65_534;
+    private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
-    PlainPostgres() throws IOException {
-        // All servers use the same port on different loopback addresses.
-        long pid = ProcessHandle.current().pid();
-        String address = "127.%d.%d.1".formatted(1 + pid / 250 % 250, pid % 250);
-        // PostgreSQL may run as a user without access to the folders of the test.
-        Path rules = Files.createTempFile("omnisql-hba", ".conf");
-        try {
-            Files.writeString(rules, "local all all trust\nhost all app 127.0.0.0/8 trust\n");
-            Files.setPosixFilePermissions(rules, PosixFilePermissions.fromString("rw-r--r--"));
-            postgres = TestPostgres.start(Map.of("listen_addresses", address, "hba_file", rules.toString()));
-        } finally {
-            Files.delete(rules);
+    private final PostgresBinaries binaries = PostgresBinaries.unpackedIn(PostgresBinaries.defaultCache());
+    private final Path folder = Files.createTempDirectory("omnisql-plain-");
+    private final int port = FreePorts.next();
+
+    /** Starts the server and waits until it answers. */
+    public PlainPostgres() throws IOException {
+        if (IS_ROOT) {
+            Files.setAttribute(folder, "unix:uid", NOBODY);
         }
-        url = "jdbc:postgresql://" + address + "/omnisql";
-        try (PostgresSession session = postgres.session("postgres")) {
-            session.execute("CREATE ROLE app LOGIN CREATEROLE");
-            session.execute("CREATE DATABASE omnisql");
-            session.execute("GRANT CREATE ON DATABASE omnisql TO app");
+        run(
+                "initdb",
+                "--pgdata=data",
+                "--username=postgres",
+                "--auth-local=trust",
+                "--auth-host=scram-sha-256",
+                "--encoding=UTF8",
+                "--locale=C",
+                "--lc-ctype=C.UTF-8",
+                "--locale-provider=builtin",
+                "--builtin-locale=C.UTF-8",
+                "--no-sync");
+        String options = "-p " + port + " -h 127.0.0.1 -k " + folder
+                + " -c fsync=off -c timezone=UTC -c max_prepared_transactions=20 -c wal_level=logical";
+        run("pg_ctl", "start", "--wait", "--pgdata=data", "--log=log", "--options=" + options);
+        try (Connection superuser = connectAsSuperuser("postgres")) {
+            TestCluster.execute(
+                    superuser,
+                    "CREATE ROLE app LOGIN CREATEROLE CREATEDB PASSWORD '" + TestCluster.PASSWORD + "'",
+                    "CREATE DATABASE omnisql OWNER app");
+        } catch (SQLException e) {
+            close();
+            throw new IOException(e);
         }
     }
 
-    Connection connect() throws SQLException {
+    /** Returns the TCP port on 127.0.0.1. */
+    public int port() {
+        return port;
+    }
+
+    /** Opens a session of the first role. */
+    public Connection connect() throws SQLException {
         var properties = new Properties();
-        properties.setProperty("user", "app");
+        properties.setProperty("user", TestCluster.ROLE);
+        properties.setProperty("password", TestCluster.PASSWORD);
         properties.setProperty("socketTimeout", "60");
-        return DriverManager.getConnection(url, properties);
+        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port + "/omnisql", properties);
+    }
+
+    /** Opens a superuser session. */
+    public Connection connectAsSuperuser(String database) throws SQLException {
+        return UnixSocketFactory.connect(folder.resolve("data"), "postgres", database);
+    }
+
+    private void run(String program, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>();
+        if (IS_ROOT) { // PostgreSQL refuses to run as root.
+            command.addAll(List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups"));
+        }
+        command.add(binaries.program(program));
+        command.addAll(List.of(arguments));
+        Program.Result result = Program.run(folder, Duration.ofMinutes(2), command.toArray(String[]::new));
+        if (result.exitCode() != 0) {
+            throw new IOException(program + " failed: " + result.output());
+        }
     }
 
     @Override
-    public void close() {
-        postgres.close();
+    public void close() throws IOException {
+        run("pg_ctl", "stop", "--wait", "--pgdata=data", "--mode=immediate");
+        Folders.delete(folder);
     }
 }

@@ -12,18 +12,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs installed programs. */
-final class Program {
+public final class Program {
     private Program() {}
 
     /** The exit code and the output of both streams. */
-    record Result(int exitCode, String output) {}
+    public record Result(int exitCode, String output) {}
 
-    static Result run(Path folder, Duration limit, String... command) {
+    public static Result run(Path folder, Duration limit, String... command) {
         return run(folder, limit, Map.of(), command);
     }
 
     /** Runs a program with additional environment variables. */
-    static Result run(Path folder, Duration limit, Map<String, String> environment, String... command) {
+    public static Result run(Path folder, Duration limit, Map<String, String> environment, String... command) {
         try {
             Path output = Files.createTempFile("program", ".log");
             var builder = new ProcessBuilder(command)
@@ -48,13 +48,13 @@ final class Program {
     }
 
     /** Whether the program is installed. With CI=true a missing program is an error. */
-    static boolean isInstalled(String name) {
+    public static boolean isInstalled(String name) {
         boolean found = Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
         return found || "true".equals(System.getenv("CI"));
     }
 
-    static void copy(Path from, Path to, List<String> files) throws IOException {
+    public static void copy(Path from, Path to, List<String> files) throws IOException {
         Files.createDirectories(to);
         for (String file : files) {
             Files.copy(from.resolve(file), to.resolve(file));

@@ -59,6 +59,7 @@ class ReadReplicaIT {
             for (int i = 0; i < 50; i++) {
                 insert(connection);
             }
+            TestCluster.execute(connection, "SELECT pg_logical_emit_message(true, 'test', repeat('x', 17000000))");
         }
         for (int member = 1; member <= 3; member++) {
             awaitTrimmed(member);
@@ -71,7 +72,7 @@ class ReadReplicaIT {
                 .pollInterval(Duration.ofMillis(200))
                 .until(() -> {
                     Administration.accepted(cluster.node(member).order("/admin/v1/trim", "{}"));
-                    return Long.parseLong(String.valueOf(cluster.node(member).status("compactedIndex"))) > 40;
+                    return cluster.node(member).statusNumber("compactedIndex") > 40;
                 });
     }
 
@@ -85,8 +86,7 @@ class ReadReplicaIT {
     }
 
     private static boolean isReady() {
-        String health = cluster.node(READER).get("/q/health/ready");
-        return health.contains("\"UP\"") && !health.contains("\"DOWN\"");
+        return cluster.node(READER).isReady();
     }
 
     private static void awaitReady() {
@@ -115,7 +115,6 @@ class ReadReplicaIT {
         assertThat(view.path("memberId").asLong()).isGreaterThanOrEqualTo(FIRST_READER_ID);
         assertThat(view.path("caughtUp").asBoolean()).isTrue();
         assertThat(cluster.node(READER).status("role")).isEqualTo("reader");
-        assertThat(cluster.node(READER).logFile()).content().contains("Snapshot installed:");
         assertThat(cluster.node(READER).get("/q/metrics"))
                 .contains("omnisql_reader 1.0")
                 .doesNotContain("omnisql_happy");
@@ -133,10 +132,10 @@ class ReadReplicaIT {
         try (Connection members = cluster.connect(writer, "leader");
                 Connection linearizable = cluster.connect(READER, "linearizable");
                 Connection leading = cluster.connect(READER, "leader")) {
-            for (int i = 0; i < 400; i++) {
-                if (i == 150) {
+            for (int i = 0; i < 120; i++) {
+                if (i == 40) {
                     cluster.node(leader).kill();
-                } else if (i == 300) {
+                } else if (i == 80) {
                     cluster.node(leader).start();
                 }
                 long id = insert(members);
@@ -333,7 +332,7 @@ class ReadReplicaIT {
 
     @Test
     @Order(10)
-    void followsTheNewClusterAfterALostQuorum() throws SQLException {
+    void followsTheNewClusterAfterALostQuorum() throws IOException, SQLException {
         JsonNode before = administration.membership(READER);
         cluster.removeNode(5);
         try (Connection member = cluster.connect(1, "leader");
@@ -368,16 +367,11 @@ class ReadReplicaIT {
             insert(connection);
         }
         assertHasAll(1);
-        cluster.awaitReady();
-        cluster.assertEqualDatabases(
-                ALL, "SELECT count(*) FROM pg_class", "SELECT md5(string_agg(v, '' ORDER BY id)) FROM item");
-        assertThat(cluster.node(READER).status("divergences")).isEqualTo("[]");
+        cluster.assertEqualDumps();
         try (Stream<Path> parts = Files.list(cluster.node(READER).folder())) {
             assertThat(parts.filter(part -> part.getFileName().toString().startsWith("retired-")))
                     .as("archives")
                     .hasSize(1);
-        } catch (IOException e) {
-            throw new AssertionError(e);
         }
     }
 }

@@ -1,36 +1,31 @@
 package io.omnisql.node.cluster;
 
+import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that needs trimmed entries installs a snapshot of another node while clients write. */
+/** Nodes whose logs are trimmed or damaged. */
 @Tag("long")
 class SnapshotIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final int ROW_CHARS = 20_000;
     private static final int LOG_RETAINED_BYTES = 1 << 20;
     private static final long LOG_FILE_BYTES = 64L << 20;
-    private static final int LARGE_ENTRY_BYTES = 512 << 10;
-    private static final String INSTALLED = "Snapshot installed:";
+    private static final long WAL_SEGMENT_BYTES = 16L << 20;
+    private static final int SECTOR_BYTES = 512;
 
     @TempDir
     static Path folder;
@@ -39,200 +34,114 @@ class SnapshotIT {
     static TestCluster cluster;
 
     @BeforeAll
-    static void startThreeNodesWithAShortLog() throws IOException, SQLException {
+    static void startThreeNodesWithAShortLog() throws IOException {
         cluster = TestCluster.start(
                 folder, 3, Map.of("OMNISQL_LOG_RETAINED_BYTES", Integer.toString(LOG_RETAINED_BYTES)));
-        try (Connection connection = cluster.connect(1, "leader");
-                Statement statement = connection.createStatement()) {
-            statement.execute("CREATE TABLE item (id bigint PRIMARY KEY, v text)");
-            statement.execute("CREATE TABLE ballast (id bigserial PRIMARY KEY, v text)");
+    }
+
+    @AfterEach
+    void nodesAreEqual() {
+        cluster.recover();
+        cluster.assertEqualDumps();
+    }
+
+    private static void writeWal(long bytes) throws SQLException {
+        try (Connection connection = cluster.leader().connect("leader")) {
+            for (long written = 0; written < bytes; written += 1 << 20) {
+                TestCluster.execute(connection, "SELECT pg_logical_emit_message(true, 'test', repeat('x', 1 << 20))");
+            }
         }
     }
 
+    private static void awaitTrimmed(TestNode node, long index) {
+        Awaitility.await("node " + node.id() + " trims its log beyond " + index)
+                .atMost(TIMEOUT)
+                .until(() -> node.statusNumber("compactedIndex") > index);
+    }
+
     @Test
-    void laggingFollowerInstallsASnapshotUnderLoad() throws Exception {
-        TestNode away = cluster.node(cluster.awaitLeader() % 3 + 1);
-        int present = away.id() % 3 + 1;
+    void logStaysBoundedWhileAMemberIsDownAndTheMemberGetsASnapshotUnderLoad() throws SQLException {
+        TestNode away = cluster.followers().getFirst();
         away.kill();
-        long missing = decidedIndex(present);
-        writeBallast(present);
-        awaitTrimmedBeyond(present, missing + 1);
-        awaitTrimmedBeyond(present % 3 + 1, missing + 1);
-        long before = installations(away);
+        var steps = new ReplicationSteps(away);
+        long missing = cluster.leader().statusNumber("decidedIndex");
 
-        try (var load = new Load(present, 1)) {
-            away.start();
-            awaitInstalled(away, before);
-            cluster.awaitReady();
-            load.assertWrites();
+        writeWal(3 * LOG_FILE_BYTES + WAL_SEGMENT_BYTES);
+
+        for (TestNode node : cluster.running()) {
+            awaitTrimmed(node, missing);
+            Awaitility.await("the log files of node " + node.id())
+                    .atMost(TIMEOUT)
+                    .until(() -> node.statusNumber("diskBytes"), bytes -> bytes > 0 && bytes <= 3 * LOG_FILE_BYTES);
         }
-
-        cluster.awaitReady();
-        assertNothingIsLost();
+        try (var load = new CheckedLoad(cluster)) {
+            cluster.recover();
+            load.awaitProgress("after the snapshot");
+            load.stopAndCheck();
+        }
+        assertThat(steps.names()).containsSubsequence("snapshot-fetched", "snapshot-installed", "standby-started");
     }
 
+    /** A standby asks for WAL from the start of a segment, and a promotion needs the history of all timelines. */
     @Test
-    void followerWithADeletedDatabaseInstallsASnapshotUnderLoad() throws Exception {
-        TestNode emptied = cluster.node(cluster.awaitLeader() % 3 + 1);
-        int present = emptied.id() % 3 + 1;
-        writeBallast(present);
-        awaitTrimmedBeyond(emptied.id(), 1);
-        emptied.kill();
-        delete(emptied.folder().resolve("postgresql"));
-        long before = installations(emptied);
-
-        try (var load = new Load(present, 1_000_000)) {
-            emptied.start();
-            awaitInstalled(emptied, before);
-            cluster.awaitReady();
-            load.assertWrites();
-        }
-
+    void trimmedLogStillServesARestartedStandbyAndAPromotion() throws SQLException {
+        var administration = new Administration(cluster);
+        administration.handOver(cluster.awaitLeader());
         cluster.awaitReady();
-        assertNothingIsLost();
+        TestNode follower = cluster.followers().getFirst();
+        long index = follower.statusNumber("decidedIndex");
+        writeWal(2 * WAL_SEGMENT_BYTES + WAL_SEGMENT_BYTES / 2);
+        awaitTrimmed(follower, index);
+        var steps = new ReplicationSteps(follower);
+
+        follower.kill();
+        cluster.recover();
+        administration.handOver(cluster.awaitLeader());
+        cluster.execute("CREATE TABLE after_trimming ()");
+        cluster.awaitReady();
+
+        assertThat(steps.names()).contains("standby-started").doesNotContain("snapshot-fetched");
     }
 
+    /** A node that has forgotten what it accepted could form a majority that lacks acknowledged writes. */
     @Test
-    void logStaysWithinItsLimitWhileAMemberIsDown() throws Exception {
-        TestNode stopped = cluster.node(cluster.awaitLeader() % 3 + 1);
-        int present = stopped.id() % 3 + 1;
-        stopped.kill();
-        long before = installations(stopped);
+    void nodeWhoseLogHasLostItsEndRefusesToStart() throws IOException, SQLException {
+        TestNode damaged = cluster.followers().getFirst();
+        cluster.execute("CREATE TABLE item (v text)");
+        for (int row = 0; row < 20; row++) {
+            cluster.execute("INSERT INTO item VALUES (repeat('x', 1500))");
+        }
+        cluster.awaitReady();
+        damaged.kill();
+        Path file = Folders.contents(damaged.folder().resolve("log")).stream()
+                .filter(path -> path.toString().endsWith(".wal"))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        byte[] intact = Files.readAllBytes(file);
+        Files.write(file, withZeroedEnd(intact, 20_000));
 
-        try (Connection connection = cluster.connect(present, "leader");
-                PreparedStatement insert = connection.prepareStatement("INSERT INTO ballast (v) VALUES (?)")) {
-            for (int file = 1; file <= 4; file++) {
-                writeOneLogFile(insert);
-                awaitLogWithinBound(present);
-                awaitLogWithinBound(present % 3 + 1);
+        try {
+            for (int start = 0; start < 2; start++) { // The first start must not hide the damage from the second.
+                damaged.start();
+                assertThat(damaged.awaitExit()).as(damaged.logTail()).isNotZero();
             }
         } finally {
-            stopped.start(); // The next test needs all nodes.
-        }
-        awaitInstalled(stopped, before);
-        cluster.awaitReady();
-        assertNothingIsLost();
-    }
-
-    private static void writeOneLogFile(PreparedStatement insert) throws SQLException {
-        for (int row = 0; row < LOG_FILE_BYTES / LARGE_ENTRY_BYTES; row++) {
-            insert.setString(1, String.valueOf((char) ('a' + row % 26)).repeat(LARGE_ENTRY_BYTES));
-            insert.executeUpdate();
+            damaged.kill();
+            damaged.emptyFolder();
+            damaged.start();
+            var administration = new Administration(cluster);
+            administration.join(damaged.id());
+            administration.reconfigure(cluster.awaitLeader(), cluster.ids());
         }
     }
 
-    /** Waits until the log has at most one file besides the active one. */
-    private static void awaitLogWithinBound(int node) {
-        Awaitility.await("the files of node " + node + "'s log take no more than what it keeps")
-                .atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(number(node, "diskBytes"))
-                        .isPositive()
-                        .isLessThanOrEqualTo(2 * LOG_FILE_BYTES + LOG_RETAINED_BYTES));
-    }
-
-    private static final Set<Long> ACKNOWLEDGED = new ConcurrentSkipListSet<>();
-
-    private static void assertNothingIsLost() throws SQLException {
-        cluster.assertEqualDatabases(
-                "SELECT id, v FROM item ORDER BY id", "SELECT count(*), max(id), sum(length(v)) FROM ballast");
-        try (Connection connection = cluster.connect(1, "linearizable")) {
-            Set<Long> there = new ConcurrentSkipListSet<>();
-            TestCluster.query(connection, "SELECT id FROM item").forEach(id -> there.add(Long.valueOf(id)));
-            assertThat(there).containsAll(ACKNOWLEDGED);
+    private static byte[] withZeroedEnd(byte[] file, int lostBytes) {
+        int end = file.length;
+        while (file[end - 1] == 0) {
+            end--;
         }
-        Awaitility.await("all nodes report that replicas agree")
-                .atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(cluster.ids().stream()
-                                .map(id -> cluster.node(id).status("divergences")))
-                        .containsOnly("[]"));
-    }
-
-    /** A client that writes until it is closed. */
-    private static final class Load implements AutoCloseable {
-        private final int node;
-        private final Thread thread;
-        private final int acknowledgedBefore = ACKNOWLEDGED.size();
-        private volatile boolean ended;
-
-        Load(int node, long firstId) {
-            this.node = node;
-            this.thread = Thread.ofPlatform().start(() -> run(firstId));
-        }
-
-        private void run(long firstId) {
-            long id = firstId;
-            while (!ended) {
-                try (Connection connection = cluster.connect(node, "leader");
-                        PreparedStatement insert = connection.prepareStatement("INSERT INTO item VALUES (?, 'load')")) {
-                    while (!ended) {
-                        id++;
-                        insert.setLong(1, id);
-                        insert.executeUpdate();
-                        ACKNOWLEDGED.add(id);
-                    }
-                } catch (SQLException refusedOrUnknown) {
-                    id++; // The write has an unknown outcome.
-                }
-            }
-        }
-
-        void assertWrites() {
-            assertThat(ACKNOWLEDGED.size() - acknowledgedBefore)
-                    .as("writes while a node installed a snapshot")
-                    .isGreaterThan(10);
-        }
-
-        @Override
-        public void close() {
-            ended = true;
-            Awaitility.await("the load ends").atMost(Duration.ofMinutes(2)).until(() -> !thread.isAlive());
-        }
-    }
-
-    private static void writeBallast(int node) throws SQLException {
-        try (Connection connection = cluster.connect(node, "leader");
-                PreparedStatement insert = connection.prepareStatement("INSERT INTO ballast (v) VALUES (?)")) {
-            for (int row = 0; row < 200; row++) {
-                insert.setString(1, String.valueOf((char) ('a' + row % 26)).repeat(ROW_CHARS));
-                insert.executeUpdate();
-            }
-        }
-    }
-
-    private static void awaitTrimmedBeyond(int node, long index) {
-        Awaitility.await("node " + node + " trims its log beyond " + index)
-                .atMost(TIMEOUT)
-                .until(() -> number(node, "compactedIndex") >= index);
-    }
-
-    private static void awaitInstalled(TestNode node, long before) {
-        Awaitility.await("node " + node.id() + " installs a snapshot; its log is " + node.logFile())
-                .atMost(TIMEOUT)
-                .until(() -> installations(node) > before);
-    }
-
-    private static long installations(TestNode node) throws IOException {
-        return Files.readAllLines(node.logFile()).stream()
-                .filter(line -> line.contains(INSTALLED))
-                .count();
-    }
-
-    private static long decidedIndex(int node) {
-        return number(node, "decidedIndex");
-    }
-
-    private static long number(int node, String field) {
-        String value = cluster.node(node).status(field);
-        return value == null ? -1 : Long.parseLong(value.strip());
-    }
-
-    private static void delete(Path tree) throws IOException {
-        List<Path> paths;
-        try (var walk = Files.walk(tree)) {
-            paths = walk.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path path : paths) {
-            Files.delete(path);
-        }
+        byte[] damaged = file.clone();
+        Arrays.fill(damaged, Math.max(1, (end - lostBytes) / SECTOR_BYTES) * SECTOR_BYTES, end, (byte) 0);
+        return damaged;
     }
 }

@@ -59,14 +59,14 @@ final class StalenessLoad implements AutoCloseable {
                     PreparedStatement update = connection.prepareStatement("UPDATE clock SET n = greatest(n, ?)")) {
                 execute(connection, "SET omnisql.timeout = '2s'");
                 while (!ended) {
-                    update.setLong(
-                            1, ++n); // A write with an unknown outcome may still take effect, but never decreases the
-                    // counter.
+                    // A write with an unknown outcome may still take effect, but never decreases the counter.
+                    update.setLong(1, ++n);
                     update.executeUpdate();
                     acknowledged.put(System.nanoTime(), n);
+                    CheckedLoad.pause();
                 }
             } catch (SQLException | IllegalArgumentException refusedOrUnknown) {
-                Thread.onSpinWait(); // Tries the next node.
+                CheckedLoad.pause(); // Tries the next node.
             }
         }
     }
@@ -84,9 +84,10 @@ final class StalenessLoad implements AutoCloseable {
                 execute(connection, "SET omnisql.timeout = '" + REFUSED_AFTER.toMillis() + "ms'");
                 while (!ended) {
                     read(connection, node);
+                    CheckedLoad.pause();
                 }
             } catch (SQLException | IllegalArgumentException unreachable) {
-                Thread.onSpinWait(); // The node does not run.
+                CheckedLoad.pause(); // The node does not run.
             }
         }
     }

@@ -2,55 +2,81 @@ package io.omnisql.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.pgclient.PostgresSession;
-import io.omnisql.node.postgres.TestPostgres;
+import io.omnisql.node.postgres.Names;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Locale;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Nodes 1 to n as processes, each with its own PostgreSQL and folder, connected by links that can be cut. */
-final class TestCluster implements AutoCloseable {
-    static final String PASSWORD = "correct horse";
-    private static final Duration READY = Duration.ofSeconds(90);
-    private static final Duration SETTLED = Duration.ofSeconds(10);
+public final class TestCluster implements AutoCloseable {
+    public static final String ROLE = "app";
+    public static final String PASSWORD = "correct horse";
+    public static final String DATABASE = Names.DATABASE;
+
+    /** The deadline for conditions that a healthy cluster meets within seconds, also on a busy machine. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    private static final Path SAVED_LOGS = Path.of("target", "cluster-logs");
     /** 1.5 s. With the default of 0.5 s, a busy machine could change the leader during unrelated tests. */
     private static final String PATIENT_TICKS = "30";
 
     /** The default election timeout, for tests of failures. */
-    static final Map<String, String> PRODUCT_TIMING = Map.of("OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS", "10");
+    public static final Map<String, String> PRODUCT_TIMING = Map.of("OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS", "10");
 
     private final Path folder;
+    private final String name;
+    private final Map<String, String> commonSettings;
     private final Map<Integer, TestNode> nodes = new ConcurrentSkipListMap<>();
-    private final List<Wire> wires = new ArrayList<>();
+    private final List<Wire> wires = new CopyOnWriteArrayList<>();
+    private boolean isBroken;
 
-    private TestCluster(Path folder) {
+    private TestCluster(Path folder, Map<String, String> commonSettings) {
+        this.commonSettings = commonSettings;
         this.folder = folder;
+        this.name = DateTimeFormatter.ofPattern("HHmmss.SSS-", Locale.ROOT).format(LocalTime.now(ZoneOffset.UTC))
+                + callingTest();
+    }
+
+    private static String callingTest() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(frame -> frame.getClassName().endsWith("IT"))
+                        .map(frame -> frame.getClassName().replaceAll(".*\\.", ""))
+                        .findFirst())
+                .orElse("shared");
     }
 
     /** Starts {@code count} nodes in {@code folder} and waits until all of them answer. */
-    static TestCluster start(Path folder, int count) throws IOException {
+    public static TestCluster start(Path folder, int count) throws IOException {
         return start(folder, count, Map.of());
     }
 
-    /** Starts nodes with additional settings, as environment variables. */
-    static TestCluster start(Path folder, int count, Map<String, String> settings) throws IOException {
-        var cluster = new TestCluster(folder);
+    /** Starts nodes with additional settings, as environment variables. Nodes that join later get them too. */
+    public static TestCluster start(Path folder, int count, Map<String, String> settings) throws IOException {
+        return configure(folder, count, settings).startAll();
+    }
+
+    /** Creates the nodes without starting them, so that a test can give them different settings. */
+    public static TestCluster configure(Path folder, int count, Map<String, String> settings) throws IOException {
+        var cluster = new TestCluster(folder, settings);
         Files.writeString(folder.resolve("password"), PASSWORD);
         for (int id = 1; id <= count; id++) {
             cluster.nodes.put(id, new TestNode(id, folder.resolve("node-" + id)));
@@ -58,30 +84,20 @@ final class TestCluster implements AutoCloseable {
         for (TestNode node : cluster.nodes.values()) {
             cluster.configure(node);
             settings.forEach(node::set);
-            if (count > 1) { // Single nodes and nodes that join later run initdb themselves.
-                TestPostgres.copyTemplate(Files.createDirectories(node.folder()).resolve("postgresql"));
-            }
         }
-        try {
-            cluster.nodes.values().forEach(TestNode::start);
-            cluster.awaitReady();
-            cluster.awaitInitialLeader();
-            return cluster;
-        } catch (Throwable failure) { // Running nodes would slow down later tests.
-            cluster.close();
-            throw failure;
-        }
+        return cluster;
     }
 
-    /**
-     * Waits until node 1 has taken over leadership after the start. Otherwise tests would see a change of the leader.
-     */
-    private void awaitInitialLeader() {
-        long latest = System.nanoTime() + SETTLED.toNanos(); // The node stops trying after some attempts.
-        Awaitility.await("the first leader")
-                .atMost(READY)
-                .during(Duration.ofSeconds(1)) // The leader may change several times during the start.
-                .until(() -> "leader".equals(node(1).status("role")) || System.nanoTime() - latest > 0);
+    /** Starts the nodes that do not run and waits until all answer. Closes the cluster if they do not. */
+    public TestCluster startAll() throws IOException {
+        try {
+            nodes.values().stream().filter(node -> !node.isRunning()).forEach(TestNode::start);
+            nodes.values().forEach(this::awaitReady);
+            return this;
+        } catch (Throwable failure) { // Running nodes would slow down later tests.
+            close();
+            throw failure;
+        }
     }
 
     private void configure(TestNode node) throws IOException {
@@ -98,23 +114,21 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Starts a node with an empty folder that waits for the request to join a cluster. */
-    TestNode addNode(int number) throws IOException {
+    public TestNode addNode(int number) throws IOException {
         var node = new TestNode(number, folder.resolve("node-" + number));
         node.set("OMNISQL_PEER_ADDRESS", "127.0.0.1:" + node.peerPort());
+        node.set("OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS", PATIENT_TICKS);
+        commonSettings.forEach(node::set);
         nodes.put(number, node);
         node.start();
         return node;
     }
 
     /** Starts a read replica with an empty folder, which joins through the existing nodes. */
-    TestNode addReader(int number) throws IOException {
-        return addReader(number, Map.of());
-    }
-
-    /** Starts a read replica with additional settings, as environment variables. */
-    TestNode addReader(int number, Map<String, String> settings) throws IOException {
+    public TestNode addReader(int number) throws IOException {
         var reader = new TestNode(number, folder.resolve("node-" + number));
-        settings.forEach(reader::set);
+        reader.set("OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS", PATIENT_TICKS);
+        commonSettings.forEach(reader::set);
         var inward = new PeerProxy(reader.peerPort());
         reader.set("OMNISQL_PEER_ADDRESS", "127.0.0.1:" + inward.port());
         List<String> asked = new ArrayList<>();
@@ -132,8 +146,9 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Stops and removes a node. */
-    void removeNode(int number) {
+    public void removeNode(int number) throws IOException {
         node(number).kill();
+        node(number).copyLogsTo(SAVED_LOGS.resolve(name));
         nodes.remove(number);
     }
 
@@ -143,7 +158,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    TestNode node(int id) {
+    public TestNode node(int id) {
         TestNode node = nodes.get(id);
         if (node == null) {
             throw new IllegalArgumentException("No node " + id);
@@ -151,48 +166,60 @@ final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    List<Integer> ids() {
+    public List<Integer> ids() {
         return List.copyOf(nodes.keySet());
     }
 
     /** Cuts both directions between two nodes. */
-    void cut(int a, int b) {
+    public void cut(int a, int b) {
         wires.stream().filter(wire -> wire.joins(a, b)).forEach(wire -> wire.proxy.cut());
     }
 
-    void isolate(int node) {
+    public void isolate(int node) {
         ids().stream().filter(other -> other != node).forEach(other -> cut(node, other));
     }
 
-    void heal() {
+    public void heal() {
         wires.forEach(wire -> wire.proxy.heal());
     }
 
     /** Returns a connection URI for libpq. */
-    String uri(int id) {
-        return "postgresql://app:" + PASSWORD.replace(" ", "%20") + "@127.0.0.1:" + node(id).sqlPort() + "/omnisql";
+    public String uri(int id) {
+        return node(id).uri(ROLE, DATABASE);
     }
 
-    Connection connect(int id, String readLevel) throws SQLException {
-        var properties = new Properties();
-        properties.setProperty("user", "app");
-        properties.setProperty("password", PASSWORD);
-        properties.setProperty("options", "-c omnisql.read_level=" + readLevel);
-        properties.setProperty("connectTimeout", "10");
-        properties.setProperty("socketTimeout", "60");
-        return DriverManager.getConnection(node(id).jdbcUrl(), properties);
+    /** Opens a session of the first role at a read level: leader, linearizable or local. */
+    public Connection connect(int id, String readLevel) throws SQLException {
+        return node(id).connect(readLevel);
     }
 
-    /** Waits until every running node answers a linearizable read. */
-    void awaitReady() {
-        nodes.values().stream().filter(TestNode::isRunning).forEach(this::awaitReady);
+    /** Returns the nodes whose process exists. */
+    public List<TestNode> running() {
+        return nodes.values().stream().filter(TestNode::isRunning).toList();
     }
 
-    private void awaitReady(TestNode node) {
+    /** Waits for a leader and returns it. */
+    public TestNode leader() {
+        return node(awaitLeader());
+    }
+
+    /** Waits for a leader and returns the other running nodes. */
+    public List<TestNode> followers() {
+        int leader = awaitLeader();
+        return running().stream().filter(node -> node.id() != leader).toList();
+    }
+
+    /** Waits until every running node is ready and has replayed all writes that were acknowledged before. */
+    public void awaitReady() {
+        running().forEach(this::awaitReady);
+    }
+
+    /** Waits until this node is ready and has replayed all writes that were acknowledged before. */
+    public void awaitReady(TestNode node) {
         var last = new AtomicReference<SQLException>();
         try {
             Awaitility.await()
-                    .atMost(READY)
+                    .atMost(TIMEOUT)
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(200))
                     .until(() -> {
@@ -213,7 +240,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Returns the activity and waits of PostgreSQL's sessions. */
     private static String sessions(TestNode node) {
-        try (PostgresSession session = node.connectToPostgres()) {
+        try (Connection session = node.connectToPostgres()) {
             return String.join(
                     "\n",
                     query(
@@ -229,30 +256,67 @@ final class TestCluster implements AutoCloseable {
         assertThat(node.isRunning())
                 .as(() -> "node " + node.id() + " runs:\n" + node.logTail())
                 .isTrue();
+        if (!node.isReady()) {
+            return false;
+        }
         try (Connection connection = connect(node.id(), "linearizable")) {
             return query(connection, "SELECT 1").equals(List.of("1"));
         }
     }
 
-    /** Waits for a leader and returns its number. */
-    int awaitLeader() {
-        return Awaitility.await("a leader")
-                .atMost(READY)
-                .pollInterval(Duration.ofMillis(100))
-                .until(this::leaderOrZero, leader -> leader != 0);
-    }
-
-    private int leaderOrZero() {
+    /** Ends all faults, starts the nodes that do not run, and waits until all are ready. */
+    public void recover() {
+        assertThat(isBroken).as("the cluster did not recover from an earlier fault").isFalse();
+        isBroken = true;
+        heal();
         for (TestNode node : nodes.values()) {
-            if (node.isRunning() && "leader".equals(node.status("role"))) {
-                return node.id();
+            node.resume();
+            if (!node.isRunning()) {
+                node.start();
             }
         }
-        return 0;
+        nodes.values().forEach(this::awaitReady);
+        isBroken = false;
+    }
+
+    /** Waits for a leader and returns its number. An isolated leader counts until another node has a higher ballot. */
+    public int awaitLeader() {
+        return awaitLeaderOtherThan(0).id();
+    }
+
+    /** Waits until another node than this one leads, and returns it. */
+    public TestNode awaitLeaderOtherThan(int former) {
+        return Awaitility.await("a leader other than node " + former)
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(100))
+                .until(this::latestLeader, leader -> leader.filter(node -> node.id() != former).isPresent())
+                .orElseThrow();
+    }
+
+    private Optional<TestNode> latestLeader() {
+        return running().stream()
+                .filter(node -> "leader".equals(node.status("role")))
+                .max(Comparator.comparingLong((TestNode node) -> node.statusNumber("configurationId"))
+                        .thenComparingLong(node -> node.statusNumber("number")));
+    }
+
+    /** Executes statements in a new session at the leader. */
+    public void execute(String... statements) throws SQLException {
+        try (Connection connection = leader().connect("leader")) {
+            execute(connection, statements);
+        }
+    }
+
+    /** Returns the rows of a query in a new session at the leader. */
+    public List<String> query(String sql) throws SQLException {
+        try (Connection connection = leader().connect("linearizable")) {
+            return query(connection, sql);
+        }
     }
 
     /** Executes the statements one after the other. */
-    static void execute(Connection connection, String... statements) throws SQLException {
+    public static void execute(Connection connection, String... statements) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
@@ -261,7 +325,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Returns the rows as text, with columns separated by '|'. */
-    static List<String> query(Connection connection, String sql) throws SQLException {
+    public static List<String> query(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql)) {
             List<String> lines = new ArrayList<>();
@@ -277,22 +341,17 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Returns the rows of a query in a direct session of PostgreSQL. */
-    static List<String> query(PostgresSession session, String sql) throws SQLException {
-        try {
-            return session.rows(sql).stream()
-                    .map(row -> Arrays.stream(row).map(String::valueOf).collect(Collectors.joining("|")))
-                    .toList();
-        } catch (IOException e) {
-            throw new SQLException(e);
-        }
+    /** Checks that all databases of the running nodes become equal. No client may write meanwhile. */
+    public void assertEqualDumps() {
+        awaitReady();
+        DatabaseComparison.assertEqual(this);
     }
 
     /**
      * Checks that all nodes return the same rows. Call {@link #awaitReady} first, so that all nodes have applied the
      * last entries.
      */
-    void assertEqualDatabases(String... queries) throws SQLException {
+    public void assertEqualDatabases(String... queries) throws SQLException {
         for (String query : queries) {
             List<String> first = null;
             for (int id : ids()) {
@@ -307,11 +366,15 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
+    /** Kills the nodes and copies their logs to target/cluster-logs, because JUnit deletes the cluster's folder. */
     @Override
     public void close() throws IOException {
         nodes.values().forEach(TestNode::kill);
         for (Wire wire : wires) {
             wire.proxy.close();
+        }
+        for (TestNode node : nodes.values()) {
+            node.copyLogsTo(SAVED_LOGS.resolve(name));
         }
     }
 }

@@ -1,11 +1,14 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.node.pgclient.PostgresSession;
+import io.omnisql.node.postgres.Names;
 import io.omnisql.testing.FreePorts;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.UnixDomainSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -13,7 +16,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Properties;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -27,10 +34,16 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** A node in its own process. */
-final class TestNode {
+public final class TestNode {
     private static final int LOG_TAIL_LINES = 40;
+    private static final Set<TestNode> STARTED = ConcurrentHashMap.newKeySet();
 
-    static final String PEER_SECRET = "the secret of all nodes in a test cluster";
+    public static final String PEER_SECRET = "the secret of all nodes in a test cluster";
+
+    static {
+        // A JVM that is terminated must not leave nodes behind, least of all paused ones.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> STARTED.forEach(TestNode::kill)));
+    }
 
     private final int id;
     private final Path folder;
@@ -41,15 +54,15 @@ final class TestNode {
     private final int adminPort = FreePorts.next();
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
-    private @Nullable Process process;
+    private volatile @Nullable Process process;
+    private volatile boolean isPaused;
 
-    TestNode(int id, Path folder) {
+    public TestNode(int id, Path folder) {
         this.id = id;
         this.folder = folder;
         set("OMNISQL_NODE_ID", Integer.toString(id));
         set("OMNISQL_NODE_DATA_FOLDER", folder.toString());
         set("OMNISQL_CLUSTER_ID", "test");
-        set("OMNISQL_CLUSTER_INITIAL_LEADER", "1");
         set("OMNISQL_SQL_PORT", Integer.toString(sqlPort));
         set("OMNISQL_HTTP_PORT", Integer.toString(httpPort));
         set("OMNISQL_ADMIN_PORT", Integer.toString(adminPort));
@@ -74,80 +87,94 @@ final class TestNode {
     }
 
     /** Sets an environment variable for the next start of the process. */
-    void set(String variable, String value) {
+    public void set(String variable, String value) {
         settings.put(variable, value);
     }
 
-    int peerPort() {
+    public int peerPort() {
         return peerPort;
     }
 
-    int id() {
+    public int id() {
         return id;
     }
 
-    String jdbcUrl() {
+    public String jdbcUrl() {
         return "jdbc:postgresql://127.0.0.1:" + sqlPort + "/omnisql";
     }
 
-    /** Opens a direct superuser session of this node's PostgreSQL. */
-    PostgresSession connectToPostgres() throws SQLException {
-        try {
-            return openPostgres();
-        } catch (IOException e) {
-            throw new SQLException(e);
-        }
+    /** Returns a connection URI for libpq. The role must have the password of the first role. */
+    public String uri(String role, String database) {
+        return "postgresql://" + role + ":" + TestCluster.PASSWORD.replace(" ", "%20") + "@127.0.0.1:" + sqlPort + "/"
+                + database;
     }
 
-    private PostgresSession openPostgres() throws IOException {
-        Path settings = folder.resolve("postgresql").resolve("pgdata").resolve("postgresql.conf");
-        Matcher socketFolder =
-                Pattern.compile("(?m)^unix_socket_directories = '(.*)'$").matcher(Files.readString(settings));
-        if (!socketFolder.find()) {
-            throw new IOException("PostgreSQL has no socket: " + settings);
-        }
-        try (Stream<Path> files = Files.list(Path.of(socketFolder.group(1)))) {
-            Path socket = files.filter(file -> file.getFileName().toString().matches("\\.s\\.PGSQL\\.\\d+"))
-                    .findFirst()
-                    .orElseThrow(() -> new IOException("PostgreSQL is not up"));
-            PostgresSession session = PostgresSession.open(
-                    UnixDomainSocketAddress.of(socket), "omnisql_system", "omnisql", Map.of(), Duration.ofSeconds(10));
-            session.deadline(Duration.ofSeconds(60));
-            return session;
-        }
+    /** Opens a session of the first role at a read level: leader, linearizable or local. */
+    public Connection connect(String readLevel) throws SQLException {
+        return connect(TestCluster.ROLE, TestCluster.DATABASE, Map.of("options", "-c omnisql.read_level=" + readLevel));
     }
 
-    int sqlPort() {
+    /** Opens a session with the password of the first role, unless the JDBC driver's properties name another. */
+    public Connection connect(String role, String database, Map<String, String> driverProperties) throws SQLException {
+        var properties = new Properties();
+        properties.setProperty("user", role);
+        properties.setProperty("password", TestCluster.PASSWORD);
+        properties.setProperty("connectTimeout", "10");
+        properties.setProperty("socketTimeout", "60");
+        properties.putAll(driverProperties);
+        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + sqlPort + "/" + database, properties);
+    }
+
+    /** Opens a superuser session of this node's PostgreSQL that bypasses the node. */
+    public Connection connectToPostgres() throws SQLException {
+        return connectToPostgres(Names.DATABASE);
+    }
+
+    /** The same in another database. */
+    public Connection connectToPostgres(String database) throws SQLException {
+        return UnixSocketFactory.connect(postgresData(), Names.SUPERUSER, database);
+    }
+
+    /** Returns PostgreSQL's data folder. */
+    public Path postgresData() {
+        return folder.resolve("postgresql").resolve("pgdata");
+    }
+
+    public int sqlPort() {
         return sqlPort;
     }
 
-    int httpPort() {
+    public int httpPort() {
         return httpPort;
     }
 
-    int adminPort() {
+    public int adminPort() {
         return adminPort;
     }
 
-    Path folder() {
+    public Path folder() {
         return folder;
     }
 
-    Path logFile() {
-        return folder.resolve("node.log");
+    /** Returns the output of all runs of the process. It is outside the node's folder, whose disk may be full. */
+    public Path logFile() {
+        return folder.resolveSibling("node-" + id + ".log");
     }
 
-    void start() {
+    public void start() {
         start(NodeJvm.cacheOption());
     }
 
-    synchronized void start(String cacheOption) {
+    /** Starts the node with this option for the JDK's ahead-of-time cache. */
+    public void start(String cacheOption) {
         try {
             Path temporary = Files.createDirectories(
                     folder.resolve("tmp")); // Removed together with the files of a killed process.
             var builder = new ProcessBuilder(NodeJvm.command(cacheOption, "-Djava.io.tmpdir=" + temporary));
             builder.environment().putAll(settings);
-            process = builder.redirectErrorStream(true)
+            STARTED.add(this);
+            process = builder.directory(folder.toFile())
+                    .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()))
                     .start();
         } catch (IOException e) {
@@ -156,113 +183,154 @@ final class TestNode {
     }
 
     /** Runs the program with these arguments and this node's settings, and waits for its end. */
-    Program.Result run(String... arguments) {
+    public Program.Result run(String... arguments) {
         List<String> command = NodeJvm.command(NodeJvm.cacheOption());
         command.addAll(List.of(arguments));
         return Program.run(folder, Duration.ofMinutes(2), settings, command.toArray(String[]::new));
     }
 
-    /** Deletes the node's folder except its log file. */
-    void emptyFolder() throws IOException {
-        try (Stream<Path> paths = Files.walk(folder)) {
-            for (Path path : paths.toList().reversed()) {
-                if (!path.equals(logFile()) && !path.equals(folder)) {
-                    Files.delete(path);
-                }
+    /** Deletes everything in the node's folder. */
+    public void emptyFolder() throws IOException {
+        for (Path path : Folders.contents(folder).reversed()) {
+            if (!path.equals(folder)) {
+                Files.delete(path);
             }
         }
     }
 
-    synchronized boolean isRunning() {
-        return process != null && process.isAlive();
+    /** Whether the process exists, also if it is paused. */
+    public boolean isRunning() {
+        Process started = process;
+        return started != null && started.isAlive();
     }
 
-    /** Kills the node and its PostgreSQL at the same time, like a machine failure. */
-    synchronized void kill() {
-        Process running = process;
-        if (running != null && running.isAlive()) {
-            signal("STOP", running.pid()); // Prevents the node from noticing the end of its PostgreSQL first.
-            List<ProcessHandle> ofPostgres =
-                    running.descendants().toList(); // A busy backend would not notice the end of the others.
-            signal("KILL", running.pid());
-            ofPostgres.forEach(ProcessHandle::destroyForcibly);
-            awaitEnd(running);
+    /** Waits until the process ends by itself and returns its exit code. */
+    public int awaitExit() {
+        Process started = requireNonNull(process, "The node was never started");
+        awaitEnd(started);
+        return started.exitValue();
+    }
+
+    /** Kills the node and its PostgreSQL, like a machine failure. */
+    public void kill() {
+        Process started = process;
+        if (started == null) {
+            return;
         }
+        started.destroyForcibly();
+        Awaitility.await("the end of node " + id)
+                .atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(10))
+                .pollInSameThread()
+                .until(() -> {
+                    List<ProcessHandle> left = processes();
+                    left.forEach(ProcessHandle::destroyForcibly);
+                    return left.isEmpty() && !started.isAlive();
+                });
+        isPaused = false;
     }
 
     /** Kills the node but not its PostgreSQL. */
-    synchronized void killNodeOnly() {
-        Process running = process;
-        if (running != null && running.isAlive()) {
-            signal("KILL", running.pid());
-            awaitEnd(running);
+    public void killNodeOnly() {
+        Process started = process;
+        if (started != null) {
+            awaitEnd(started.destroyForcibly());
+            isPaused = false;
         }
     }
 
-    /** Kills only the PostgreSQL of the node. */
-    void killPostgres() {
-        long postmaster = postmasterPid();
-        if (postmaster > 0) {
-            signal("KILL", postmaster);
+    /** Kills the main process of the node's PostgreSQL. */
+    public void killPostgres() {
+        postgresProcesses().stream().limit(1).forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Returns the processes that work in the node's folder. These include orphans of a killed node. */
+    private List<ProcessHandle> processes() {
+        return ProcessHandle.allProcesses().filter(this::worksInFolder).toList();
+    }
+
+    private boolean worksInFolder(ProcessHandle candidate) {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc", Long.toString(candidate.pid()), "cwd"))
+                    .startsWith(folder.toRealPath());
+        } catch (IOException endedOrForeign) {
+            return false;
         }
+    }
+
+    /** Returns the processes of PostgreSQL, the main process first. */
+    private List<ProcessHandle> postgresProcesses() {
+        return ProcessHandle.of(postmasterPid()).filter(this::worksInFolder).stream()
+                .flatMap(main -> Stream.concat(Stream.of(main), main.descendants()))
+                .toList();
     }
 
     /** Stops all processes of the node's PostgreSQL with SIGSTOP, so that it hangs. */
-    void pausePostgres() {
-        signalPostgres("STOP");
+    public void pausePostgres() {
+        postgresProcesses().forEach(each -> signal("STOP", each.pid()));
     }
 
-    void resumePostgres() {
-        signalPostgres("CONT");
+    public void resumePostgres() {
+        postgresProcesses().forEach(each -> signal("CONT", each.pid()));
     }
 
-    private void signalPostgres(String signal) {
-        ProcessHandle postmaster = ProcessHandle.of(postmasterPid()).orElseThrow();
-        signal(signal, postmaster.pid());
-        postmaster.descendants().forEach(each -> signal(signal, each.pid()));
-    }
-
-    /**
-     * Kills the first PostgreSQL process that serves such a session. PostgreSQL then terminates all other sessions too.
-     */
-    void killBackend(String fromActivity) throws SQLException {
-        try (PostgresSession connection = connectToPostgres()) {
-            Awaitility.await("a session " + fromActivity).until(() -> {
-                List<String> pids = TestCluster.query(connection, "SELECT pid " + fromActivity);
-                pids.stream().limit(1).forEach(pid -> signal("KILL", Long.parseLong(pid)));
-                return !pids.isEmpty();
-            });
+    /** Returns the rows of a query that bypasses the node. */
+    public List<String> queryPostgres(String sql) throws SQLException {
+        try (Connection connection = connectToPostgres()) {
+            return TestCluster.query(connection, sql);
         }
     }
 
-    /** Stops the sessions that apply the log with SIGSTOP. Closing the result continues them. */
-    AutoCloseable pauseApplier() throws SQLException {
-        return pauseSessions("application_name = 'omnisql applier'");
+    /** Waits until a query that bypasses the node returns true. */
+    public void awaitInPostgres(String condition) {
+        Awaitility.await("node " + id + ": " + condition)
+                .atMost(TestCluster.TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsInstanceOf(SQLException.class)
+                .until(() -> queryPostgres("SELECT " + condition).equals(List.of("t")));
     }
 
-    /** The same for the session that decodes changes. */
-    AutoCloseable pauseChangeCapture() throws SQLException {
-        return pauseSessions("backend_type = 'walsender'");
+    /**
+     * Makes the primary send a WAL record without its last page, which PostgreSQL flushes only with the next commit. A
+     * crash now leaves an incomplete record at the end of the log.
+     */
+    public void sendIncompleteRecord() throws SQLException {
+        String end = queryPostgres("SELECT pg_logical_emit_message(false, 'test', repeat('x', 1000000))")
+                .getFirst();
+        awaitInPostgres("bool_or(sent_lsn >= pg_lsn '" + end + "' - 8192) FROM pg_stat_replication");
     }
 
-    private AutoCloseable pauseSessions(String condition) throws SQLException {
-        try (PostgresSession connection = connectToPostgres()) {
+    /** Stops the process that replays WAL with SIGSTOP. Closing the result continues it. */
+    public AutoCloseable pauseReplay() throws SQLException {
+        return pauseSessions("backend_type = 'startup'");
+    }
+
+    /** Stops the processes of PostgreSQL that meet a condition on pg_stat_activity. Closing the result continues them. */
+    public AutoCloseable pauseSessions(String condition) throws SQLException {
+        try (Connection connection = connectToPostgres()) {
             List<String> pids = TestCluster.query(connection, "SELECT pid FROM pg_stat_activity WHERE " + condition);
+            assertThat(pids).as(condition).isNotEmpty();
             pids.forEach(pid -> signal("STOP", Long.parseLong(pid)));
             return () -> pids.forEach(pid -> signal("CONT", Long.parseLong(pid)));
         }
     }
 
-    void pause() {
+    /** Stops the node, but not its PostgreSQL, with SIGSTOP. */
+    public void pause() {
+        isPaused = true;
         signalNode("STOP");
     }
 
-    void resume() {
-        signalNode("CONT");
+    public void resume() {
+        if (isPaused) {
+            signalNode("CONT");
+            isPaused = false;
+        }
     }
 
     /** Stops the node with SIGTERM. */
-    synchronized void stop() {
+    public void stop() {
         Process running = process;
         if (running != null && running.isAlive()) {
             signal("TERM", running.pid());
@@ -270,16 +338,16 @@ final class TestNode {
         }
     }
 
-    private synchronized void signalNode(String signal) {
-        if (process != null && process.isAlive()) {
-            signal(signal, process.pid());
+    private void signalNode(String signal) {
+        Process started = process;
+        if (started != null && started.isAlive()) {
+            signal(signal, started.pid());
         }
     }
 
     private long postmasterPid() {
         try {
-            List<String> lines = Files.readAllLines(
-                    folder.resolve("postgresql").resolve("pgdata").resolve("postmaster.pid"));
+            List<String> lines = Files.readAllLines(postgresData().resolve("postmaster.pid"));
             return lines.isEmpty() ? 0 : Long.parseLong(lines.getFirst().strip());
         } catch (IOException none) {
             return 0;
@@ -306,17 +374,31 @@ final class TestNode {
         }
     }
 
+    /** Whether the readiness probe succeeds. */
+    public boolean isReady() {
+        return get("/q/health/ready").matches("(?s)\\s*\\{\\s*\"status\"\\s*:\\s*\"UP\".*");
+    }
+
     /** A field of /v1/status as text, or null when the node does not answer. */
     @Nullable
-    String status(String field) {
+    public String status(String field) {
         String body = get("/v1/status");
         Matcher found =
                 Pattern.compile("\"" + field + "\"\\s*:\\s*\"?([^\",}]*)").matcher(body);
         return found.find() ? found.group(1) : null;
     }
 
+    /** A number of /v1/status, or -1 when the node does not answer. */
+    public long statusNumber(String field) {
+        String value = status(field);
+        return value == null || value.equals("null") ? -1 : Long.parseLong(value.strip());
+    }
+
     /** Returns the response of the HTTP or management port, or an empty text without one. */
-    String get(String path) {
+    public String get(String path) {
+        if (isPaused) {
+            return "";
+        }
         int port = path.startsWith("/q/") || path.startsWith("/admin/") ? adminPort : httpPort;
         try {
             var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
@@ -335,12 +417,12 @@ final class TestNode {
     }
 
     /** Sends a request to the admin API. */
-    HttpResponse<String> order(String path, String json) {
+    public HttpResponse<String> order(String path, String json) {
         return post(adminPort, path, json, "Authorization", adminToken());
     }
 
-    /** Returns the token that the node generated at its start. */
-    private String adminToken() {
+    /** Returns the value of the header Authorization for the admin API. */
+    public String adminToken() {
         try {
             return Files.readString(folder.resolve("admin-header")).strip().substring("Authorization: ".length());
         } catch (IOException notStarted) {
@@ -349,7 +431,7 @@ final class TestNode {
     }
 
     /** Executes SQL over HTTP as the first role. */
-    HttpResponse<String> sql(String json) {
+    public HttpResponse<String> sql(String json) {
         String credentials = "app:" + TestCluster.PASSWORD;
         return post(
                 httpPort,
@@ -376,7 +458,19 @@ final class TestNode {
         }
     }
 
-    String logTail() {
+    /** Copies the logs of the node and of its PostgreSQL. */
+    public void copyLogsTo(Path target) throws IOException {
+        Path postgresLogs = folder.resolve("postgresql").resolve("log");
+        List<Path> postgres = Files.isDirectory(postgresLogs) ? Folders.contents(postgresLogs) : List.of();
+        for (Path log : Stream.concat(Stream.of(logFile()), postgres.stream()).toList()) {
+            if (Files.isRegularFile(log)) {
+                Path copy = Files.createDirectories(target).resolve(log.equals(logFile()) ? "node-" + id + ".log" : id + "-" + log.getFileName());
+                Files.copy(log, copy, StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
+
+    public String logTail() {
         try {
             List<String> lines = Files.readAllLines(logFile());
             return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()));

@@ -2,7 +2,7 @@ package io.omnisql.node.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.pgclient.PostgresSession;
+import io.omnisql.node.postgres.client.PostgresSession;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
@@ -22,7 +22,7 @@ class ParameterRangesTest {
                 .collect(Collectors.joining(", "));
         String ranges;
         try (var postgres = TestPostgres.start();
-                PostgresSession session = postgres.session("postgres")) {
+                PostgresSession session = postgres.session()) {
             ranges = session.single("SELECT string_agg(concat_ws('|', name, vartype, coalesce(unit, ''),"
                     + " coalesce(min_val, ''), coalesce(max_val, ''), array_to_string(enumvals, ',')), E'\\n' ORDER BY name)"
                     + " FROM pg_settings WHERE name IN (" + names + ")");

@@ -1,6 +1,6 @@
 package io.omnisql.node.postgres;
 
-import io.omnisql.node.pgclient.PostgresSession;
+import io.omnisql.node.postgres.client.PostgresSession;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,115 +9,105 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A real PostgreSQL for a test, in its own folder. It starts in less than a second from a template that is created once
- * per machine.
- */
+/** A real PostgreSQL for a test, in its own folder. It starts in less than a second from a template that is created once per JVM. */
 public final class TestPostgres implements AutoCloseable {
     private static final Duration START_MAX = Duration.ofSeconds(60);
+    private static @Nullable Path template;
 
     private final Path folder;
-    private final EmbeddedPostgres postgres;
+    private final PostgresServer server;
 
-    private TestPostgres(Path folder, EmbeddedPostgres postgres) {
+    private TestPostgres(Path folder, Map<String, String> parameters) throws IOException {
         this.folder = folder;
-        this.postgres = postgres;
+        this.server = open(folder, parameters);
     }
 
-    /** Starts PostgreSQL with the default settings of the node. */
-    public static TestPostgres start() {
+    /** Starts a primary with the settings of the node. Its commits wait for the node, except in {@link #session}. */
+    public static TestPostgres start() throws IOException {
         return start(Map.of());
     }
 
-    /** Starts PostgreSQL with additional settings. */
-    public static TestPostgres start(Map<String, String> extra) {
-        try {
-            return start(Files.createTempDirectory("omnisql-pg-"), extra);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Deletes the folder if the start fails. */
-    private static TestPostgres start(Path folder, Map<String, String> extra) throws IOException {
-        EmbeddedPostgres postgres = null;
-        try {
-            copyTemplate(folder.resolve("cluster"));
-            postgres = EmbeddedPostgres.start(settings(folder, extra));
-            postgres.awaitReady(START_MAX);
-            return new TestPostgres(folder, postgres);
-        } catch (IOException | RuntimeException e) {
-            if (postgres != null) {
-                postgres.close();
-            }
-            ClusterFolder.delete(folder);
-            throw e;
-        }
-    }
-
-    /** Returns the instance that the node's components use. */
-    public EmbeddedPostgres instance() {
+    /** Starts a primary with additional settings. */
+    public static TestPostgres start(Map<String, String> parameters) throws IOException {
+        Path folder = Files.createTempDirectory("omnisql-pg-");
+        copy(template().resolve("pgdata"), folder.resolve("pgdata"));
+        var postgres = new TestPostgres(folder, parameters);
+        postgres.restart();
         return postgres;
     }
 
-    /** Opens a session of any role over the trusted socket. */
-    public PostgresSession session(String user, String database) throws IOException {
-        return PostgresSession.open(postgres.socketAddress(), user, database, Map.of(), START_MAX);
+    /** Another server on the same folder, as after a restart of the node. */
+    static PostgresServer open(Path folder, Map<String, String> parameters) throws IOException {
+        var settings = new PostgresServer.Settings(folder, PostgresServer.defaultSocketFolder(folder), 20, parameters);
+        return PostgresServer.embedded(settings, PostgresBinaries.unpackedIn(PostgresBinaries.defaultCache()));
     }
 
-    /** Opens a superuser session. */
-    public PostgresSession session(String database) throws IOException {
-        return session(EmbeddedPostgres.SUPERUSER, database);
+    /** Stops PostgreSQL as in a crash if it runs, and starts it. */
+    public void restart() throws IOException {
+        server.kill();
+        server.startPrimary();
+        server.awaitSessions(START_MAX);
     }
 
-    /** Returns the folder with all its files. */
+    /** The server that the node's components use. */
+    public PostgresServer server() {
+        return server;
+    }
+
+    /** Opens a superuser session whose commits do not wait for the node. */
+    public PostgresSession session() throws IOException {
+        PostgresSession session = server.session(START_MAX);
+        session.execute("SET search_path = public");
+        session.deadline(START_MAX);
+        return session;
+    }
+
+    /** The folder that contains {@code pgdata}. */
     public Path folder() {
         return folder;
     }
 
-    /** Kills PostgreSQL. Its supervisor restarts it. */
-    public void kill() {
-        ProcessHandle main = ProcessHandle.of(postgres.pid()).orElseThrow();
-        main.destroyForcibly();
+    /** PostgreSQL's main process in this folder. */
+    static ProcessHandle postmaster(Path folder) throws IOException {
+        String pid = Files.readAllLines(folder.resolve("pgdata/postmaster.pid")).getFirst();
+        return ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
     }
 
     @Override
-    public void close() {
-        postgres.close();
+    public void close() throws IOException {
+        server.kill();
+        Folders.delete(Objects.requireNonNull(server.socketAddress().getPath().getParent()));
+        server.close();
+        Folders.delete(folder);
+    }
+
+    private static synchronized Path template() throws IOException {
+        if (template == null) {
+            Path folder = Files.createTempDirectory("omnisql-template-");
+            try (PostgresServer server = open(folder, Map.of())) {
+                server.initialise();
+            }
+            Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> delete(folder)));
+            template = folder;
+        }
+        return template;
+    }
+
+    private static void delete(Path folder) {
         try {
-            ClusterFolder.delete(folder);
+            Folders.delete(folder);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Returns a socket folder for a PostgreSQL whose {@code folder} may not be accessible to other users. */
-    public static Path socketFolder(Path folder) {
-        return Path.of(System.getProperty("java.io.tmpdir"), "omnisql-test-" + Integer.toHexString(folder.hashCode()));
-    }
-
-    static EmbeddedPostgres.Settings settings(Path folder, Map<String, String> extra) throws IOException {
-        return new EmbeddedPostgres.Settings(
-                folder.resolve("cluster"), PostgresBinaries.defaultCache(), socketFolder(folder), 100, extra);
-    }
-
-    /** Creates the folder of an instance as a copy, which is much faster than initdb. */
-    public static synchronized void copyTemplate(Path folder) throws IOException {
-        Path cache = PostgresBinaries.defaultCache();
-        PostgresBinaries binaries = PostgresBinaries.unpackedIn(cache);
-        Path template = cache.resolve("template-" + binaries.folder().getFileName());
-        if (!Files.isDirectory(template)) {
-            Path fresh = Files.createTempDirectory(cache, "template-");
-            new ClusterFolder(fresh, ProcessUser.current()).prepare(binaries);
-            PostgresBinaries.renameOrDrop(fresh, template);
-        }
-        copy(template, folder);
-    }
-
     private static void copy(Path from, Path to) throws IOException {
-        try (var paths = Files.walk(from)) {
-            for (Path path : (Iterable<Path>) paths::iterator) {
+        try (Stream<Path> paths = Files.walk(from)) {
+            for (Path path : paths.toList()) {
                 Files.copy(
                         path,
                         to.resolve(from.relativize(path)),

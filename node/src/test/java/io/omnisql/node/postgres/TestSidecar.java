@@ -80,30 +80,15 @@ public final class TestSidecar implements AutoCloseable {
         return folder.resolve("s");
     }
 
-    /** Returns the settings for the node. */
-    public ExternalPostgres.Settings settings() {
-        return new ExternalPostgres.Settings(dataFolder(), controlFolder(), socketFolder(), 100, Map.of());
-    }
-
-    /** Returns the state that the entrypoint reports to the node. */
-    String state() throws IOException {
-        return Files.readString(controlFolder().resolve("state"));
+    /** The node's end of this container. */
+    PostgresServer server() throws IOException {
+        return PostgresServer.sidecar(
+                new PostgresServer.Settings(dataFolder(), socketFolder(), 20, Map.of()), controlFolder());
     }
 
     /** Returns the output of the entrypoint. */
     String printed() throws IOException {
         return Files.readString(folder.resolve("sidecar.log"));
-    }
-
-    /** PostgreSQL's main process. */
-    ProcessHandle postmaster() throws IOException {
-        String pid = Files.readAllLines(dataFolder().resolve("pgdata/postmaster.pid"))
-                .getFirst();
-        return ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
-    }
-
-    boolean isAlive() {
-        return process.isAlive();
     }
 
     /** Stops the entrypoint like kubelet. */

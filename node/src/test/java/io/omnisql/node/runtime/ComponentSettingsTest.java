@@ -3,7 +3,7 @@ package io.omnisql.node.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.settings.TestConfig;
+import io.omnisql.node.runtime.settings.TestConfig;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -17,11 +17,10 @@ class ComponentSettingsTest {
         "omnisql.postgres.parameters.fsync, off",
         "omnisql.log.retained-bytes, 1",
         "omnisql.snapshot.rate-kib, 1",
-        "omnisql.comparison.interval, PT-1S",
         "omnisql.timing.election-timeout-ticks, 0",
         "omnisql.timing.resend-ticks, -1",
         "omnisql.timing.tick, 0ms",
-        "omnisql.sql.execution-max, 1s"
+        "omnisql.postgres.programs-folder, /nowhere"
     })
     void refusesInvalidValuesWithTheirKey(String key, String value) {
         assertThatThrownBy(() -> ComponentSettings.of(TestConfig.of(Map.of(key, value))))

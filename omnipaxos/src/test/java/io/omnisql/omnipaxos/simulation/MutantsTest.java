@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Mutation tests: each mutant changes the source of the core in one place, and the simulation must detect it. Mutants
  * with an F repeat known faults of other implementations, see docs/architecture/omnipaxos.md.
  */
+@Tag("long")
 class MutantsTest {
     /** Some mutants need about 100 seeds on average; no commit may miss them by chance. */
     private static final int SEEDS_MAX = 3_000;

@@ -23,6 +23,6 @@ public record ForceNewCluster(
         @Min(0)
         @Max(99)
         @JsonPropertyDescription(
-                "Ordinal of the pod whose member continues. If missing: the answering member with the most log entries.")
+                "Ordinal of the pod whose member continues. If missing: the answering member with a usable PostgreSQL and the most log entries.")
         @Nullable
         Integer ordinal) {}

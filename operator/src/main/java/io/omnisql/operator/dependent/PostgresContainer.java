@@ -18,8 +18,7 @@ final class PostgresContainer {
     static Container desired(DesiredState desired, Role role) {
         return ofImage(desired, "postgres")
                 .withRestartPolicy("Always")
-                // For people who run psql here: a change past the node would make this node's data differ from the
-                // others'.
+                // For people who run psql here. They are superusers, so their sessions are read-only by default.
                 .withEnv(
                         NodeContainer.env("PGHOST", "/run/omnisql/socket"),
                         NodeContainer.env("PGUSER", "omnisql_system"),

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the recovery from a lost quorum, which needs an order from a user. The operator records a survivor in the status, waits for a
- * while, and then makes it a new cluster. When the new cluster has a leader, the operator deletes the volumes of all former members.
+ * while, and then makes it a new cluster. When the new cluster has a healthy leader, the operator deletes the volumes of all former members.
  * {@link MembershipPlan} adds new members as usual.
  */
 final class RecoveryPlan {
@@ -65,11 +65,11 @@ final class RecoveryPlan {
     }
 
     /**
-     * Deletes the volumes of former members once the new cluster has a leader. Several former members that return could form a quorum
-     * of the old cluster.
+     * Deletes the volumes of former members once the new cluster has a healthy leader. Several former members that return could form a
+     * quorum of the old cluster. Until the leader's PostgreSQL runs, their volumes may contain the only usable copy of the database.
      */
     private static Optional<Action> former(ClusterView view) {
-        boolean serves = view.voters().flatMap(Voters::leader).isPresent();
+        boolean serves = view.leaderPod().isPresent();
         return view.claims().stream()
                 .filter(claim -> serves && view.recovery().isFormer(claim))
                 .filter(claim -> claim.ordinal() < PodCountPlan.replicas(view))

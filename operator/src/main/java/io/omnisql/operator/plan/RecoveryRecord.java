@@ -25,6 +25,10 @@ final class RecoveryRecord {
      */
     static final Duration WATCH = Duration.ofSeconds(30);
 
+    private static final Comparator<MemberAnswer> BY_SUITABILITY = Comparator.comparing(MemberAnswer::caughtUp)
+            .thenComparingLong(MemberAnswer::acceptedIndex)
+            .thenComparingLong(MemberAnswer::decidedIndex);
+
     private RecoveryRecord() {}
 
     /** The record after this observation; null if there is nothing to record. */
@@ -176,17 +180,18 @@ final class RecoveryRecord {
                 .toList();
     }
 
-    /** The voter with the most log entries. The node itself refuses if it can reach another node with more entries. */
+    /**
+     * The voter with the most log entries among those with a usable PostgreSQL, because only such a voter can run the primary. If no voter
+     * reports one, all are candidates. The node itself checks the choice and may refuse it.
+     */
     private static Optional<Survivor> survivor(ClusterView view, ForceNewCluster order) {
         return view.voters().stream()
                 .flatMap(voters -> answering(voters).stream().flatMap(member -> voters.podOf(member).stream()))
                 .filter(pod -> pod.is(State.VOTING) && !pod.terminating())
                 .filter(pod -> order.ordinal() == null || order.ordinal() == pod.ordinal())
-                .map(RecoveryRecord::asSurvivor)
-                .max(Comparator.comparingLong(Survivor::acceptedIndex)
-                        .thenComparingLong(Survivor::decidedIndex)
-                        .thenComparing(
-                                Comparator.comparingInt(Survivor::ordinal).reversed()));
+                .max(Comparator.comparing((PodView pod) -> Objects.requireNonNull(pod.answer()), BY_SUITABILITY)
+                        .thenComparing(Comparator.comparingInt(PodView::ordinal).reversed()))
+                .map(RecoveryRecord::asSurvivor);
     }
 
     private static Survivor asSurvivor(PodView pod) {

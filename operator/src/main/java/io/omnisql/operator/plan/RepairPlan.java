@@ -31,12 +31,14 @@ final class RepairPlan {
 
     /**
      * Recreates an outdated pod that is not ready before other changes. So a corrected template always replaces a broken one, whatever
-     * the number of voters.
+     * the number of voters. While a node of the newest template does not start, the others keep their template, which may be the only
+     * one that can read their data.
      */
     static Optional<Action> pods(ClusterView view) {
+        boolean newestStarts = view.pods().stream().allMatch(pod -> view.isOutdated(pod) || pod.answer() != null);
         return view.pods().stream()
                 .filter(pod -> view.isOutdated(pod) && !pod.ready() && !pod.terminating())
-                .filter(pod -> isNotNeededForQuorum(view, pod) || isBlocked(view, pod))
+                .filter(pod -> (newestStarts && isNotNeededForQuorum(view, pod)) || isBlocked(view, pod))
                 .max(Comparator.comparingInt(PodView::ordinal))
                 .map(pod -> new DeletePod(pod, false, pod.name() + " is not ready and of an older template"));
     }

@@ -31,7 +31,10 @@ public record Voters(Configuration configuration, ClusterView view) {
                 && answer.incarnation().equals(member.incarnation());
     }
 
-    /** Whether the voter is healthy: it votes in the newest configuration, has caught up, and its pod is ready and not terminating. */
+    /**
+     * Whether the voter is healthy: it votes in the newest configuration, has caught up, and its pod is ready and not terminating. A
+     * voter without a usable PostgreSQL is not healthy: it helps to decide entries, but it cannot become the leader.
+     */
     public boolean isHealthy(Member member) {
         return podOf(member)
                 .filter(pod -> pod.ready() && !pod.terminating() && pod.is(MemberAnswer.State.VOTING))

@@ -24,7 +24,7 @@ final class PodDiagnosis {
     private static final Duration START = Duration.ofMinutes(2);
     private static final int LENGTH_MAX = 250;
     private static final int RESTARTS_MIN = 2;
-    private static final int WRONG_SETTINGS = 78;
+    private static final int REFUSED_TO_START = 78;
     private static final Set<String> IMAGE = Set.of(
             "ErrImagePull",
             "ImagePullBackOff",
@@ -133,8 +133,8 @@ final class PodDiagnosis {
                     "%s: the container %s needed more than its memory limit and was killed. %s"
                             .formatted(name, container.getName(), advice));
         }
-        String cause = end.getExitCode() == WRONG_SETTINGS
-                ? "refuses its settings"
+        String cause = end.getExitCode() == REFUSED_TO_START
+                ? "refuses its settings or the format of its data"
                 : "ends repeatedly with exit code %d".formatted(end.getExitCode());
         return new Obstacle(
                 Reason.ContainerEnds,
@@ -172,7 +172,7 @@ final class PodDiagnosis {
                 .filter(ready -> containers(pod).anyMatch(PodDiagnosis::isRunning))
                 .map(ready -> new Obstacle(
                         Reason.PodNotReady,
-                        "%s runs, but has not been ready for more than %d minutes: it fetches data, or its PostgreSQL does not start. The logs have the cause: kubectl logs %s -c postgres, kubectl logs %s -c node"
+                        "%s runs, but has not been ready for more than %d minutes: it rewinds or fetches its data, or its PostgreSQL does not start. The logs have the cause: kubectl logs %s -c postgres, kubectl logs %s -c node"
                                 .formatted(name, START.toMinutes(), name, name)));
     }
 

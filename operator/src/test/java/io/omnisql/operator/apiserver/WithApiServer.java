@@ -4,6 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -17,5 +18,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
         named = "KUBE_API_TEST_DIR",
         matches = ".+",
         disabledReason = "KUBE_API_TEST_DIR names no folder with kube-apiserver, etcd and kubectl")
+@Tag("long")
 @ExtendWith(ApiServerExtension.class)
 public @interface WithApiServer {}

@@ -29,6 +29,53 @@ class OutdatedPodTest {
         assertThat(NextStep.of(view)).isInstanceOf(Action.Await.class);
     }
 
+    /** The node of the newest template refuses the data of an earlier release and ends. */
+    private static ClusterView withRefusedData() {
+        var view = ClusterViews.healthy(3, 3);
+        for (int ordinal = 0; ordinal < 2; ordinal++) {
+            var answer = view.pod(ordinal).orElseThrow().answer();
+            var old = new PodView(
+                    ordinal, "db-" + ordinal, "pod-" + ordinal, "r0", true, false, true, Instant.EPOCH, answer);
+            view = ClusterViews.change(view, ordinal, pod -> old);
+        }
+        return ClusterViews.change(view, 2, pod -> ClusterViews.pod(2, null));
+    }
+
+    @Test
+    void nodeThatRefusesItsDataStopsTheRolloutAndKeepsItsVolume() {
+        assertThat(NextStep.of(withRefusedData())).isInstanceOf(Action.Await.class);
+    }
+
+    @Test
+    void restartingPodKeepsItsTemplateWhileTheNewestOneDoesNotStart() {
+        var view = withUnready(withRefusedData(), 1, ClusterViews.NOW, null);
+
+        assertThat(NextStep.of(view)).isInstanceOf(Action.Await.class);
+    }
+
+    /** Readiness follows a few seconds later, so the answer of the node must count. */
+    @Test
+    void leaderStaysWhileAnotherVoterHasNoUsablePostgres() {
+        var healthy = ClusterViews.healthy(3, 3);
+        var leader = new PodView(
+                0,
+                "db-0",
+                "pod-0",
+                "r0",
+                true,
+                false,
+                true,
+                Instant.EPOCH,
+                healthy.pod(0).orElseThrow().answer());
+        var outdated = ClusterViews.change(healthy, 0, pod -> leader);
+        var rewinding = ClusterViews.answer(
+                ClusterViews.voting(1, healthy.voters().orElseThrow().configuration()), 100L, false, false);
+
+        assertThat(NextStep.of(outdated)).isInstanceOf(Action.HandOver.class);
+        assertThat(NextStep.of(ClusterViews.change(outdated, 1, pod -> ClusterViews.pod(1, rewinding))))
+                .isInstanceOf(Action.Await.class);
+    }
+
     @Test
     void stuckOutdatedPodsAreRecreatedOneAtATime() {
         // given

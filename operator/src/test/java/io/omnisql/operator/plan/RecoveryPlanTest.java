@@ -111,6 +111,31 @@ class RecoveryPlanTest {
         assertThat(condition(view).reason()).isEqualTo("SurvivorChosen");
     }
 
+    private static ClusterView withoutUsablePostgres(ClusterView view, int ordinal) {
+        return ClusterViews.unready(
+                view,
+                ordinal,
+                "r1",
+                ClusterViews.NOW,
+                answer -> ClusterViews.answer(answer, answer.leader(), false, false));
+    }
+
+    @Test
+    void survivorWithAUsablePostgresIsPreferredToOneWithMoreEntries() {
+        var view = ordered(withoutUsablePostgres(left(1, 3), 3), ORDER);
+
+        assertThat(Objects.requireNonNull(recordAfter(view).survivor()).pod()).isEqualTo("db-1");
+    }
+
+    @Test
+    void formerVolumesStayUntilThePostgresOfTheSurvivorRuns() {
+        var record = recordAfter(ordered(afterwards(), ORDER, chosen(1, 3), LONG));
+
+        assertThat(NextStep.of(ordered(afterwards(), ORDER, record, LONG))).isInstanceOf(Action.DeleteClaim.class);
+        assertThat(NextStep.of(ordered(withoutUsablePostgres(afterwards(), 3), ORDER, record, LONG)))
+                .isInstanceOf(Action.Await.class);
+    }
+
     @Test
     void survivorNamedInTheSpecIsChosen() {
         var view = ordered(left(1, 3), new ForceNewCluster("uid", 1));

@@ -30,7 +30,7 @@ class PodDiagnosisTest {
             {state: {waiting: {reason: ImagePullBackOff, message: Back-off}}}                         | ImageNotPulled | db-0: the image omnisql/node:9 cannot be pulled. Correct its name in spec.images
             {state: {waiting: {reason: CreateContainerConfigError, message: secret "x" not found}}}   | ContainerNotCreated | the container node: secret "x" not found
             {state: {running: {}}, lastState: {terminated: {reason: OOMKilled, exitCode: 137}}}       | OutOfMemory    | Raise spec.resources.node.memory
-            {restartCount: 3, state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {reason: Error, exitCode: 78}}} | ContainerEnds | refuses its settings. Its log has the cause: kubectl logs db-0 -c node --previous
+            {restartCount: 3, state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {reason: Error, exitCode: 78}}} | ContainerEnds | refuses its settings or the format of its data. Its log has the cause: kubectl logs db-0 -c node --previous
             {restartCount: 3, state: {running: {}}, lastState: {terminated: {reason: Error, exitCode: 1}}} | ContainerEnds | ends repeatedly with exit code 1
             """)
     void reportsWhyAContainerDoesNotRun(String state, Obstacle.Reason reason, String message) {

@@ -1,0 +1,108 @@
+# shellcheck shell=bash
+# To be sourced by a benchmark, after it has set port_offset. Provides a temporary folder, a local cluster, and plain PostgreSQL servers for
+# comparison. All of them run the same PostgreSQL programs, and all stop when the benchmark ends. After a failure the logs stay.
+
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+# shellcheck source=scripts/postgresql.sh
+. "$root/scripts/postgresql.sh"
+use_postgresql_17
+work=$(mktemp -d "${TMPDIR:-/tmp}"/omnisql-bench.XXXXXX)
+chmod 755 "$work"
+# Command prefix for all databases.
+slowly=()
+
+fail() {
+  echo "$(basename "$0"): $*" >&2
+  exit 1
+}
+
+# await SECONDS FAILURE COMMAND...: repeats the command until it succeeds.
+await() {
+  local deadline=$((SECONDS + $1))
+  until "${@:3}"; do
+    [ $SECONDS -lt $deadline ] || fail "$2"
+    sleep 0.2
+  done
+}
+
+sql() { psql -X -qAt -v ON_ERROR_STOP=1 "$@"; }
+
+# bench OPTION...: runs pgbench. Its output goes to $work/out and is printed if it fails.
+bench() { pgbench "$@" >"$work/out" 2>&1 || fail "pgbench failed: $(tail "$work/out")"; }
+
+machine() { echo "$(nproc) cores, $(awk '/MemTotal/ { print int($2 / 1048576) }' /proc/meminfo) GiB, $(uname -sr), $(postgres --version | cut -d ' ' -f 2- | tr -d '()')"; }
+
+cluster() { "${slowly[@]}" "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset "${port_offset:?}" "$@"; }
+
+start_cluster() {
+  cluster --fresh --postgres-programs "$postgresql_17" start >&2
+  PGPASSWORD=$(cat "$work/cluster/password")
+  export PGPASSWORD
+}
+
+# address NODE: its URI without the password, because all users of the machine can see the arguments of commands. PGPASSWORD has the password.
+address() { cluster url "$1" | sed 's/:[^:@]*@/@/'; }
+
+# node_of_role ROLE: the first node that is a leader or a follower.
+node_of_role() { cluster status | awk -v role="$1" '$1 == "node" && $3 == role && !found++ { print $2 }'; }
+
+# memory NODE FIELD: VmRSS (resident) or VmHWM (its peak) of the node's Java process, in MiB.
+memory() { awk -v field="$2:" '$1 == field { print int($2 / 1024) }' "/proc/$(cat "$work/cluster/node-$1/node.pid")/status"; }
+
+# plain_address PORT
+plain_address() { echo "postgresql://postgres@127.0.0.1:$1/postgres"; }
+
+# Only this run knows the password, because all users of the machine can reach the port.
+init_postgres() {
+  "${as_postgres[@]}" initdb -D "$work/postgres-$1" -U postgres -A scram-sha-256 --pwfile=<(echo "$PGPASSWORD") -E UTF8 --locale=C >/dev/null
+}
+
+# run_postgres NAME PORT [SETTING...]
+run_postgres() {
+  printf '%s\n' "port = $2" "listen_addresses = '127.0.0.1'" "unix_socket_directories = '$work'" "max_connections = 200" "${@:3}" \
+    >>"$work/postgres-$1/postgresql.conf"
+  "${slowly[@]}" "${as_postgres[@]}" pg_ctl -s -D "$work/postgres-$1" -l "$work/$1.log" start || fail "$(tail "$work/$1.log")"
+}
+
+# start_single PORT: one PostgreSQL with its default settings. Needs start_cluster first.
+start_single() {
+  init_postgres single
+  run_postgres single "$1"
+}
+
+has_two_standbys() { [ "$(sql "$(plain_address "$1")" -c "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum'")" = 2 ]; }
+
+# start_primary_with_standbys PORT: a commit returns when one of two standbys has applied it. They use the next two ports. Needs start_cluster first.
+start_primary_with_standbys() {
+  local n
+  init_postgres primary
+  for n in 1 2; do
+    cp -a "$work/postgres-primary" "$work/postgres-standby$n"
+    touch "$work/postgres-standby$n/standby.signal"
+  done
+  # Without wal_keep_size a standby that falls behind during a large load would be lost, and the primary would have less to do.
+  run_postgres primary "$1" "synchronous_standby_names = 'ANY 1 (standby1, standby2)'" "synchronous_commit = remote_apply" "wal_keep_size = 1GB"
+  for n in 1 2; do
+    run_postgres "standby$n" $(($1 + n)) "primary_conninfo = 'host=127.0.0.1 port=$1 user=postgres application_name=standby$n'"
+  done
+  await 60 "the standbys did not connect" has_two_standbys "$1"
+}
+
+# A benchmark redefines this to end its own processes.
+end_processes() { :; }
+
+clean_up() {
+  local status=$? folder
+  end_processes || true
+  cluster stop >/dev/null 2>&1 || true
+  for folder in "$work"/postgres-*; do
+    [ ! -f "$folder/postmaster.pid" ] || "${as_postgres[@]}" pg_ctl -s -D "$folder" -m immediate stop || true
+  done
+  if [ $status = 0 ]; then
+    rm -rf "$work"
+  else
+    find "$work" -type f ! -name '*.log' -delete
+    echo "$(basename "$0"): the logs are in $work" >&2
+  fi
+}
+trap clean_up EXIT

@@ -1,0 +1,67 @@
+package io.omnisql.node.api.admin;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The token that callers of the admin API must send. The file is read for each request, so a new token takes effect at once.
+ *
+ * @param file contains only the token, or the whole header {@code Authorization: Bearer TOKEN}, which {@code curl -H @FILE} accepts
+ */
+record AdminToken(Path file) {
+    private static final String HEADER = "Authorization: ";
+    private static final String SCHEME = "Bearer ";
+    private static final int FILE_BYTES_MAX = 4096;
+    private static final int TOKEN_BYTES = 32;
+    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+    /** Uses the token in this file. If the file does not exist, creates it with a new token; only its owner can read it. */
+    static AdminToken generated(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            byte[] token = new byte[TOKEN_BYTES];
+            new SecureRandom().nextBytes(token);
+            Path folder = Files.createDirectories(file.toAbsolutePath().getParent());
+            Path fresh = Files.createTempFile(folder, "admin-", ".new", OWNER_ONLY);
+            Files.writeString(fresh, HEADER + SCHEME + HexFormat.of().formatHex(token) + "\n");
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+        }
+        return new AdminToken(file);
+    }
+
+    /** Returns why a caller with this Authorization header is refused; null when the token is correct. Blocks on the disk. */
+    @Nullable
+    String refusal(@Nullable String authorization) {
+        if (authorization == null || !authorization.startsWith(SCHEME)) {
+            return "a bearer token is needed";
+        }
+        byte[] shown = authorization.substring(SCHEME.length()).strip().getBytes(StandardCharsets.UTF_8);
+        try {
+            byte[] token = token();
+            boolean isRight = token.length > 0 && MessageDigest.isEqual(token, shown);
+            return isRight ? null : "the token is wrong";
+        } catch (IOException e) {
+            return "the token cannot be read on this node";
+        }
+    }
+
+    private byte[] token() throws IOException {
+        if (Files.size(file) > FILE_BYTES_MAX) {
+            throw new IOException(file + " is too long for a token");
+        }
+        String text = Files.readString(file).strip();
+        String header = HEADER + SCHEME;
+        return (text.startsWith(header) ? text.substring(header.length()) : text).getBytes(StandardCharsets.UTF_8);
+    }
+}

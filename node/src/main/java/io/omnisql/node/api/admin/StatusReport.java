@@ -1,0 +1,134 @@
+package io.omnisql.node.api.admin;
+
+import io.omnisql.node.api.admin.NodeStatus.BallotStatus;
+import io.omnisql.node.api.admin.NodeStatus.ConfigurationStatus;
+import io.omnisql.node.api.admin.NodeStatus.DigestStatus;
+import io.omnisql.node.api.admin.NodeStatus.LogStatus;
+import io.omnisql.node.api.admin.NodeStatus.PeerStatus;
+import io.omnisql.node.api.admin.NodeStatus.PostgresStatus;
+import io.omnisql.node.api.admin.NodeStatus.ReplicationStatus;
+import io.omnisql.node.api.admin.NodeStatus.SnapshotStatus;
+import io.omnisql.node.api.admin.NodeStatus.VersionStatus;
+import io.omnisql.node.api.admin.NodeStatus.WaitingStatus;
+import io.omnisql.node.replication.ReplicationState;
+import io.omnisql.omnipaxos.Configuration;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.omnipaxos.Status;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the status report of a node. */
+final class StatusReport {
+    private StatusReport() {}
+
+    static NodeStatus of(NodeFacts facts, String version, long uptimeSeconds) {
+        Status status = facts.loop().status();
+        // Read after the status, so the applied index may briefly exceed the reported decided index.
+        long appliedIndex = facts.replication().appliedIndex();
+        return new NodeStatus(
+                facts.node().value(),
+                facts.clusterId(),
+                facts.location(),
+                role(facts, status),
+                status == null || status.leader() == null
+                        ? null
+                        : status.leader().value(),
+                status == null ? "none" : text(status.phase()),
+                status == null ? 0 : status.acceptedIndex(),
+                status == null ? 0 : status.decidedIndex(),
+                appliedIndex,
+                status == null ? 0 : status.roundStartIndex(),
+                status != null && status.happy(),
+                status == null ? null : ballot(status),
+                status == null ? null : configuration(status.configuration()),
+                status == null ? List.of() : peers(status),
+                new DigestStatus(null, null, appliedIndex),
+                List.of(),
+                postgres(facts),
+                new LogStatus(
+                        status == null ? 0 : status.compactedIndex(),
+                        facts.outside().logRetained().bytes(),
+                        facts.outside().logDiskUse().bytes()),
+                snapshot(facts.outside().snapshots()),
+                waiting(facts),
+                new VersionStatus(
+                        version, Runtime.version().toString(), facts.outside().postgresVersion()),
+                uptimeSeconds,
+                replication(facts.state()));
+    }
+
+    /** The name of a state in status, readiness and metrics. */
+    static String text(Enum<?> state) {
+        return state.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String role(NodeFacts facts, @Nullable Status status) {
+        if (status == null) {
+            return "starting";
+        }
+        if (status.role() == Status.Role.LEARNER) {
+            return facts.replication().isReadReplica() ? "reader" : "learner";
+        }
+        return status.isLeading() ? "leader" : "follower";
+    }
+
+    private static BallotStatus ballot(Status status) {
+        var ballot = status.promise();
+        return new BallotStatus(ballot.configurationId(), ballot.number(), ballot.priority(), ballot.node());
+    }
+
+    private static ConfigurationStatus configuration(Configuration configuration) {
+        return new ConfigurationStatus(
+                configuration.id(),
+                configuration.replicas().stream().map(NodeId::value).toList(),
+                configuration.quorum().prepare(),
+                configuration.quorum().accept());
+    }
+
+    private static List<PeerStatus> peers(Status status) {
+        return status.peers().stream()
+                .map(peer -> peer.acceptedIndex() < 0
+                        ? new PeerStatus(peer.node().value(), peer.connected(), null, null)
+                        : new PeerStatus(
+                                peer.node().value(),
+                                peer.connected(),
+                                peer.acceptedIndex(),
+                                Math.max(0, status.acceptedIndex() - peer.acceptedIndex())))
+                .toList();
+    }
+
+    private static ReplicationStatus replication(ReplicationState state) {
+        return new ReplicationStatus(
+                text(state.activity()),
+                state.canLead(),
+                state.problem().orElse(null),
+                state.timeline(),
+                state.decidedPosition(),
+                state.appliedPosition());
+    }
+
+    private static SnapshotStatus snapshot(NodeFacts.SnapshotProgress progress) {
+        return new SnapshotStatus(
+                progress.isTaking(), progress.servedBytes(), progress.isFetching(), progress.fetchedBytes());
+    }
+
+    private static PostgresStatus postgres(NodeFacts facts) {
+        return new PostgresStatus(
+                facts.isPostgresReady(),
+                text(facts.applierState()),
+                facts.state().durableAppliedIndex(),
+                null,
+                0,
+                facts.sqlServer().isOpen(),
+                facts.sqlServer().sessions());
+    }
+
+    private static WaitingStatus waiting(NodeFacts facts) {
+        return new WaitingStatus(
+                facts.state().writesWaiting(),
+                facts.state().readsWaiting(),
+                facts.loop().queuedInputs(),
+                facts.loop().refusedInputs());
+    }
+}

@@ -1,0 +1,23 @@
+package io.omnisql.node.api.client;
+
+import io.omnisql.node.postgres.protocol.ErrorFields;
+import java.util.List;
+
+/** How a transaction ended. */
+public sealed interface Answer {
+    /** It has committed. There is one result for each statement. */
+    record Committed(List<Result> results) implements Answer {}
+
+    /**
+     * It had no effect.
+     *
+     * @param completed number of statements that had succeeded before the error
+     */
+    record Failed(ErrorFields error, int completed) implements Answer {}
+
+    /** Its results did not fit into their memory and were discarded. The client cancelled it, which may have been too late. */
+    record TooLarge(boolean isCommitted) implements Answer {}
+
+    /** It may have committed, or may still do so. */
+    record Unknown(String reason) implements Answer {}
+}

@@ -1,0 +1,212 @@
+package io.omnisql.node.api.client;
+
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.protocol.ErrorFields;
+import io.omnisql.node.postgres.protocol.FrameSplitter;
+import io.omnisql.node.postgres.protocol.FrontendEncoder;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.Piece;
+import io.omnisql.node.postgres.protocol.ProtocolViolation;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.session.LocalSessions;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One session of the node's SQL front end, which routes its requests like those of any other client. Methods block, so callers use virtual
+ * threads, one at a time; any thread may close the client. Deadlines are values of {@link System#nanoTime}.
+ */
+public final class LocalClient implements AutoCloseable {
+    /** Time after a deadline in which the session may report its own timeout, whose error is more precise than that of a cancel. */
+    private static final Duration CANCEL_DELAY = Duration.ofMillis(250);
+    /** Time after a cancel in which the session must report the outcome. */
+    private static final Duration GRACE = Duration.ofSeconds(5);
+
+    /** Limit for a message that is not a row, and for the results of the node's own statements. */
+    private static final int BYTES_MAX = 16 << 20;
+
+    private final LocalSessions.Session session;
+    private final Inbox inbox;
+    /** A cancel may arrive late and hit the next request. */
+    private volatile boolean wasCancelled;
+
+    private LocalClient(LocalSessions.Session session, Inbox inbox) {
+        this.session = session;
+        this.inbox = inbox;
+    }
+
+    /**
+     * Opens a session for a role that the caller has authenticated. Texts are UTF-8 and string literals follow the SQL standard, whatever
+     * the role's settings are.
+     *
+     * @param startup see {@link LocalSessions#open}
+     * @throws PostgresError if the session is refused; 57P03 if it does not open in time
+     */
+    public static LocalClient open(LocalSessions sessions, Map<String, String> startup, long deadlineNanos)
+            throws PostgresError {
+        Map<String, String> parameters = new HashMap<>(startup);
+        parameters.put("client_encoding", "UTF8");
+        parameters.put("standard_conforming_strings", "on");
+        var inbox = new Inbox();
+        var opening = sessions.open(parameters, inbox).toCompletableFuture();
+        try {
+            return new LocalClient(await(opening, deadlineNanos + CANCEL_DELAY.toNanos()), inbox);
+        } catch (TimeoutException late) {
+            var _ = opening.thenAccept(LocalSessions.Session::close);
+            throw new PostgresError(SqlState.CANNOT_CONNECT_NOW, "no session could be opened in time");
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof PostgresError refusal
+                    ? refusal
+                    : new PostgresError(
+                            SqlState.CANNOT_CONNECT_NOW, "no session could be opened: " + failed.getCause());
+        }
+    }
+
+    /** Executes statements whose results are small; see {@link #execute(List, long, IntPredicate)}. */
+    public Answer execute(List<Statement> statements, long deadlineNanos) {
+        return execute(statements, deadlineNanos, ownMemory());
+    }
+
+    /**
+     * Executes statements as one pipeline with one Sync, and cancels them at the deadline. Returns a few seconds later at most.
+     *
+     * @param memory reserves this many bytes for the results, or returns false; called on an event loop
+     */
+    public Answer execute(List<Statement> statements, long deadlineNanos, IntPredicate memory) {
+        Buffer messages = Buffer.buffer();
+        for (Statement statement : statements) {
+            append(messages, new FrontendMessage.Parse("", statement.sql(), List.of()));
+            append(messages, new FrontendMessage.Bind("", "", List.of(), values(statement), List.of()));
+            append(messages, new FrontendMessage.Describe(FrontendMessage.Target.PORTAL, ""));
+            append(messages, new FrontendMessage.Execute("", 0));
+        }
+        append(messages, new FrontendMessage.Sync());
+        return awaitAnswer(send(messages, memory), deadlineNanos);
+    }
+
+    /** Executes a text by the simple protocol, and cancels it at the deadline. */
+    public Answer query(String sql, long deadlineNanos) {
+        return awaitAnswer(start(sql), deadlineNanos);
+    }
+
+    /** Sends a text by the simple protocol without waiting. The future never fails; no other request may be sent until it completes. */
+    public CompletableFuture<Answer> start(String sql) {
+        return send(Buffer.buffer(FrontendEncoder.encode(new FrontendMessage.Query(sql))), ownMemory());
+    }
+
+    /** Whether the session is open and no cancel request can disturb it. */
+    public boolean isReusable() {
+        return !wasCancelled && !inbox.isClosed;
+    }
+
+    @Override
+    public void close() {
+        inbox.isClosed = true;
+        session.close();
+    }
+
+    private CompletableFuture<Answer> send(Buffer messages, IntPredicate memory) {
+        var reader = new AnswerReader(memory, this::cancel);
+        inbox.reader = reader;
+        if (inbox.isClosed) { // Checked after the reader is set, so that a concurrent end of the session is not missed.
+            return CompletableFuture.completedFuture(new Answer.Failed(
+                    ErrorFields.error(SqlState.CANNOT_CONNECT_NOW, "the session ended before the request was sent"),
+                    0));
+        }
+        session.send(messages);
+        return reader.answer();
+    }
+
+    private Answer awaitAnswer(Future<Answer> answer, long deadlineNanos) {
+        try {
+            try {
+                return await(answer, deadlineNanos + CANCEL_DELAY.toNanos());
+            } catch (TimeoutException late) {
+                cancel();
+                return await(answer, System.nanoTime() + GRACE.toNanos());
+            }
+        } catch (TimeoutException | ExecutionException e) {
+            close();
+            return new Answer.Unknown("the request did not end in time");
+        }
+    }
+
+    private void cancel() {
+        wasCancelled = true;
+        session.cancel();
+    }
+
+    /** An interrupt ends the wait like the deadline. */
+    private static <T> T await(Future<T> future, long deadlineNanos) throws ExecutionException, TimeoutException {
+        try {
+            return future.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new TimeoutException("interrupted");
+        }
+    }
+
+    private static IntPredicate ownMemory() {
+        var used = new AtomicInteger();
+        return bytes -> used.addAndGet(bytes) <= BYTES_MAX;
+    }
+
+    private static void append(Buffer messages, FrontendMessage message) {
+        messages.appendBytes(FrontendEncoder.encode(message));
+    }
+
+    private static List<byte @Nullable []> values(Statement statement) {
+        List<byte @Nullable []> values = new ArrayList<>(statement.parameters().size());
+        for (String value : statement.parameters()) {
+            values.add(value == null ? null : value.getBytes(StandardCharsets.UTF_8));
+        }
+        return values;
+    }
+
+    /** Passes the session's messages to the reader of the current request. */
+    private static final class Inbox implements LocalSessions.Receiver {
+        private final FrameSplitter splitter = FrameSplitter.ofBackend(BYTES_MAX, "D");
+        private volatile @Nullable AnswerReader reader;
+        private volatile boolean isClosed;
+
+        @Override
+        public void received(Buffer bytes) {
+            if (isClosed) {
+                return;
+            }
+            try {
+                splitter.push(bytes.getBytes());
+                for (Piece piece = splitter.next(); piece != null; piece = splitter.next()) {
+                    AnswerReader current = reader;
+                    if (current != null && !current.answer().isDone()) {
+                        current.take(piece);
+                    }
+                }
+            } catch (ProtocolViolation unreadable) {
+                closed(); // The owner closes the session when it has the answer.
+            }
+        }
+
+        @Override
+        public void closed() {
+            isClosed = true;
+            AnswerReader current = reader;
+            if (current != null) {
+                current.closed();
+            }
+        }
+    }
+}

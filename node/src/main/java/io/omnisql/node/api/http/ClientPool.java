@@ -1,0 +1,119 @@
+package io.omnisql.node.api.http;
+
+import io.omnisql.node.api.client.Answer;
+import io.omnisql.node.api.client.LocalClient;
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.session.LocalSessions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps sessions between requests, because PostgreSQL starts a process for each session. Thread-safe. */
+final class ClientPool implements AutoCloseable {
+    private static final int IDLE_MAX = 32;
+
+    /**
+     * How long after its start a session is reused. PostgreSQL reads a role's settings and its right to connect only at the start, and an
+     * idle session counts against the role's connection limit and blocks DROP DATABASE.
+     */
+    private static final Duration LIFETIME = Duration.ofSeconds(1);
+
+    /** A new session is faster than a reset that takes longer. */
+    private static final Duration RESET_MAX = Duration.ofMillis(100);
+
+    private final LocalSessions sessions;
+    /** The most recently used session is the last. Guarded by this. */
+    private final Deque<Idle> idle = new ArrayDeque<>();
+
+    private boolean isClosed;
+
+    /** Sessions are interchangeable if their keys are equal. The login distinguishes a role from a dropped one of the same name. */
+    record Key(Login login, Map<String, String> startup) {}
+
+    private record Idle(Lease lease, CompletableFuture<Answer> reset) {}
+
+    ClientPool(LocalSessions sessions) {
+        this.sessions = sessions;
+    }
+
+    /** Returns a session in its initial state. Blocks. */
+    Lease acquire(Key key, long deadlineNanos) throws PostgresError {
+        Idle known = take(key);
+        if (known != null) {
+            Answer reset = known.reset
+                    .completeOnTimeout(new Answer.Unknown("late"), RESET_MAX.toNanos(), TimeUnit.NANOSECONDS)
+                    .join();
+            if (reset instanceof Answer.Committed && known.lease.client.isReusable()) {
+                return known.lease;
+            }
+            known.lease.client.close();
+        }
+        var lease = new Lease(key, LocalClient.open(sessions, key.startup, deadlineNanos));
+        CompletableFuture.delayedExecutor(LIFETIME.toNanos(), TimeUnit.NANOSECONDS)
+                .execute(() -> expire(lease));
+        return lease;
+    }
+
+    /** Closes the idle sessions. The others close when their requests end. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        List.copyOf(idle).forEach(entry -> expire(entry.lease));
+    }
+
+    private synchronized @Nullable Idle take(Key key) {
+        for (var entries = idle.descendingIterator(); entries.hasNext(); ) {
+            Idle entry = entries.next();
+            if (entry.lease.key.equals(key)) {
+                entries.remove();
+                return entry;
+            }
+        }
+        return null;
+    }
+
+    private synchronized void release(Lease lease) {
+        if (isClosed || lease.isExpired || !lease.client.isReusable()) {
+            lease.client.close();
+            return;
+        }
+        idle.addLast(new Idle(lease, lease.client.start("DISCARD ALL")));
+        if (idle.size() > IDLE_MAX) {
+            expire(idle.getFirst().lease);
+        }
+    }
+
+    private synchronized void expire(Lease lease) {
+        lease.isExpired = true;
+        if (idle.removeIf(entry -> entry.lease.equals(lease))) {
+            lease.client.close();
+        }
+    }
+
+    /** A session that one request uses until it closes the lease. */
+    final class Lease implements AutoCloseable {
+        private final Key key;
+        private final LocalClient client;
+        /** Guarded by the pool. */
+        private boolean isExpired;
+
+        private Lease(Key key, LocalClient client) {
+            this.key = key;
+            this.client = client;
+        }
+
+        LocalClient client() {
+            return client;
+        }
+
+        @Override
+        public void close() {
+            release(this);
+        }
+    }
+}

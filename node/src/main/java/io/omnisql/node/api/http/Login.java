@@ -1,0 +1,13 @@
+package io.omnisql.node.api.http;
+
+/**
+ * A role whose client has sent the right password.
+ *
+ * @param verifier of that password, in PostgreSQL's notation
+ */
+record Login(String role, String verifier) {
+    @Override
+    public String toString() {
+        return "Login[role=" + role + "]"; // The verifier helps attackers.
+    }
+}

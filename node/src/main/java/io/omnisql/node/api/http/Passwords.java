@@ -1,0 +1,146 @@
+package io.omnisql.node.api.http;
+
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.postgres.scram.ScramVerifier;
+import io.omnisql.node.session.admission.ClientNetwork;
+import io.omnisql.node.session.admission.PasswordAttempts;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Checks passwords against the verifiers in this node's PostgreSQL. A correct password is remembered as a keyed hash, so that repeated
+ * requests skip the expensive check. The hash includes the verifier, so a changed password takes effect at once. Wrong passwords are never
+ * remembered, and their check takes the same time whether or not the role exists. After many wrong passwords, new ones are refused for a
+ * while; remembered ones still work.
+ */
+final class Passwords {
+    private static final int REMEMBERED_MAX = 1_024;
+    private static final int SECRET_BYTES = 32;
+    private static final int CHECKS_AT_ONCE = Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
+    private static final long TURN_SECONDS = 5;
+    private static final Duration LOOKUP_MAX = Duration.ofSeconds(10);
+
+    private final Function<String, CompletionStage<ScramVerifier>> verifiers;
+    private final PasswordAttempts attempts;
+    private final SecretKeySpec secret;
+    /** Bounds the processor time that unauthenticated clients can use. */
+    private final Semaphore steps = new Semaphore(CHECKS_AT_ONCE, true);
+
+    private final LinkedHashSet<ByteBuffer> remembered = new LinkedHashSet<>();
+
+    /** @param verifiers returns the current verifier of a role, or one that matches no password */
+    Passwords(
+            Function<String, CompletionStage<ScramVerifier>> verifiers,
+            PasswordAttempts attempts,
+            SecureRandom random) {
+        byte[] bytes = new byte[SECRET_BYTES];
+        random.nextBytes(bytes);
+        this.verifiers = verifiers;
+        this.attempts = attempts;
+        this.secret = new SecretKeySpec(bytes, "HmacSHA256");
+    }
+
+    /**
+     * Returns the login for these credentials; empty when they are wrong. Blocks: it queries PostgreSQL, and the check of a new password
+     * takes processor time.
+     */
+    Optional<Login> login(BasicCredentials credentials, ClientNetwork client) throws RequestRefused {
+        ScramVerifier verifier = verifier(credentials.role());
+        var login = new Login(credentials.role(), verifier.text());
+        ByteBuffer hash = hash(login.role(), login.verifier(), credentials.password());
+        if (isRemembered(hash)) {
+            return Optional.of(login);
+        }
+        if (!attempts.admit(client, credentials.role()).isZero()) {
+            throw new RequestRefused(SqlError.withHint(
+                    SqlState.TOO_MANY_CONNECTIONS,
+                    "too many wrong passwords for this role came from this address",
+                    "Try again in some seconds, with the right password."));
+        }
+        if (!matches(verifier, credentials.password()) || login.role().equals(Names.SUPERUSER)) {
+            attempts.failed(client, credentials.role());
+            return Optional.empty();
+        }
+        attempts.succeeded(client, credentials.role());
+        remember(hash);
+        return Optional.of(login);
+    }
+
+    private ScramVerifier verifier(String role) throws RequestRefused {
+        try {
+            return verifiers.apply(role).toCompletableFuture().get(LOOKUP_MAX.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new RequestRefused(SqlError.withHint(
+                    SqlState.CANNOT_CONNECT_NOW,
+                    "this node's PostgreSQL does not answer",
+                    "Try again, or another node."));
+        } catch (InterruptedException e) {
+            throw stopping();
+        }
+    }
+
+    private static RequestRefused stopping() {
+        Thread.currentThread().interrupt();
+        return new RequestRefused(SqlError.of(SqlState.ADMIN_SHUTDOWN, "the node is stopping"));
+    }
+
+    private boolean matches(ScramVerifier verifier, String password) throws RequestRefused {
+        try {
+            if (!steps.tryAcquire(TURN_SECONDS, TimeUnit.SECONDS)) {
+                throw new RequestRefused(
+                        SqlError.of(SqlState.TOO_MANY_CONNECTIONS, "too many passwords are being checked at once"));
+            }
+        } catch (InterruptedException e) {
+            throw stopping();
+        }
+        try {
+            return verifier.matches(password);
+        } finally {
+            steps.release();
+        }
+    }
+
+    private boolean isRemembered(ByteBuffer hash) {
+        synchronized (remembered) {
+            return remembered.contains(hash);
+        }
+    }
+
+    private void remember(ByteBuffer hash) {
+        synchronized (remembered) {
+            if (remembered.add(hash) && remembered.size() > REMEMBERED_MAX) {
+                remembered.removeFirst();
+            }
+        }
+    }
+
+    private ByteBuffer hash(String... parts) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(secret);
+            for (String part : parts) {
+                byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
+                mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, bytes.length));
+                mac.update(bytes);
+            }
+            return ByteBuffer.wrap(mac.doFinal());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("Every Java platform has HmacSHA256", e);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.omnisql.node.api.http;
+
+import io.omnisql.node.api.client.Answer;
+import io.omnisql.node.api.client.LocalClient;
+import io.omnisql.node.api.client.Result;
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.protocol.ErrorFields;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.replication.reads.ReadLevel;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes checked requests in sessions of the SQL front end, which routes them, survives failovers and keeps idempotency keys. Blocks, so
+ * callers use virtual threads.
+ */
+final class SqlService {
+    private final ClientPool pool;
+    private final ResultMemory memory;
+    private final ReadLevel defaultLevel;
+    private final Duration defaultTimeout;
+
+    SqlService(ClientPool pool, ResultMemory memory, ReadLevel defaultLevel, Duration defaultTimeout) {
+        this.pool = pool;
+        this.memory = memory;
+        this.defaultLevel = defaultLevel;
+        this.defaultTimeout = defaultTimeout;
+    }
+
+    /** Executes all statements of the request as one transaction. */
+    ResponseBody execute(Login login, SqlCall call) throws RequestRefused {
+        long deadline = System.nanoTime() + call.timeout().toNanos();
+        StatementPlan plan = StatementPlan.of(call.statements());
+        ReadLevel level = Optional.ofNullable(call.level()).or(plan::asked).orElse(defaultLevel);
+        try (var lease = pool.acquire(new ClientPool.Key(login, startup(login, call, level)), deadline);
+                var claim = memory.claim()) {
+            LocalClient client = lease.client();
+            prepare(client, call, deadline);
+            return switch (client.execute(plan.pipeline(), deadline, claim::reserve)) {
+                case Answer.Committed(List<Result> results) ->
+                    new SqlResponse(
+                            Outcome.DONE,
+                            plan.requested(results).stream()
+                                    .map(ResultTable::of)
+                                    .toList(),
+                            appliedIndex(client, deadline));
+                case Answer.Failed(ErrorFields error, int completed) ->
+                    ErrorResponse.of(error, plan.failedIndex(completed));
+                case Answer.TooLarge(boolean isCommitted) ->
+                    ErrorResponse.of(isCommitted ? Outcome.DONE : Outcome.NOT_DONE, claim.error(isCommitted));
+                case Answer.Unknown(String reason) -> unknown(reason);
+            };
+        } catch (PostgresError refused) {
+            boolean mayNotLogIn = refused.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE)
+                    || refused.sqlState().equals(SqlState.INVALID_AUTHORIZATION_SPECIFICATION);
+            throw new RequestRefused(
+                    SqlError.of(mayNotLogIn ? SqlState.INVALID_PASSWORD : refused.sqlState(), refused.serverMessage()));
+        }
+    }
+
+    /** What many requests have in common is given at the start of a session, so that most requests need no SET. */
+    private Map<String, String> startup(Login login, SqlCall call, ReadLevel level) {
+        Map<String, String> startup = new HashMap<>(call.settings());
+        startup.put("user", login.role());
+        startup.put("database", call.database());
+        startup.put("application_name", "omnisql-http");
+        startup.put("omnisql.read_level", level.text());
+        startup.put("omnisql.timeout", defaultTimeout.toMillis() + "ms");
+        return startup;
+    }
+
+    private void prepare(LocalClient client, SqlCall call, long deadline) throws RequestRefused {
+        if (!call.timeout().equals(defaultTimeout)) {
+            set(client, "timeout", call.timeout().toMillis() + "ms", deadline);
+        }
+        if (call.notBefore() > 0) {
+            set(client, "not_before", Long.toString(call.notBefore()), deadline);
+        }
+        if (!call.maxStaleness().isZero()) {
+            set(client, "max_staleness", call.maxStaleness().toMillis() + "ms", deadline);
+        }
+        String key = call.idempotencyKey();
+        if (key != null) {
+            set(client, "idempotency_key", key, deadline);
+        }
+    }
+
+    private static void set(LocalClient client, String name, String value, long deadline) throws RequestRefused {
+        Answer answer = client.query("SET omnisql." + name + " = '" + value.replace("'", "''") + "'", deadline);
+        if (answer instanceof Answer.Failed failed) {
+            ErrorFields error = failed.error();
+            throw new RequestRefused(new SqlError(error.sqlState(), error.message(), error.detail(), error.hint()));
+        }
+        if (!(answer instanceof Answer.Committed)) {
+            throw new RequestRefused(SqlError.withHint(
+                    SqlState.CANNOT_CONNECT_NOW,
+                    "the session ended before the request began",
+                    "Try again, or another node."));
+        }
+    }
+
+    /** Null if the session has ended in the meantime, which does not change the outcome of the request. */
+    private static @Nullable Long appliedIndex(LocalClient client, long deadline) {
+        return client.query("SHOW omnisql.applied_index", deadline) instanceof Answer.Committed(List<Result> results)
+                ? Long.valueOf(results.getFirst().rows().iterator().next().getFirst())
+                : null;
+    }
+
+    private static ErrorResponse unknown(String reason) {
+        return ErrorResponse.of(
+                Outcome.UNKNOWN,
+                new SqlError(
+                        SqlState.STATEMENT_COMPLETION_UNKNOWN,
+                        "the outcome of the request is unknown",
+                        reason,
+                        "It may have taken effect, or still do so. With an Idempotency-Key it can be repeated safely."));
+    }
+}

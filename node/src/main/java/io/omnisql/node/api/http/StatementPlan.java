@@ -1,0 +1,142 @@
+package io.omnisql.node.api.http;
+
+import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.api.http.StatementSplitter.Part;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.replication.reads.ReadLevel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The pipeline that executes the statements of a request as exactly one transaction.
+ *
+ * @param pipeline the request's statements one by one, and those that the node adds before and after them
+ * @param offset position of the request's first statement in the pipeline
+ * @param count number of the request's statements
+ * @param asked the strictest read level that a statement's leading comment requests
+ */
+record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<ReadLevel> asked) {
+    private static final String HINT_MARK = "omnisql:";
+    private static final Pattern LEVEL_HINT = Pattern.compile("(?i)\\bread_level=([^,\\s*]*)");
+
+    /** Outside a transaction block, PostgreSQL refuses LOCK, and lets CALL and DO commit a part of the request. */
+    private static final Set<String> NEED_A_BLOCK = Set.of("lock", "call", "do");
+
+    /** Some of these, such as CREATE DATABASE, commit at once if they begin a pipeline. PostgreSQL refuses those in any other place. */
+    private static final Set<String> MAY_COMMIT = Set.of("create", "alter", "drop");
+
+    /** Splits texts with several statements, and refuses statements that need a session. */
+    static StatementPlan of(List<Statement> given) throws RequestRefused {
+        List<Statement> statements = new ArrayList<>();
+        List<String> verbs = new ArrayList<>();
+        Optional<ReadLevel> asked = Optional.empty();
+        for (Statement statement : given) {
+            for (Part part : split(statement, RequestReader.STATEMENTS_MAX - statements.size())) {
+                check(part);
+                asked = strictest(asked, part);
+                statements.add(new Statement(withoutHints(part), statement.parameters()));
+                verbs.add(part.token(0));
+            }
+        }
+        int offset = 1;
+        if (verbs.stream().anyMatch(NEED_A_BLOCK::contains)) {
+            statements.addFirst(Statement.of("BEGIN"));
+            statements.addLast(Statement.of("COMMIT"));
+        } else if (verbs.size() > 1 && MAY_COMMIT.contains(verbs.getFirst())) {
+            statements.addFirst(Statement.of("SELECT"));
+        } else {
+            offset = 0;
+        }
+        return new StatementPlan(statements, offset, verbs.size(), asked);
+    }
+
+    /** Of the pipeline's results, those of the request's statements. */
+    <T> List<T> requested(List<T> results) {
+        return results.subList(offset, offset + count);
+    }
+
+    /** The statement that failed after this many of the pipeline had succeeded. A failure of the commit counts for the last one. */
+    int failedIndex(int completed) {
+        return Math.clamp((long) completed - offset, 0, count - 1);
+    }
+
+    private static List<Part> split(Statement statement, int countMax) throws RequestRefused {
+        List<Part> parts = StatementSplitter.split(statement.sql(), countMax + 1);
+        if (parts.isEmpty()) {
+            throw new RequestRefused(SqlError.of(SqlState.SYNTAX_ERROR, "a statement is empty"));
+        }
+        if (parts.size() > countMax) {
+            throw RequestRefused.malformed("a request has at most " + RequestReader.STATEMENTS_MAX + " statements");
+        }
+        if (parts.size() > 1 && !statement.parameters().isEmpty()) {
+            throw new RequestRefused(SqlError.withHint(
+                    SqlState.SYNTAX_ERROR,
+                    "a text with parameters must be one statement",
+                    "Give several statements as statements: [{\"sql\": ..., \"parameters\": [...]}, ...]."));
+        }
+        return parts;
+    }
+
+    private static Optional<ReadLevel> strictest(Optional<ReadLevel> asked, Part part) throws RequestRefused {
+        int mark = part.text().indexOf(HINT_MARK);
+        Matcher hint = LEVEL_HINT.matcher(part.text());
+        if (mark < 0 || mark > part.start() || !hint.region(mark, part.start()).find()) {
+            return asked;
+        }
+        String name = hint.group(1);
+        ReadLevel level = ReadLevel.parse(name)
+                .orElseThrow(() -> RequestRefused.malformed("there is no read level \"" + name + "\""));
+        return Optional.of(asked.filter(other -> other.compareTo(level) > 0).orElse(level));
+    }
+
+    /** A request has one read level, so the session must not follow the comments too. The positions in errors stay the same. */
+    private static String withoutHints(Part part) {
+        String comments = part.text().substring(0, part.start());
+        return comments.contains(HINT_MARK)
+                ? comments.replace(HINT_MARK, "omnisql ") + part.text().substring(part.start())
+                : part.text();
+    }
+
+    /** PostgreSQL accepts only one statement in each message of a pipeline, so the first word decides what kind it is. */
+    private static void check(Part part) throws RequestRefused {
+        if (Set.of("set", "reset", "show").contains(part.token(0))
+                && part.head().contains("omnisql")) {
+            throw unsupported(
+                    "settings of OmniSQL are not given by statements over HTTP",
+                    "Use read_level, max_staleness, not_before, timeout and idempotency_key of the request.");
+        }
+        switch (part.token(0)) {
+            case "begin", "start", "commit", "end", "rollback", "abort", "savepoint", "release" ->
+                throw unsupported(
+                        "a request cannot begin or end a transaction",
+                        "All statements of one request are one transaction already.");
+            case "set",
+                    "reset",
+                    "discard",
+                    "prepare",
+                    "deallocate",
+                    "declare",
+                    "fetch",
+                    "move",
+                    "close",
+                    "listen",
+                    "unlisten" ->
+                throw unsupported(
+                        "there is no session over HTTP that this statement could change",
+                        "Give settings in the request's \"settings\", or use the SQL port.");
+            case "vacuum", "analyze", "analyse", "checkpoint", "reindex", "cluster" ->
+                throw unsupported("maintenance commands are not supported over HTTP", "Use the SQL port.");
+            case "copy" -> throw unsupported("COPY is not possible over HTTP", "Use SELECT, or the SQL port.");
+            default -> {}
+        }
+    }
+
+    private static RequestRefused unsupported(String message, String hint) {
+        return new RequestRefused(SqlError.withHint(SqlState.FEATURE_NOT_SUPPORTED, message, hint));
+    }
+}

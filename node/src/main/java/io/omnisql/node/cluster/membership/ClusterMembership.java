@@ -1,0 +1,124 @@
+package io.omnisql.node.cluster.membership;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.omnisql.omnipaxos.Configuration;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.omnipaxos.Quorum;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A configuration with its members' addresses, incarnations and priorities. The log stores these in the configuration's metadata, one
+ * line per member in ascending order of ids.
+ *
+ * @param id of the configuration
+ * @param nextMemberId the lowest id that was never used; all higher ones are unused too
+ * @param members in ascending order of ids
+ */
+public record ClusterMembership(long id, long nextMemberId, List<Member> members, int prepareQuorum, int acceptQuorum) {
+    private static final String FORMAT = "1";
+    private static final int LINE_PARTS = 3;
+
+    public ClusterMembership {
+        members = members.stream()
+                .sorted(Comparator.comparingLong(Member::memberId))
+                .toList();
+    }
+
+    /**
+     * Reads the members from a configuration of the log.
+     *
+     * @param unnamed provides the members of an old configuration without metadata
+     */
+    public static ClusterMembership of(Configuration configuration, Unnamed unnamed) {
+        List<NodeId> replicas = configuration.replicas();
+        String metadata = configuration.metadata();
+        List<Member> members = new ArrayList<>();
+        long nextMemberId = replicas.getLast().value() + 1;
+        if (metadata.isEmpty()) {
+            replicas.forEach(replica -> members.add(unnamed.member(replica)));
+        } else {
+            String[] lines = metadata.split("\n", -1);
+            String[] head = lines[0].split(" ", -1);
+            if (!head[0].equals(FORMAT) || head.length != 2 || lines.length != replicas.size() + 1) {
+                throw new IllegalArgumentException("The metadata of configuration " + configuration.id()
+                        + " are of a format that this program does not know");
+            }
+            nextMemberId = Long.parseLong(head[1]);
+            for (int i = 0; i < replicas.size(); i++) {
+                members.add(member(replicas.get(i), lines[i + 1]));
+            }
+        }
+        Quorum quorum = configuration.quorum();
+        return new ClusterMembership(configuration.id(), nextMemberId, members, quorum.prepare(), quorum.accept());
+    }
+
+    private static Member member(NodeId replica, String line) {
+        String[] parts = line.split(" ", LINE_PARTS);
+        return new Member(replica.value(), UUID.fromString(parts[0]), parts[2], Integer.parseInt(parts[1]));
+    }
+
+    /** Provides members that an old configuration stores without address and incarnation. */
+    @FunctionalInterface
+    public interface Unnamed {
+        /** The member with this id. */
+        Member member(NodeId node);
+    }
+
+    /**
+     * Converts to the form that the log stores.
+     *
+     * @throws IllegalArgumentException if an id or address occurs twice, the quorums do not overlap, or the metadata are too large
+     */
+    public Configuration configuration() {
+        var lines = new StringBuilder(FORMAT).append(' ').append(nextMemberId);
+        var ids = new TreeSet<NodeId>();
+        var addresses = new TreeSet<String>();
+        for (Member member : members) {
+            lines.append('\n').append(member.incarnation()).append(' ').append(member.priority());
+            lines.append(' ').append(member.address());
+            if (!ids.add(new NodeId(member.memberId())) || !addresses.add(member.address())) {
+                throw new IllegalArgumentException(
+                        "members: id " + member.memberId() + " or address " + member.address() + " is there twice");
+            }
+        }
+        return new Configuration(id, List.copyOf(ids), new Quorum(prepareQuorum, acceptQuorum), lines.toString());
+    }
+
+    /** The member with this id; empty if there is none. */
+    public Optional<Member> member(long memberId) {
+        return members.stream().filter(each -> each.memberId() == memberId).findFirst();
+    }
+
+    /** Whether the data folder with this incarnation is the member with this id. */
+    public boolean names(long memberId, UUID incarnation) {
+        return member(memberId)
+                .filter(member -> member.incarnation().equals(incarnation))
+                .isPresent();
+    }
+
+    /** Missing quorums become majorities. */
+    static ClusterMembership of(
+            long id, long nextMemberId, List<Member> members, @Nullable Integer prepare, @Nullable Integer accept) {
+        Quorum majority = Quorum.majority(members.size());
+        return new ClusterMembership(
+                id,
+                nextMemberId,
+                members,
+                prepare == null ? majority.prepare() : prepare,
+                accept == null ? majority.accept() : accept);
+    }
+
+    /** Whether members and quorums are equal; ignores the configuration ids. */
+    @JsonIgnore
+    boolean hasContentsOf(ClusterMembership other) {
+        return members.equals(other.members)
+                && prepareQuorum == other.prepareQuorum
+                && acceptQuorum == other.acceptQuorum;
+    }
+}

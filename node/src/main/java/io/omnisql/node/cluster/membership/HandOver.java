@@ -1,0 +1,127 @@
+package io.omnisql.node.cluster.membership;
+
+import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.log.replica.ReplicaLoop;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.omnipaxos.Status;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transfers the leadership to another member as planned. The leader stops its primary cleanly and asks that member to take over,
+ * so the cluster waits for no election timeout and the former leader needs no rewind.
+ */
+public final class HandOver {
+    private static final Logger LOG = Logger.getLogger(HandOver.class);
+    /** Maximum time of a transfer that an administrator requests. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Duration ATTEMPT = Duration.ofMillis(500);
+
+    private final ReplicaLoop loop;
+    private final StatusWatch watch;
+    private final PeerCalls peers;
+
+    private final Primaries primaries;
+
+    /** The part of replication that a transfer needs. */
+    public interface Primaries {
+        /** Starts the handover on the leader, to this member or the best one. Returns false if no such member can run the primary. */
+        boolean handOver(@Nullable NodeId to);
+
+        /** The node whose primary admits clients according to this node's log; null if there is none. */
+        @Nullable
+        NodeId admitting();
+    }
+
+    /** Uses {@code peers} to reach the leader if it is another node. */
+    public HandOver(ReplicaLoop loop, StatusWatch watch, PeerCalls peers, Primaries primaries) {
+        this.loop = loop;
+        this.watch = watch;
+        this.peers = peers;
+        this.primaries = primaries;
+    }
+
+    /** Returns when the given member admits clients, or any other member than before if {@code memberId} is null. */
+    public Reply order(@Nullable Long memberId, Duration timeout) throws InterruptedException {
+        NodeId to = memberId == null ? null : new NodeId(memberId);
+        Optional<Status> led = watch.await(status -> status.leader() != null, timeout);
+        if (led.isEmpty()) {
+            return Reply.unavailable("no_leader", "no leader is known here");
+        }
+        NodeId before = led.get().leader();
+        if (to != null && !led.get().configuration().replicas().contains(to)) {
+            return Reply.badRequest("memberId: " + to + " is no member");
+        }
+        LOG.infof("Leadership transfer requested: from=%s to=%s", before, to == null ? "any member" : to);
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (System.nanoTime() - deadline < 0) {
+            Status now = loop.status();
+            if (now != null && now.leader() != null && isReached(now, before, to)) {
+                return new Reply.Done(Map.of("leader", now.leader().value()));
+            }
+            if (now != null
+                    && now.leader() != null
+                    && (to == null ? now.leader().equals(before) : !now.leader().equals(to))) {
+                ask(now, now.leader(), to);
+            }
+            var _ = watch.await(status -> isReached(status, before, to), ATTEMPT);
+        }
+        return Reply.unavailable(
+                "not_handed_over",
+                "no member with a usable PostgreSQL took over the leadership within " + timeout.toSeconds() + " s");
+    }
+
+    private boolean isReached(Status status, @Nullable NodeId before, @Nullable NodeId to) {
+        NodeId leader = status.leader();
+        if (leader == null || status.phase() != Status.Phase.ACCEPT || !leader.equals(primaries.admitting())) {
+            return false;
+        }
+        return to == null ? !leader.equals(before) : leader.equals(to);
+    }
+
+    private void ask(Status status, NodeId leader, @Nullable NodeId to) {
+        if (leader.equals(status.node())) {
+            boolean _ = primaries.handOver(to);
+            return;
+        }
+        byte[] request = ByteBuffer.allocate(Long.BYTES)
+                .putLong(to == null ? 0 : to.value())
+                .array();
+        var _ = peers.call(leader, PeerCalls.Kind.HAND_OVER, request, ATTEMPT).whenComplete((answer, failure) -> {
+            if (failure != null) {
+                LOG.debugf(
+                        "The request to transfer the leadership did not reach the leader: cause=%s",
+                        failure.getMessage());
+            }
+        });
+    }
+
+    /** Transfers the leadership to another member if this node leads and another member can run the primary. Called before this node stops. */
+    public void transferLeadership(Duration timeout) throws InterruptedException {
+        Status status = loop.status();
+        boolean canLeave = status != null
+                && status.isLeading()
+                && status.configuration().replicas().size() > 1;
+        if (canLeave
+                && watch.await(now -> !now.isLeading() || primaries.handOver(null), ATTEMPT)
+                        .filter(Status::isLeading)
+                        .isPresent()
+                && order(null, timeout) instanceof Reply.Refused refused) {
+            LOG.warnf(
+                    "The leadership was not transferred, which is normal if the other nodes stop too: cause=%s",
+                    refused.message());
+        }
+    }
+
+    /** Answers a peer's request to transfer the leadership of this node. */
+    public byte[] answer(byte[] request) {
+        long to = ByteBuffer.wrap(request).getLong();
+        boolean _ = primaries.handOver(to == 0 ? null : new NodeId(to));
+        return new byte[0];
+    }
+}

@@ -1,0 +1,192 @@
+package io.omnisql.node.cluster.membership;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.node.log.replica.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jboss.logging.Logger;
+
+/**
+ * Stores the identity of this node in its data folder. A change is durable before any other component or node can see it. Thread-safe.
+ */
+public final class IdentityFile {
+    private static final Logger LOG = Logger.getLogger(IdentityFile.class);
+    private static final String NAME = "identity.json";
+    private static final String ARCHIVE = "retired-";
+    private static final List<String> STATE = List.of("log", "postgresql", "snapshots", "base.json", NAME);
+
+    private final Path folder;
+    private NodeIdentity identity;
+
+    private IdentityFile(Path folder, NodeIdentity identity) {
+        this.folder = folder;
+        this.identity = identity;
+    }
+
+    /**
+     * Reads the identity, or formats a new folder.
+     * @throws IllegalArgumentException if the folder is of another release; nothing in it was changed
+     * @throws IOException if the disk fails or the identity cannot be read; the node must not start with a wrong identity
+     */
+    public static IdentityFile open(Path folder) throws IOException {
+        checkFormat(folder);
+        Files.createDirectories(folder);
+        Path file = folder.resolve(NAME);
+        if (Files.exists(file)) {
+            var opened = new IdentityFile(folder, read(file));
+            if (opened.identity.logBegun() && !hasLog(folder)) {
+                LOG.errorf(
+                        "The log of member %s is missing, so the node has lost its promises: the folder is formatted"
+                                + " again, and the node waits to join as a new member",
+                        opened.identity.memberId());
+                opened.retire();
+            }
+            return opened;
+        }
+        NodeIdentity first = NodeIdentity.fresh();
+        var formatted = new IdentityFile(folder, first);
+        formatted.write(first);
+        LOG.infof("The data folder is formatted: incarnation=%s member=%s", first.incarnation(), first.memberId());
+        return formatted;
+    }
+
+    /** Throws {@link IllegalArgumentException} if the folder has data of another release. Changes nothing. */
+    public static void checkFormat(Path folder) throws IOException {
+        Path file = folder.resolve(NAME);
+        int format = Files.exists(file) ? format(file) : hasLog(folder) ? 1 : NodeIdentity.WAL_FORMAT;
+        if (format != NodeIdentity.WAL_FORMAT) {
+            String release = format > NodeIdentity.WAL_FORMAT
+                    ? "a newer release"
+                    : "an earlier release, whose log carries SQL text";
+            throw new IllegalArgumentException(
+                    "omnisql.node.data-folder: " + folder + " was written by " + release + " (format " + format
+                            + "; this release reads format " + NodeIdentity.WAL_FORMAT
+                            + "). Nothing in it was changed. Run it with that release;"
+                            + " pg_dump can copy its data into a new cluster");
+        }
+    }
+
+    /** Reads only this field, because another release may have others. */
+    private static int format(Path file) throws IOException {
+        try {
+            return Json.read(Files.readAllBytes(file), JsonNode.class)
+                    .required("walFormat")
+                    .asInt();
+        } catch (JsonProcessingException | IllegalArgumentException damaged) {
+            throw new IOException(file + " cannot be read: " + damaged.getMessage(), damaged);
+        }
+    }
+
+    private static boolean hasLog(Path folder) throws IOException {
+        Path log = folder.resolve("log");
+        if (!Files.isDirectory(log)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(log)) {
+            return files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"));
+        }
+    }
+
+    private static NodeIdentity read(Path file) throws IOException {
+        try {
+            return Json.read(Files.readAllBytes(file), NodeIdentity.class);
+        } catch (JsonProcessingException damaged) {
+            throw new IOException(file + " cannot be read: " + damaged.getOriginalMessage(), damaged);
+        }
+    }
+
+    /** The identity that is on the disk. */
+    public synchronized NodeIdentity get() {
+        return identity;
+    }
+
+    /** Records that this folder belongs to a cluster. */
+    synchronized void belong(UUID clusterUid, long memberId, NodeIdentity.Beginning how) throws IOException {
+        if (identity.belongs()) {
+            throw new IllegalStateException("It belongs to cluster " + identity.clusterUid() + " already");
+        }
+        change(before -> before.belonging(clusterUid, memberId, how));
+    }
+
+    /** Records that this folder joins a cluster. {@code newest} is the latest configuration that its members know. */
+    public synchronized void join(UUID clusterUid, long memberId, ClusterMembership newest) throws IOException {
+        belong(clusterUid, memberId, new NodeIdentity.Beginning(false, newest));
+        LOG.infof("This node joins: cluster=%s member=%d configuration=%d", clusterUid, memberId, newest.id());
+    }
+
+    /** Records that the log has its first file. If the log is missing at a later start, the node has lost its promises. */
+    public synchronized void logBegun() throws IOException {
+        if (!identity.logBegun()) {
+            change(NodeIdentity::withLogBegun);
+        }
+    }
+
+    /**
+     * Changes the cluster uid when the only remaining member becomes a cluster of its own, so that the former members cannot connect to
+     * it.
+     */
+    public synchronized void becomeOtherCluster(UUID clusterUid) throws IOException {
+        change(before -> before.inCluster(clusterUid));
+    }
+
+    /** Records that a later configuration is in force here. */
+    public synchronized void configured(long configurationId) throws IOException {
+        if (configurationId > identity.lastConfigurationId()) {
+            change(before -> before.inConfiguration(configurationId));
+        }
+    }
+
+    /**
+     * Moves the contents of the folder to an archive, deletes older archives and formats the folder again. No component may use the
+     * folder meanwhile.
+     */
+    public synchronized void retire() throws IOException {
+        Path archive = folder.resolve(ARCHIVE + identity.memberId() + "-" + System.currentTimeMillis());
+        Files.createDirectories(archive);
+        // Moves the identity last: after a crash the next start finds an identity without a log and retires the folder
+        // again.
+        for (String name : STATE) {
+            Path part = folder.resolve(name);
+            if (Files.exists(part)) {
+                Files.move(part, archive.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+        DurableFile.force(archive);
+        DurableFile.force(folder);
+        write(NodeIdentity.fresh());
+        deleteArchivesBut(archive);
+        LOG.infof("The data folder is retired: archive=%s incarnation=%s", archive, identity.incarnation());
+    }
+
+    private void deleteArchivesBut(Path kept) throws IOException {
+        try (Stream<Path> parts = Files.list(folder)) {
+            List<Path> older = parts.filter(
+                            part -> part.getFileName().toString().startsWith(ARCHIVE))
+                    .filter(part -> !part.equals(kept))
+                    .toList();
+            for (Path part : older) {
+                try (Stream<Path> tree = Files.walk(part)) {
+                    for (Path each : tree.toList().reversed()) {
+                        Files.delete(each);
+                    }
+                }
+            }
+        }
+    }
+
+    private void change(UnaryOperator<NodeIdentity> step) throws IOException {
+        write(step.apply(identity));
+    }
+
+    private void write(NodeIdentity next) throws IOException {
+        DurableFile.write(folder.resolve(NAME), Json.write(next));
+        identity = next;
+    }
+}

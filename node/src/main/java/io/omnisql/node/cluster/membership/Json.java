@@ -1,0 +1,31 @@
+package io.omnisql.node.cluster.membership;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+
+/** Converts records of this package to JSON and back. */
+public final class Json {
+    private static final ObjectMapper MAPPER = JsonMapper.builder().build();
+
+    private Json() {}
+
+    /** Returns the value as JSON in UTF-8. */
+    public static byte[] write(Object value) {
+        try {
+            return MAPPER.writeValueAsBytes(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("Every record of this package must be convertible to JSON", e);
+        }
+    }
+
+    /** Reads a record of {@code type} that {@link #write} has written. */
+    public static <T> T read(byte[] bytes, Class<T> type) throws IOException {
+        T value = MAPPER.readValue(bytes, type);
+        if (value == null) {
+            throw new IOException("null");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,54 @@
+package io.omnisql.node.cluster.membership;
+
+import java.util.Objects;
+import java.util.UUID;
+
+/**
+ * A member of a configuration, as the admin API and discovery messages show it.
+ *
+ * @param memberId never reused for another data folder
+ * @param incarnation of its data folder
+ * @param address host:port at which peers reach it
+ * @param priority the candidate with the larger priority wins an election
+ */
+public record Member(long memberId, UUID incarnation, String address, int priority) {
+    private static final int ADDRESS_CHARS_MAX = 260;
+    private static final int PORT_MAX = 65_535;
+
+    public Member {
+        if (memberId <= 0) {
+            throw new IllegalArgumentException("memberId: " + memberId + " is not positive");
+        }
+        Objects.requireNonNull(incarnation, "incarnation"); // It may come from JSON.
+        checkAddress(Objects.requireNonNull(address, "address"));
+    }
+
+    /** Throws {@link IllegalArgumentException} if the address is not host:port in ASCII. */
+    public static void checkAddress(String address) {
+        int colon = address.lastIndexOf(':');
+        boolean isPlain = address.length() <= ADDRESS_CHARS_MAX
+                && address.chars().allMatch(character -> character > ' ' && character < 127);
+        if (!isPlain || colon <= 0 || !isPort(address.substring(colon + 1))) {
+            throw new IllegalArgumentException("address: '" + address + "' is not host:port");
+        }
+    }
+
+    private static boolean isPort(String text) {
+        try {
+            int port = Integer.parseInt(text);
+            return port > 0 && port <= PORT_MAX;
+        } catch (NumberFormatException e) {
+            return false;
+        }
+    }
+
+    /** The host part of the address. */
+    public String host() {
+        return address.substring(0, address.lastIndexOf(':'));
+    }
+
+    /** The port part of the address. */
+    public int port() {
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+}

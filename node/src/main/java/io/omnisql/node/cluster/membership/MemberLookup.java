@@ -1,0 +1,50 @@
+package io.omnisql.node.cluster.membership;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Asks nodes at several addresses whether they are members of a cluster.
+ *
+ * @param incarnation of the data folder of the node that asks
+ */
+record MemberLookup(UUID incarnation, DiscoveryMessage.Asking asking) {
+    /** The node that asks does not know its cluster yet. */
+    private static final UUID ANY_CLUSTER = new UUID(0, 0);
+
+    /**
+     * The answers.
+     *
+     * @param members answers of nodes whose latest configuration contains them with their current incarnation
+     * @param problems for each other address the reason
+     */
+    record Answers(List<DiscoveryMessage.Answer> members, List<String> problems) {}
+
+    /** Asks all addresses one after the other. Blocks for a limited time per address. */
+    Answers at(Collection<String> addresses) {
+        var request = new DiscoveryMessage(ANY_CLUSTER, 0, incarnation, null);
+        List<DiscoveryMessage.Answer> members = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (String address : addresses) {
+            try {
+                DiscoveryMessage.Answer answer = request.ask(address, asking);
+                if (isMember(answer)) {
+                    members.add(answer);
+                } else {
+                    problems.add(address + " is no member of a cluster");
+                }
+            } catch (IOException unreachable) {
+                problems.add(address + ": " + unreachable.getMessage());
+            }
+        }
+        return new Answers(members, problems);
+    }
+
+    private static boolean isMember(DiscoveryMessage.Answer answer) {
+        ClusterMembership configuration = answer.configuration();
+        return configuration != null && configuration.names(answer.memberId(), answer.incarnation());
+    }
+}

@@ -1,0 +1,74 @@
+package io.omnisql.node.cluster.membership;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The administrative requests to a node, usually from the Kubernetes operator. All methods may block for a limited time. Requests may
+ * be repeated.
+ */
+public interface MembershipAdmin {
+    /** The current state of the node. */
+    MembershipView view();
+
+    /** Lets a node without a cluster join one as a learner. It can become a member later. */
+    Reply join(Join order);
+
+    /** Changes the members of the cluster. */
+    Reply reconfigure(Change.Request order);
+
+    /** Transfers the leadership to this member, or to the most suitable one if {@code memberId} is null. */
+    Reply handOver(@Nullable Long memberId);
+
+    /** Changes the priority of a member; the members stay the same. */
+    Reply prioritise(long memberId, int priority);
+
+    /** Takes a snapshot of this node for its peers. */
+    Reply takeSnapshot();
+
+    /** Trims all log entries that this node has executed durably. */
+    Reply trim();
+
+    /** Makes the node refuse clients and end their sessions, or accept clients again. */
+    Reply drain(boolean drain);
+
+    /** Archives the data and the identity of a node that is no longer a member. The node can then join a cluster again. */
+    Reply retire();
+
+    /**
+     * Turns this member into a cluster of its own after a permanent loss of the quorum. Refused while enough members for a quorum
+     * answer.
+     *
+     * @param typedUid the cluster's uid, to confirm which cluster is meant
+     */
+    Reply recoverFromQuorumLoss(UUID typedUid);
+
+    /**
+     * Cancels the slow command at this slot on all members alike, provided that no member has completed it.
+     *
+     * @param anyway cancels it even if the members have changed since it was decided; the administrator must then know that no
+     *     former member has reported its result to a client
+     */
+    Reply cancelWrite(long slot, boolean anyway);
+
+    /** Creates, changes or drops a database role, with the rights of the cluster's first role. */
+    Reply changeRole(RoleRequest wanted);
+
+    /** Creates a schema, changes its owner or drops it if it is empty, with the rights of the cluster's first role. */
+    Reply changeSchema(SchemaRequest wanted);
+
+    /**
+     * The cluster to join.
+     *
+     * @param memberId an id that was never used before
+     * @param members addresses of nodes of the cluster, at least one of which must answer
+     */
+    record Join(UUID clusterUid, long memberId, List<String> members) {
+        public Join {
+            Objects.requireNonNull(clusterUid, "clusterUid");
+            members = List.copyOf(Objects.requireNonNull(members, "members"));
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.omnisql.node.cluster.membership;
+
+import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jboss.logging.Logger;
+
+/**
+ * Detects that a read replica can no longer reach its cluster. This is so if no member that it knows answers any more, while members at
+ * the same addresses report another cluster (recovered after a quorum loss, or created again) or a later configuration. Missing answers
+ * alone prove nothing, and one check is not enough. Runs on its own virtual thread.
+ */
+public final class ReaderWatch implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(ReaderWatch.class);
+    private static final Duration PERIOD = Duration.ofSeconds(2);
+    /** Consecutive checks, about ten seconds. Members that only restart are back by then. */
+    static final int CHECKS_NEEDED = 5;
+
+    private final Context context;
+    private final MemberLookup members;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private int checks; // Only the watch's own thread uses it.
+
+    /**
+     * The inputs of the checks.
+     *
+     * @param current returns the members in force here
+     * @param addresses of members, from the settings
+     * @param hasRecentReport returns whether a member has answered this node recently
+     */
+    public record Context(
+            Belonging identity,
+            Supplier<ClusterMembership> current,
+            List<String> addresses,
+            BooleanSupplier hasRecentReport,
+            DiscoveryMessage.Asking asking) {
+        public Context {
+            addresses = List.copyOf(addresses);
+        }
+    }
+
+    ReaderWatch(Context context) {
+        this.context = context;
+        this.members = new MemberLookup(context.identity().incarnation(), context.asking());
+    }
+
+    /** Starts the checks. Calls {@code lost} at most once, when this node can no longer reach the cluster of its data. */
+    public static ReaderWatch start(Context context, Runnable lost) {
+        var watch = new ReaderWatch(context);
+        Thread.ofVirtual().name("reader-watch").start(() -> watch.run(lost));
+        return watch;
+    }
+
+    private void run(Runnable lost) {
+        try {
+            boolean isLost = false;
+            while (!isLost && !closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
+                isLost = checkSafely();
+            }
+            if (isLost) {
+                lost.run();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean checkSafely() {
+        try {
+            return check();
+        } catch (RuntimeException e) { // If this thread ended, the read replica would never join again.
+            LOG.error("The check of the read replica's cluster failed", e);
+            return false;
+        }
+    }
+
+    /** Checks once. Returns whether enough consecutive checks have failed. */
+    boolean check() {
+        Optional<String> reason = context.hasRecentReport().getAsBoolean() ? Optional.empty() : whyLost();
+        checks = reason.isPresent() ? checks + 1 : 0;
+        if (checks < CHECKS_NEEDED) {
+            return false;
+        }
+        reason.ifPresent(why -> LOG.errorf(
+                "No known member of the read replica's cluster answers, but %s: the node archives its data and joins again",
+                why));
+        return true;
+    }
+
+    private Optional<String> whyLost() {
+        ClusterMembership current = context.current().get();
+        var addresses = new LinkedHashSet<>(context.addresses());
+        current.members().forEach(member -> addresses.add(member.address()));
+        List<String> reasons = new ArrayList<>();
+        for (DiscoveryMessage.Answer member : members.at(addresses).members()) {
+            boolean isSameCluster =
+                    member.clusterUid().equals(context.identity().clusterUid());
+            ClusterMembership reported = member.configuration();
+            if (isSameCluster && current.names(member.memberId(), member.incarnation())) {
+                return Optional.empty(); // The member exists; only the connection to it may be down.
+            }
+            if (!isSameCluster) {
+                reasons.add("at " + member.address() + " is cluster " + member.clusterUid());
+            } else if (reported != null && reported.id() > current.id()) {
+                reasons.add("at " + member.address() + " configuration " + reported.id() + " is in force");
+            }
+        }
+        return reasons.stream().findFirst();
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

@@ -1,0 +1,118 @@
+package io.omnisql.node.cluster.transport;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+/** Requests to one peer that wait for their response. Thread-safe; responses complete on an event loop. */
+final class Calls {
+    private static final int CALL_HEADER_BYTES = Long.BYTES + 1;
+
+    private final Vertx vertx;
+    private final TransportSettings settings;
+    private final Semaphore places;
+    private final AtomicLong ids = new AtomicLong();
+    private final Map<Long, CompletableFuture<byte[]>> waiting = new ConcurrentHashMap<>();
+
+    Calls(Vertx vertx, TransportSettings settings) {
+        this.vertx = vertx;
+        this.settings = settings;
+        this.places = new Semaphore(settings.callsMax());
+    }
+
+    /**
+     * Sends a request. The stage fails when the request is too large, too many requests wait, the peer does not answer in time, or
+     * the connection breaks.
+     *
+     * @param link sends the frame; returns false if it cannot
+     */
+    CompletionStage<byte[]> call(
+            PeerCalls.Kind kind, byte[] payload, Duration timeout, Predicate<FrameSender.Outgoing> link) {
+        if ((long) CALL_HEADER_BYTES + payload.length > settings.messageBytesMax()) {
+            return CompletableFuture.failedStage(new IOException("A request of " + payload.length + " bytes"));
+        }
+        if (!places.tryAcquire()) {
+            return CompletableFuture.failedStage(
+                    new IOException(settings.callsMax() + " requests already wait for an answer"));
+        }
+        long id = ids.incrementAndGet();
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        waiting.put(id, answer);
+        long timer = vertx.setTimer(
+                Math.max(1, timeout.toMillis()),
+                expired -> fail(id, new TimeoutException("No answer within " + timeout.toMillis() + " ms")));
+        CompletableFuture<byte[]> result = answer.whenComplete((bytes, failure) -> {
+            vertx.cancelTimer(timer);
+            places.release();
+        });
+        var request = new FrameSender.Outgoing(FrameKind.CALL, payload.length, () -> encode(id, kind, payload));
+        if (!link.test(request)) {
+            fail(id, new IOException("There is no link to the peer, or its send queue is full"));
+        }
+        return result;
+    }
+
+    private static Buffer encode(long id, PeerCalls.Kind kind, byte[] payload) {
+        return Buffer.buffer(CALL_HEADER_BYTES + payload.length)
+                .appendLong(id)
+                .appendByte(code(kind))
+                .appendBytes(payload);
+    }
+
+    private static byte code(PeerCalls.Kind kind) {
+        return switch (kind) {
+            case SNAPSHOT_OPEN -> 2;
+            case SNAPSHOT_READ -> 3;
+            case HAND_OVER -> 4;
+            case PROGRESS -> 5;
+            case READ_INDEX -> 6;
+            case STANDBY_REPORT -> 7;
+        };
+    }
+
+    /** Decodes the kind of a peer's request. */
+    static PeerCalls.Kind kind(byte code) throws IOException {
+        return switch (code) {
+            case 2 -> PeerCalls.Kind.SNAPSHOT_OPEN;
+            case 3 -> PeerCalls.Kind.SNAPSHOT_READ;
+            case 4 -> PeerCalls.Kind.HAND_OVER;
+            case 5 -> PeerCalls.Kind.PROGRESS;
+            case 6 -> PeerCalls.Kind.READ_INDEX;
+            case 7 -> PeerCalls.Kind.STANDBY_REPORT;
+            default -> throw new IOException("unknown kind of request: " + code);
+        };
+    }
+
+    void onAnswer(Buffer frame) throws IOException {
+        Cursor in = new Cursor(frame);
+        CompletableFuture<byte[]> answer = waiting.remove(in.nextLong());
+        if (answer != null) { // Null after the time-out.
+            answer.complete(in.rest());
+        }
+    }
+
+    void onFailure(Buffer frame) throws IOException {
+        Cursor in = new Cursor(frame);
+        fail(in.nextLong(), new IOException("The peer failed: " + Buffer.buffer(in.rest())));
+    }
+
+    void failAll(String reason) {
+        waiting.keySet().forEach(id -> fail(id, new PeerCalls.LinkBroken(reason)));
+    }
+
+    private void fail(long id, Exception failure) {
+        CompletableFuture<byte[]> answer = waiting.remove(id);
+        if (answer != null) {
+            answer.completeExceptionally(failure);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.omnisql.node.cluster.transport;
+
+import io.omnisql.omnipaxos.NodeId;
+import java.util.UUID;
+
+/**
+ * The identity of a node towards its peers.
+ *
+ * @param clusterUid unique id of the cluster
+ * @param node the node's member id
+ * @param incarnation id of the node's data folder; a new disk gets a new id
+ * @param address host:port at which peers reach the node
+ */
+public record Identity(UUID clusterUid, NodeId node, UUID incarnation, String address) {
+    /** Maximum length of an address. */
+    public static final int ADDRESS_CHARS_MAX = 300;
+
+    public Identity {
+        if (address.isBlank() || address.length() > ADDRESS_CHARS_MAX) {
+            throw new IllegalArgumentException("An address has 1 to " + ADDRESS_CHARS_MAX + " characters");
+        }
+    }
+
+    /** The address without its port. */
+    String host() {
+        int colon = address.lastIndexOf(':');
+        return colon < 0 ? address : address.substring(0, colon);
+    }
+}

@@ -1,0 +1,45 @@
+package io.omnisql.node.cluster.transport;
+
+import io.omnisql.omnipaxos.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Requests between nodes over the peer links: read indexes, snapshots, membership, and the reports of standbys.
+ * The transport does not interpret the payloads.
+ */
+public interface PeerCalls {
+
+    /**
+     * Sends a request to a peer. Fails with {@link IOException} when there is no link, with {@link LinkBroken} when the link breaks before
+     * the answer arrives, and with {@link java.util.concurrent.TimeoutException} after {@code timeout}. The payload size and the number of
+     * pending calls are bounded.
+     */
+    CompletionStage<byte[]> call(NodeId peer, Kind kind, byte[] payload, Duration timeout);
+
+    /** The link broke after the request was sent. The peer may have executed it. */
+    final class LinkBroken extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public LinkBroken(String reason) {
+            super(reason);
+        }
+    }
+
+    /** The kind of a request. */
+    enum Kind {
+        SNAPSHOT_OPEN,
+        SNAPSHOT_READ,
+        HAND_OVER,
+        PROGRESS,
+        READ_INDEX,
+        STANDBY_REPORT
+    }
+
+    /** Answers requests of peers. Called on an event loop, so it must not block. A stage that fails makes the peer's call fail. */
+    interface Handler {
+        /** Returns the answer to one request. */
+        CompletionStage<byte[]> handle(NodeId from, Kind kind, byte[] payload);
+    }
+}

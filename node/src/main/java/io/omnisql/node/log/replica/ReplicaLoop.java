@@ -1,0 +1,211 @@
+package io.omnisql.node.log.replica;
+
+import io.omnisql.omnipaxos.Ballot;
+import io.omnisql.omnipaxos.Configuration;
+import io.omnisql.omnipaxos.Entry;
+import io.omnisql.omnipaxos.Message;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.omnipaxos.OmniPaxos;
+import io.omnisql.omnipaxos.ProposeResult;
+import io.omnisql.omnipaxos.SnapshotMark;
+import io.omnisql.omnipaxos.Status;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs {@link OmniPaxos} for one group. Inputs wait in a bounded queue; one protocol step runs at a time; its output goes to the
+ * log, the peers and the applier. No method waits for any of these or for a step. A call may run a step itself (see
+ * {@link StepExecutor}), so all listeners must only enqueue.
+ */
+public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, AutoCloseable {
+    private final InputQueue inputs;
+    private final FatalError fatalError;
+    private final AtomicLong proposalIds = new AtomicLong();
+    private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
+    private volatile @Nullable StepExecutor steps;
+
+    /**
+     * Creates a replica that only collects inputs until {@link #start}.
+     *
+     * @param inputsMax how many inputs may wait
+     * @param inputBytesMax how many bytes of log entries the waiting inputs may hold
+     */
+    public ReplicaLoop(int inputsMax, long inputBytesMax, FatalError fatalError) {
+        this.inputs = new InputQueue(inputsMax, inputBytesMax);
+        this.fatalError = fatalError;
+    }
+
+    /**
+     * The protocol core and the components around it.
+     *
+     * @param soon runs a task on the calling thread after that thread's current work, so that inputs that arrive together share a
+     *     step; runs it at once if the thread has no task queue
+     * @param tick interval between two ticks of the protocol
+     */
+    public record Parts(
+            OmniPaxos core,
+            DurableLog log,
+            PeerLinks links,
+            Applier applier,
+            ReplicaListener listener,
+            SnapshotNeedListener snapshots,
+            Executor soon,
+            Duration tick) {}
+
+    /** Starts to run protocol steps. May be called once only. */
+    public void start(Parts parts) {
+        var started = new StepExecutor(parts, inputs, fatalError, blocking);
+        steps = started;
+        started.start();
+    }
+
+    /** Proposes an entry: see {@link OmniPaxos#append}. Returns false when too many requests wait. The listener gets a refusal. */
+    public boolean append(Ballot ballot, Entry.Command command) {
+        return enqueue(new ReplicaInput.Append(ballot, proposalIds.incrementAndGet(), command));
+    }
+
+    /** Requests a linearizable read. Returns false when too many requests wait. The listener gets the result. */
+    public boolean requestReadIndex(long readId) {
+        return enqueue(new ReplicaInput.ReadIndex(readId));
+    }
+
+    /** Sets whether this node stands in elections: see {@link OmniPaxos#setCandidate}. Returns false when too many requests wait. */
+    public boolean setCandidate(boolean isCandidate) {
+        return enqueue(new ReplicaInput.SetCandidate(isCandidate));
+    }
+
+    /**
+     * Continues from a snapshot: see {@link OmniPaxos#snapshotInstalled}. Returns false when too many requests wait.
+     *
+     * @param installed runs in the protocol step, before the applier gets the entries that follow the snapshot
+     */
+    public boolean installSnapshot(SnapshotMark mark, Runnable installed) {
+        return enqueue(new ReplicaInput.InstallSnapshot(mark, installed));
+    }
+
+    /**
+     * Asks this node to transfer leadership to the given node, or to the best follower when none is given. Returns false when too
+     * many requests wait. The {@link #status} of both nodes shows when the transfer is done.
+     */
+    public boolean transferLeadership(@Nullable NodeId to) {
+        return enqueue(new ReplicaInput.HandOver(to));
+    }
+
+    /**
+     * Proposes another configuration: see {@link OmniPaxos#reconfigure}. {@link #status} shows when it is in force. The future
+     * fails when too many requests wait.
+     */
+    public CompletableFuture<ProposeResult> reconfigure(long proposalId, Configuration next) {
+        return answered(answer -> new ReplicaInput.Reconfigure(proposalId, next, answer));
+    }
+
+    /** Sets the election priority, effective from this node's next ballot on. Returns false when too many requests wait. */
+    public boolean setPriority(int priority) {
+        return enqueue(new ReplicaInput.SetPriority(priority));
+    }
+
+    private boolean enqueue(ReplicaInput input) {
+        boolean isTaken = inputs.offer(input);
+        StepExecutor started = steps;
+        if (isTaken && started != null) {
+            started.inputQueued(input.isProposal());
+        }
+        return isTaken;
+    }
+
+    private <T> CompletableFuture<T> answered(Function<CompletableFuture<T>, ReplicaInput> request) {
+        var answer = new CompletableFuture<T>();
+        if (!enqueue(request.apply(answer))) {
+            answer.completeExceptionally(new IllegalStateException("Too many requests wait for the replica"));
+        }
+        return answer;
+    }
+
+    /**
+     * Returns the mark to store with a snapshot that covers {@code index} entries: see {@link OmniPaxos#mark}. Empty when an
+     * earlier configuration was in force at that index. The future fails when the core has not yet reported that many entries as
+     * decided, or when too many requests wait.
+     */
+    public CompletableFuture<Optional<SnapshotMark>> mark(long index) {
+        return answered(answer -> new ReplicaInput.Mark(index, answer));
+    }
+
+    /** Trims the entries below {@code index} as far as the core allows. Returns false when too many requests wait. */
+    public boolean trim(long index) {
+        return enqueue(new ReplicaInput.Trim(index));
+    }
+
+    @Override
+    public void received(NodeId from, Message message) {
+        boolean _ = enqueue(new ReplicaInput.FromPeer(from, message));
+    }
+
+    @Override
+    public void reconnected(NodeId peer) {
+        boolean _ = enqueue(new ReplicaInput.Reconnected(peer));
+    }
+
+    @Override
+    public void heartbeatLinkChanged(NodeId peer, boolean isUp) {
+        boolean _ = enqueue(new ReplicaInput.HeartbeatLink(peer, isUp));
+    }
+
+    @Override
+    public void durable(long token) {
+        inputs.durable(token);
+        StepExecutor started = steps;
+        if (started != null) {
+            started.batchIsDurable();
+        }
+    }
+
+    @Override
+    public void failed(IOException cause) {
+        fatalError.stop("The log cannot be written or read: " + cause.getMessage(), cause);
+    }
+
+    /** The protocol's state after the last step; null before the start. */
+    public @Nullable Status status() {
+        StepExecutor started = steps;
+        return started == null ? null : started.status();
+    }
+
+    /** Whether this node has reported within this time to a peer that the peer needs a snapshot. */
+    boolean hasReportedSnapshot(Duration within) {
+        StepExecutor started = steps;
+        return started != null && started.hasReportedSnapshot(within);
+    }
+
+    /** Whether the replica's thread was started and has ended, for any reason. */
+    public boolean hasEnded() {
+        StepExecutor started = steps;
+        return started != null && started.hasEnded();
+    }
+
+    /** The number of inputs that the full queue has refused since the start. */
+    public long refusedInputs() {
+        return inputs.refusedCount();
+    }
+
+    /** The number of inputs that wait. */
+    public int queuedInputs() {
+        return inputs.size();
+    }
+
+    @Override
+    public void close() {
+        StepExecutor started = steps;
+        if (started != null) {
+            started.stop();
+        }
+        blocking.shutdown();
+    }
+}

@@ -1,0 +1,181 @@
+package io.omnisql.node.log.storage;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The batches that the replica has appended and the log's thread has not yet written. Bounded in bytes; {@link #add} waits a
+ * limited time for space.
+ */
+final class BatchQueue {
+    /** A write counts as stalled only after at least this many checks. */
+    private static final int CHECKS_MIN = 10;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+    private final Deque<GroupWriter.Batch> waiting = new ArrayDeque<>();
+    private final WalSettings settings;
+    private long waitingBytes;
+    private boolean isUnderWay;
+    private long underWayNanos;
+    private long seenNanos;
+    private boolean finishing;
+    private boolean refusing;
+
+    BatchQueue(WalSettings settings) {
+        this.settings = settings;
+    }
+
+    /**
+     * Adds a batch. Waits while more than {@link WalSettings#queueBytesMax} wait. After a failure it drops the batch, which is then
+     * never acknowledged.
+     *
+     * @throws IOException when the queue had no space in time, or one group takes longer than {@link WalSettings#stallMillisMax}
+     */
+    void add(GroupWriter.Batch batch) throws IOException {
+        lock.lock();
+        try {
+            requireAnswer(System.nanoTime());
+            awaitCapacity();
+            if (finishing) {
+                throw new IllegalStateException("The log is closed");
+            }
+            if (!refusing) {
+                waiting.addLast(batch);
+                waitingBytes += batch.bodyBytes();
+                changed.signalAll();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether {@link #add} would wait now. */
+    boolean isFull() {
+        lock.lock();
+        try {
+            return waitingBytes > settings.queueBytesMax() && !refusing && !finishing;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether a batch waits. */
+    boolean hasWaiting() {
+        lock.lock();
+        try {
+            return !waiting.isEmpty();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Throws when the disk has not finished the current group in time, even if the queue has space. Otherwise a node whose disk
+     * hangs would remain the leader, or keep the highest ballot, forever. The time between two checks counts only up to a tenth of
+     * the limit: if the whole machine was suspended, the disk was suspended too.
+     */
+    private void requireAnswer(long now) throws IOException {
+        if (!isUnderWay || refusing) {
+            return;
+        }
+        long mostNanos = TimeUnit.MILLISECONDS.toNanos(settings.stallMillisMax());
+        underWayNanos += Math.min(now - seenNanos, mostNanos / CHECKS_MIN);
+        seenNanos = now;
+        if (underWayNanos > mostNanos) {
+            throw new IOException("The disk has not answered for " + settings.stallMillisMax() + " ms");
+        }
+    }
+
+    /** The group that {@link #take} returned last is written. */
+    void written() {
+        lock.lock();
+        try {
+            isUnderWay = false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void awaitCapacity() throws IOException {
+        long nanosLeft = TimeUnit.MILLISECONDS.toNanos(settings.stallMillisMax());
+        boolean interrupted = false;
+        while (waitingBytes > settings.queueBytesMax() && !refusing && !finishing) {
+            if (nanosLeft <= 0) {
+                throw new IOException("The queue of the log had no space within " + settings.stallMillisMax() + " ms: "
+                        + waitingBytes + " bytes wait");
+            }
+            try {
+                nanosLeft = changed.awaitNanos(nanosLeft);
+            } catch (InterruptedException again) {
+                interrupted = true; // An interrupt must not lose a batch; the wait is bounded.
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Returns the waiting batches up to {@link WalSettings#groupBytesMax}, at least one. Waits for the first batch. Returns an
+     * empty list when the queue is finished and empty.
+     */
+    List<GroupWriter.Batch> take() {
+        lock.lock();
+        try {
+            while (waiting.isEmpty() && !finishing) {
+                changed.awaitUninterruptibly();
+            }
+            return takeGroup();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private List<GroupWriter.Batch> takeGroup() {
+        List<GroupWriter.Batch> group = new ArrayList<>();
+        long bytes = 0;
+        while (!waiting.isEmpty()
+                && (group.isEmpty() || bytes + waiting.peekFirst().bodyBytes() <= settings.groupBytesMax())) {
+            GroupWriter.Batch batch = waiting.removeFirst();
+            bytes += batch.bodyBytes();
+            group.add(batch);
+        }
+        waitingBytes -= bytes;
+        isUnderWay = !group.isEmpty();
+        underWayNanos = 0;
+        seenNanos = System.nanoTime();
+        changed.signalAll();
+        return group;
+    }
+
+    /** Closes the queue: {@link #add} fails from now on. */
+    void finish() {
+        lock.lock();
+        try {
+            finishing = true;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Drops all waiting and all future batches. */
+    void refuseAll() {
+        lock.lock();
+        try {
+            refusing = true;
+            waiting.clear();
+            waitingBytes = 0;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.omnisql.node.log.storage;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares the file of the next segment and deletes segments that nobody needs. Both happen one after the other in the background,
+ * so the log does not wait for them, and a full disk is noticed early.
+ */
+final class SpareSegment implements Closeable {
+    private static final Logger LOG = Logger.getLogger(SpareSegment.class);
+
+    private final SegmentFolder folder;
+    private final int bytes;
+    private final ExecutorService background = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("wal-spare").factory());
+    private volatile boolean closed;
+    private @Nullable CompletableFuture<SegmentFile> next;
+
+    SpareSegment(SegmentFolder folder, int bytes) {
+        this.folder = folder;
+        this.bytes = bytes;
+    }
+
+    /** Starts to prepare a file. Call it once for each {@link #take}. */
+    void prepare() {
+        CompletableFuture<SegmentFile> prepared = new CompletableFuture<>();
+        next = prepared;
+        background.execute(() -> prepare(prepared));
+    }
+
+    private void prepare(CompletableFuture<SegmentFile> prepared) {
+        try {
+            prepared.complete(folder.createSpare(bytes, () -> closed));
+        } catch (IOException | RuntimeException failure) {
+            LOG.warnf(failure, "The next segment of the log cannot be prepared, the disk may be full: bytes=%d", bytes);
+            prepared.completeExceptionally(failure);
+        }
+    }
+
+    /**
+     * Deletes the segments below {@code firstNeeded}, before any file that is prepared after this call. The next call repeats a
+     * failed deletion.
+     */
+    void deleteSegmentsBelow(long firstNeeded) {
+        background.execute(() -> {
+            try {
+                folder.deleteBelow(firstNeeded);
+            } catch (IOException | RuntimeException failure) {
+                LOG.warnf(
+                        failure,
+                        "Segments of the log cannot be deleted, the disk may become full: below=%d",
+                        firstNeeded);
+            }
+        });
+    }
+
+    /** Returns the prepared file. If the preparation failed, tries once more; this is safe because the file held no acknowledged data. */
+    SegmentFile take() throws IOException {
+        CompletableFuture<SegmentFile> prepared = next;
+        next = null;
+        if (prepared != null) {
+            try {
+                return prepared.join();
+            } catch (CompletionException failure) {
+                LOG.debug("Preparing the next segment is tried once more", failure);
+            }
+        }
+        return folder.createSpare(bytes, () -> false);
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed = true;
+        background.close();
+        CompletableFuture<SegmentFile> prepared = next;
+        if (prepared == null) {
+            return;
+        }
+        try {
+            prepared.join().close();
+        } catch (CompletionException failure) {
+            LOG.debug("There is no prepared segment to remove", failure);
+        }
+        folder.deleteSpare();
+    }
+}

@@ -1,0 +1,41 @@
+package io.omnisql.node.postgres;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/**
+ * The fields of PostgreSQL 17's file {@code global/pg_control} that the node needs. PostgreSQL has no other way to tell them while it
+ * is stopped.
+ *
+ * @param systemId identifies the data of one initdb and all their copies
+ * @param isInProduction whether PostgreSQL has ended its recovery and was not shut down since
+ * @param checkpoint position of the last checkpoint record
+ * @param recoveryPoint position up to which a standby must replay before its data are consistent; 0 on a primary
+ */
+public record ControlFile(
+        long systemId,
+        boolean isInProduction,
+        long checkpoint,
+        int checkpointTimeline,
+        long recoveryPoint,
+        int recoveryTimeline) {
+    static final int BYTES = 148;
+
+    private static final int VERSION = 1700;
+    private static final int IN_PRODUCTION = 6;
+
+    static ControlFile decode(ByteBuffer bytes) throws IOException {
+        bytes.order(ByteOrder.LITTLE_ENDIAN);
+        if (bytes.limit() < BYTES || bytes.getInt(8) != VERSION) {
+            throw new IOException("pg_control is damaged, or is not that of PostgreSQL 17");
+        }
+        return new ControlFile(
+                bytes.getLong(0),
+                bytes.getInt(16) == IN_PRODUCTION,
+                bytes.getLong(32),
+                bytes.getInt(48),
+                bytes.getLong(136),
+                bytes.getInt(144));
+    }
+}

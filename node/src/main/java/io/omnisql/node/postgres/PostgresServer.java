@@ -1,0 +1,240 @@
+package io.omnisql.node.postgres;
+
+import io.omnisql.node.postgres.client.PostgresSession;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * This node's PostgreSQL. It runs only between {@link #startPrimary} or {@link #startStandby} and its end; nothing restarts it. One
+ * thread controls it and must live as long as it shall run. Other threads may use its address, files and log, and open sessions.
+ */
+public final class PostgresServer implements AutoCloseable {
+    /** The application name under which the node is the primary's only synchronous standby. */
+    public static final String SYNCHRONOUS_STANDBY = "omnisql_log";
+
+    /** The port of the socket from which a standby gets its WAL. Ports are only parts of the sockets' names. */
+    public static final int SOURCE_PORT = 5433;
+
+    /** The port of the socket through which pg_rewind reaches the primary. */
+    public static final int REWIND_PORT = 5434;
+
+    static final int PORT = 5432;
+
+    private static final int SOCKET_PATH_BYTES_MAX = 107;
+    private static final Duration POLL = Duration.ofMillis(5);
+
+    private final Programs programs;
+    private final DataFolder files;
+    private final ProcessUser user;
+    private final ServerSettings settings;
+    private final ServerLog log;
+
+    /**
+     * The settings of both kinds of PostgreSQL.
+     *
+     * @param folder of PostgreSQL's files; they remain when the node stops
+     * @param socketFolder private folder of the unix sockets. Its path may have at most 92 bytes. If the node is root, all users must be
+     *     able to enter the folders above
+     * @param clientConnectionsMax maximum number of client sessions; the node's own sessions are additional
+     * @param parameters PostgreSQL settings that override the node's values
+     */
+    public record Settings(Path folder, Path socketFolder, int clientConnectionsMax, Map<String, String> parameters) {}
+
+    private PostgresServer(Programs programs, DataFolder files, ProcessUser user, Settings chosen) throws IOException {
+        this.programs = programs;
+        this.files = files;
+        this.user = user;
+        this.settings = new ServerSettings(
+                files,
+                chosen.socketFolder.toAbsolutePath(),
+                chosen.clientConnectionsMax,
+                Map.copyOf(chosen.parameters));
+        if (socket(PORT).toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
+            throw new IOException("The path of PostgreSQL's socket is longer than 107 bytes: " + socket(PORT));
+        }
+        this.log = ServerLog.start(programs.logPipe(), programs.logSink());
+    }
+
+    /** A PostgreSQL that runs as a child process of the node. */
+    public static PostgresServer embedded(Settings settings, PostgresBinaries binaries) throws IOException {
+        ProcessUser user = ProcessUser.current();
+        var files = new DataFolder(settings.folder, user);
+        return new PostgresServer(
+                new EmbeddedPrograms(binaries, files, user, settings.socketFolder.toAbsolutePath()),
+                files,
+                user,
+                settings);
+    }
+
+    /** A PostgreSQL in another container, which runs as the same user and shares the folders. */
+    public static PostgresServer sidecar(Settings settings, Path controlFolder) throws IOException {
+        Folders.createPrivate(settings.folder);
+        Folders.createPrivate(settings.socketFolder);
+        return new PostgresServer(
+                new SidecarPrograms(controlFolder), DataFolder.at(settings.folder), ProcessUser.SAME, settings);
+    }
+
+    /**
+     * The default folder of the sockets. It is not below the data folder, whose path may be too long. If the node is root, it is in a
+     * place where only root can create folders.
+     */
+    public static Path defaultSocketFolder(Path folder) throws IOException {
+        String parent = ProcessUser.current() == ProcessUser.DEDICATED ? "/run" : System.getProperty("java.io.tmpdir");
+        return Path.of(parent, "omnisql-" + Integer.toHexString(folder.hashCode()));
+    }
+
+    private Path socket(int port) {
+        return settings.socketFolder().resolve(".s.PGSQL." + port);
+    }
+
+    /** The private socket, the only way to connect. PostgreSQL trusts the role that a connection names. */
+    public UnixDomainSocketAddress socketAddress() {
+        return UnixDomainSocketAddress.of(socket(PORT));
+    }
+
+    /** PostgreSQL's files. */
+    public DataFolder files() {
+        return files;
+    }
+
+    /** PostgreSQL's log. */
+    public ServerLog log() {
+        return log;
+    }
+
+    /** Opens a session of the superuser for the node's own statements. Its commits do not wait for the log. */
+    public PostgresSession session(Duration timeout) throws IOException {
+        var options = Map.of("application_name", "omnisql", "search_path", "pg_catalog", "synchronous_commit", "local");
+        return PostgresSession.open(socketAddress(), Names.SUPERUSER, Names.MAINTENANCE_DATABASE, options, timeout);
+    }
+
+    /** Opens a session for the commands of physical replication. */
+    public PostgresSession replicationSession(String applicationName, Duration timeout) throws IOException {
+        var options = Map.of("replication", "true", "application_name", applicationName);
+        return PostgresSession.open(socketAddress(), Names.SUPERUSER, "replication", options, timeout);
+    }
+
+    /** Opens a socket of the node to which PostgreSQL's programs can connect. */
+    public ServerSocketChannel listen(int port) throws IOException {
+        Files.deleteIfExists(socket(port));
+        ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+        try {
+            server.bind(UnixDomainSocketAddress.of(socket(port)));
+            user.give(socket(port));
+            return server;
+        } catch (IOException e) {
+            server.close();
+            throw e;
+        }
+    }
+
+    /** Replaces the data, if there are any, by those of initdb. PostgreSQL must not run. */
+    public void initialise() throws IOException {
+        files.setAside();
+        programs.initialise();
+    }
+
+    /** Starts PostgreSQL on its current timeline; returns before it accepts sessions. */
+    public void startPrimary() throws IOException {
+        files.delete("standby.signal");
+        start();
+    }
+
+    /** Starts PostgreSQL as a standby of {@link #SOURCE_PORT}; returns before it accepts sessions. */
+    public void startStandby() throws IOException {
+        files.deleteSlots();
+        files.write("standby.signal", "");
+        start();
+    }
+
+    private void start() throws IOException {
+        settings.write(Map.of());
+        files.delete("postmaster.pid");
+        programs.start();
+    }
+
+    /** Whether PostgreSQL's main process runs. */
+    public boolean isRunning() throws IOException {
+        return programs.isRunning();
+    }
+
+    /** Whether PostgreSQL accepts sessions, as a primary or a standby. Opens none. */
+    public boolean acceptsSessions() throws IOException {
+        return isRunning() && files.isAnnouncedReady();
+    }
+
+    /** Waits until PostgreSQL accepts sessions. Throws {@link IOException} if it ends or the time is over. */
+    public void awaitSessions(Duration timeout) throws IOException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!acceptsSessions()) {
+            if (!isRunning() || isOver(deadline)) {
+                throw new IOException("PostgreSQL did not start: " + lastFailure());
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    /** The last message with which PostgreSQL ended one of its processes. */
+    public String lastFailure() throws IOException {
+
+        return log.lastFailure();
+    }
+
+    /** Requests the promotion of the standby, as pg_ctl does. It works even if the standby refuses sessions. */
+    public void promote() throws IOException {
+        files.write("promote", "");
+        programs.signalPromotion();
+    }
+
+    /** Requests a fast shutdown and waits for it. Returns whether PostgreSQL has ended in time. May be repeated. */
+    public boolean shutDown(Duration timeout) throws IOException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        programs.signalShutdown();
+        while (isRunning() && !isOver(deadline)) {
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+        return !isRunning();
+    }
+
+    private static boolean isOver(long deadlineNanos) {
+        return System.nanoTime() - deadlineNanos >= 0 || Thread.currentThread().isInterrupted();
+    }
+
+    /** Stops PostgreSQL as in a crash, also one of an earlier run of the node. Returns when none of its processes is left. */
+    public void kill() throws IOException {
+        programs.kill();
+    }
+
+    /** Whether the programs include pg_rewind. The embedded ones do not. */
+    public boolean canRewind() {
+        return programs.canRewind();
+    }
+
+    /** Runs pg_rewind against {@link #REWIND_PORT}. After a failure the data are useless. PostgreSQL must not run. */
+    public void rewind() throws IOException {
+        // pg_rewind first runs a crash recovery, whose checkpoint must not remove the WAL that it needs afterwards.
+        settings.write(Map.of("wal_keep_size", "1TB"));
+        files.delete("postmaster.pid");
+        programs.rewind(REWIND_PORT);
+        if (!Files.exists(files.data().resolve("backup_label"))) {
+            throw new IOException("pg_rewind found nothing to rewind, although these data have undecided WAL");
+        }
+    }
+
+    /** Releases the log's pipe and the sockets. PostgreSQL must not run. */
+    @Override
+    public void close() throws IOException {
+        log.close();
+        Files.deleteIfExists(socket(SOURCE_PORT));
+        Files.deleteIfExists(socket(REWIND_PORT));
+        programs.close();
+    }
+}

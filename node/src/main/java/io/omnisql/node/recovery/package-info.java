@@ -1,3 +1,0 @@
-/** Turns the last node of a cluster that has lost its majority into a new cluster. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.recovery;

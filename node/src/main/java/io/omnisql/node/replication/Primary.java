@@ -1,0 +1,32 @@
+package io.omnisql.node.replication;
+
+import java.net.UnixDomainSocketAddress;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * This node's PostgreSQL during one {@link Term}. A commit returns when its WAL is decided, with the exceptions that {@link #mayAnswer}
+ * and {@link #barrier} cover. Thread-safe; no method blocks. When the term ends, all waiting stages fail.
+ */
+public interface Primary {
+    /** The term of this primary. */
+    Term term();
+
+    /** PostgreSQL's private socket. It trusts the role that a connection names. */
+    UnixDomainSocketAddress socketAddress();
+
+    /**
+     * Whether the bytes that were read from sessions of this primary so far may go to their clients. Ask after the read and before
+     * the write. False after the term has ended, and after PostgreSQL has cut the wait of a commit short and so has made it visible
+     * before it was decided. The bytes may then leave after a {@link #barrier}. Costs two system calls.
+     */
+    boolean mayAnswer();
+
+    /** Completes when all WAL that was written before the call is decided. Concurrent callers share one flush. */
+    CompletionStage<Void> barrier();
+
+    /**
+     * Completes when the log and the standbys are close to the primary; usually it is complete already. A session that streams COPY
+     * data waits for it, so that the commits of other sessions do not queue behind its WAL.
+     */
+    CompletionStage<Void> awaitCapacity();
+}

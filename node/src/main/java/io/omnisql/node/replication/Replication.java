@@ -1,0 +1,62 @@
+package io.omnisql.node.replication;
+
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.replication.reads.ReadGrant;
+import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.omnipaxos.NodeId;
+import io.vertx.core.Future;
+import io.vertx.core.net.NetSocket;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster as client sessions see it. Thread-safe; no method blocks. Stages complete and listeners run on any thread, also within a
+ * protocol step, so callers must only enqueue there.
+ */
+public interface Replication {
+    /** This node. */
+    NodeId self();
+
+    /** Whether this node is a read replica, which refuses writes. */
+    boolean isReadReplica();
+
+    /**
+     * The latest term in this node's log; null if there is none or another node has begun to take over. The term may have ended
+     * without this node knowing it: its node then refuses sessions for it.
+     */
+    @Nullable
+    Term term();
+
+    /** This node's PostgreSQL while it is the primary and admits clients; otherwise null. */
+    @Nullable
+    Primary primary();
+
+    /** This node's PostgreSQL while it is a standby that accepts sessions; otherwise null. Never set together with {@link #primary}. */
+    @Nullable
+    Standby standby();
+
+    /** Registers a listener that runs after {@link #term}, {@link #primary} or {@link #standby} has changed. */
+    void onChange(Runnable listener);
+
+    /**
+     * Opens an authenticated connection to a peer for one client session or one cancel request. Call it on the event loop that will
+     * serve the connection, and set the handlers as soon as the future completes. The connection closes when the peer is silent.
+     */
+    Future<NetSocket> connect(NodeId peer);
+
+    /** Waits until this node's own PostgreSQL, primary or standby, shows everything that the request requires. */
+    CompletionStage<ReadGrant> awaitRead(ReadRequest request);
+
+    /**
+     * The number of log entries whose WAL this node's PostgreSQL has. On the leader it covers every commit that has returned, so it
+     * serves as {@code not_before} on other nodes.
+     */
+    long appliedIndex();
+
+    /** Starts to watch this node's log for the outcome of a write. Call it before the write is sent to the primary of this term. */
+    WatchedWrite watch(Term term);
+
+    /** The reason why clients must use another node for good, such as its removal from the cluster; empty when there is none. */
+    Optional<SqlError> unavailability();
+}

@@ -1,0 +1,46 @@
+package io.omnisql.node.replication;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Tells the outcome of a write whose answer was lost with the primary. The write's own top-level transaction must call {@code
+ * pg_logical_emit_message(true, PREFIX, content)}, where the content starts with the ASCII bytes of {@link #id}. Thread-safe.
+ */
+public interface WatchedWrite extends AutoCloseable {
+    /** The prefix of the node's messages in the WAL. */
+    String PREFIX = "omnisql";
+
+    /** The length of an id. */
+    int ID_CHARS = 32;
+
+    /** Maximum size of a message's content; the node ignores larger messages. */
+    int CONTENT_BYTES_MAX = 64 << 10;
+
+    /** Random hexadecimal digits. They are a secret: a client that knows them can forge the outcome. */
+    String id();
+
+    /** Completes when the log shows the outcome. It may never complete, so the caller sets the deadline. */
+    CompletionStage<Outcome> outcome();
+
+    /** Stops watching. Must be called for every write. */
+    @Override
+    void close();
+
+    /** What the log says about a write. */
+    sealed interface Outcome {
+        /**
+         * The transaction's commit is decided.
+         *
+         * @param result the content of its last message, after the id
+         * @param index a node with this applied index shows the write
+         */
+        record Committed(ByteBuffer result, long index) implements Outcome {}
+
+        /** A later term has begun without the commit, so the write certainly had no effect. */
+        record RolledBack() implements Outcome {}
+
+        /** This node has skipped entries of the log, or stops. */
+        record Unknown() implements Outcome {}
+    }
+}

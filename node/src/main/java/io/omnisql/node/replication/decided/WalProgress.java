@@ -1,0 +1,178 @@
+package io.omnisql.node.replication.decided;
+
+import io.omnisql.node.replication.Term;
+import io.omnisql.omnipaxos.Entry;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Follows the decided log through three stages: decided, durable in this node's log, and applied by its PostgreSQL. A standby gets only
+ * the second stage, and the log keeps everything after the third. Thread-safe; no method waits for a disk.
+ */
+public final class WalProgress {
+    /** Beyond this many stages in a queue, every second one is dropped. The others only make the reported progress coarser. */
+    private static final int QUEUE_MAX = 1 << 16;
+
+    private final Events events;
+    private final Map<Long, EndedEpoch> endedEpochs = new ConcurrentHashMap<>();
+    private volatile Stage decided;
+    private volatile Stage durable;
+    private volatile Stage applied;
+    private volatile LogPoint base;
+
+    // Guarded by this.
+    private final Deque<Stage> notDurable = new ArrayDeque<>();
+    private final Deque<Stage> notApplied = new ArrayDeque<>();
+    private DecidedWal wal;
+    private long appliedPosition;
+
+    /**
+     * The first {@code index} entries, and what they amount to.
+     *
+     * @param received the end of their WAL, including an incomplete record
+     */
+    public record Stage(long index, LogPoint point, long received) {}
+
+    private record EndedEpoch(long end, long index) {}
+
+    /** Receives what happens in the log, before {@link #decided()} shows it. Called with a lock held, so it must only enqueue. */
+    public interface Events {
+        /** Ignores all events. */
+        Events NONE = new Events() {};
+
+        /** A transaction has committed in the last of the first {@code index} entries. */
+        default void committed(int transaction, long index) {}
+
+        /** See {@link RecordListener#message}. */
+        default void message(int transaction, ByteBuffer content) {}
+
+        /** See {@link DecidedWal.Listener#opened}. */
+        default void opened(Term term) {}
+
+        /** A snapshot has replaced entries that this node never saw. */
+        default void skipped() {}
+    }
+
+    /** Starts at a point up to which this node's PostgreSQL has the WAL. */
+    public WalProgress(LogPoint base, Events events) {
+        this.events = events;
+        this.base = base;
+        this.wal = new DecidedWal(base, new Forwarder());
+        this.decided = new Stage(base.slot(), base, base.end());
+        this.durable = decided;
+        this.applied = decided;
+    }
+
+    /** Takes decided entries, and skips those that it knows. Throws {@link IllegalStateException} at a gap. */
+    public synchronized void add(long from, List<Entry> entries) {
+        if (from > wal.index()) {
+            throw new IllegalStateException("Entry " + from + " follows entry " + (wal.index() - 1));
+        }
+        if (from + entries.size() > wal.index()) {
+            entries.subList((int) (wal.index() - from), entries.size()).forEach(wal::add);
+            decided = new Stage(wal.index(), wal.point(), wal.received());
+            enqueue(notDurable, decided);
+        }
+    }
+
+    /** The decided entries below this index are durable in this node's log. */
+    public synchronized void durableUntil(long index) {
+        while (!notDurable.isEmpty() && notDurable.element().index() <= index) {
+            durable = notDurable.remove();
+            enqueue(notApplied, durable);
+        }
+        appliedUntil(appliedPosition);
+    }
+
+    /** This node's PostgreSQL has the decided WAL up to this position durably, and shows it. */
+    public synchronized void appliedUntil(long position) {
+        appliedPosition = position;
+        while (!notApplied.isEmpty() && notApplied.element().point().end() <= position) {
+            applied = notApplied.remove();
+        }
+    }
+
+    private static void enqueue(Deque<Stage> queue, Stage stage) {
+        if (queue.size() >= QUEUE_MAX) {
+            for (int pairs = queue.size() / 2; pairs > 0; pairs--) {
+                queue.remove();
+                queue.add(queue.remove());
+            }
+        }
+        queue.add(stage);
+    }
+
+    /** Continues at the point of an installed snapshot, unless the log has reached it. */
+    public synchronized void skipTo(LogPoint point) {
+        if (point.slot() > wal.index()) {
+            events.skipped();
+            wal = new DecidedWal(point, new Forwarder());
+            notDurable.clear();
+            notApplied.clear();
+            decided = new Stage(point.slot(), point, point.end());
+            durable = decided;
+            applied = decided;
+            rebase(point);
+        }
+    }
+
+    /** The entries before this applied point may be trimmed from now on. */
+    public synchronized void rebase(LogPoint point) {
+        if (point.slot() > base.slot()) {
+            base = point;
+            endedEpochs.values().removeIf(epoch -> epoch.index() <= point.slot());
+        }
+    }
+
+    /** All entries that this node knows as decided. */
+    public Stage decided() {
+        return decided;
+    }
+
+    /** The decided entries that are durable in this node's log. */
+    public Stage durable() {
+        return durable;
+    }
+
+    /** The durable entries whose complete records this node's PostgreSQL has. */
+    public Stage applied() {
+        return applied;
+    }
+
+    /** The point from which this node keeps its log. */
+    public LogPoint base() {
+        return base;
+    }
+
+    /** The position up to which the bytes of an epoch count; 0 for an epoch that never counted or that ended before the base. */
+    long countsUntil(long epoch, LogPoint known) {
+        EndedEpoch ended = endedEpochs.get(epoch);
+        return epoch == known.epoch() ? known.end() : ended == null ? 0 : Math.min(ended.end(), known.end());
+    }
+
+    private final class Forwarder implements DecidedWal.Listener {
+        @Override
+        public void committed(int transaction) {
+            events.committed(transaction, wal.index());
+        }
+
+        @Override
+        public void message(int transaction, ByteBuffer content) {
+            events.message(transaction, content);
+        }
+
+        @Override
+        public void opened(Term term) {
+            events.opened(term);
+        }
+
+        @Override
+        public void epochEnded(long epoch, long end) {
+            endedEpochs.put(epoch, new EndedEpoch(end, wal.index()));
+        }
+    }
+}

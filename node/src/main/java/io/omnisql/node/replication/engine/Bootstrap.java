@@ -1,0 +1,70 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.scram.ScramVerifier;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jboss.logging.Logger;
+
+/**
+ * The contents of a new cluster. The first leader creates them right after initdb, before its first timeline. A crash in between starts
+ * again with initdb, so each statement takes effect once.
+ *
+ * @param role the first role; it owns the database
+ * @param password of that role
+ * @param sql statements that the first role executes
+ */
+public record Bootstrap(String role, Optional<String> password, List<String> sql) {
+    private static final Logger LOG = Logger.getLogger(Bootstrap.class);
+    private static final Duration STEP_MAX = Duration.ofMinutes(10);
+
+    /** PostgreSQL lets ordinary roles store only those unknown settings for a role or a database that it has been told of. */
+    private static final String CLIENT_SETTINGS =
+            "omnisql.read_level, omnisql.not_before, omnisql.max_staleness, omnisql.timeout, omnisql.idempotency_key";
+
+    /** Creates PostgreSQL's data with these contents, and leaves it stopped. */
+    void run(PostgresServer server) throws IOException {
+        server.initialise();
+        server.startPrimary();
+        server.awaitSessions(STEP_MAX);
+        String name = '"' + role.replace("\"", "\"\"") + '"';
+        try (PostgresSession session = server.session(STEP_MAX)) {
+            session.deadline(STEP_MAX);
+            String verifier = password.map(text -> " PASSWORD '" + ScramVerifier.textOf(text) + "'")
+                    .orElse("");
+            session.execute("CREATE ROLE " + name + " LOGIN CREATEROLE CREATEDB" + verifier);
+            session.execute("CREATE DATABASE " + Names.DATABASE + " STRATEGY file_copy OWNER " + name);
+            session.execute("GRANT SET ON PARAMETER " + CLIENT_SETTINGS + " TO PUBLIC");
+        }
+        var options = Map.of("synchronous_commit", "local");
+        try (var session = PostgresSession.open(server.socketAddress(), role, Names.DATABASE, options, STEP_MAX)) {
+            for (String statement : sql) {
+                execute(session, statement);
+            }
+        }
+        if (!server.shutDown(STEP_MAX)) {
+            throw new IOException("PostgreSQL did not stop after the initialization");
+        }
+        LOG.infof("Cluster initialized: role=%s", name);
+    }
+
+    private static void execute(PostgresSession session, String statement) throws IOException {
+        try {
+            session.deadline(STEP_MAX);
+            session.execute(statement);
+        } catch (PostgresError e) {
+            LOG.errorf("A SQL statement of the cluster's initialization failed: sqlState=%s", e.sqlState());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "Bootstrap[role=" + role + "]";
+    }
+}

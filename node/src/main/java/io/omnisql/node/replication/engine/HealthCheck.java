@@ -1,0 +1,107 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.replication.decided.WalProgress;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jboss.logging.Logger;
+
+/** Finds out, on its own thread, whether this node can do its job: whether its disk has space, and PostgreSQL answers and replays. */
+final class HealthCheck implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(HealthCheck.class);
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+
+    /** One missed answer is normal on a busy machine. */
+    private static final int MISSED_ANSWERS_MAX = 2;
+
+    private static final int MISSED_ANSWERS_BEFORE_RESTART = 15;
+    private static final int CHECKS_WITHOUT_REPLAY_MAX = 10;
+
+    /** Less than two segments of PostgreSQL's WAL. */
+    private static final long USABLE_BYTES_MIN = 32L << 20;
+
+    private final PostgresServer server;
+    private final LocalDatabase database;
+    private final WalProgress progress;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile Optional<String> problem = Optional.empty();
+
+    // Only the check's own thread uses these.
+    private int missedAnswers;
+    private int checksWithoutReplay;
+    private long lastReplayed;
+
+    HealthCheck(PostgresServer server, LocalDatabase database, WalProgress progress) {
+        this.server = server;
+        this.database = database;
+        this.progress = progress;
+    }
+
+    void start() {
+        Thread.ofPlatform().name("health-check").daemon().start(this::run);
+    }
+
+    /** The result of the last check. */
+    Optional<String> problem() {
+        return problem;
+    }
+
+    private void run() {
+        try {
+            while (!closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
+                Optional<String> found = check();
+                if (!found.equals(problem)) {
+                    found.ifPresentOrElse(
+                            cause -> LOG.warnf("Self-check failed: cause=%s", cause),
+                            () -> LOG.info("Self-check passes again"));
+                }
+                problem = found;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Optional<String> check() {
+        missedAnswers =
+                !database.hasAcceptedSessions() || answers() || !database.hasAcceptedSessions() ? 0 : missedAnswers + 1;
+        if (missedAnswers >= MISSED_ANSWERS_BEFORE_RESTART) {
+            database.reportHung();
+        }
+        long replayed = database.replayed();
+        boolean isStuck = replayed != 0
+                && replayed == lastReplayed
+                && replayed < progress.durable().point().end();
+        checksWithoutReplay = isStuck ? checksWithoutReplay + 1 : 0;
+        lastReplayed = replayed;
+        if (server.files().usableBytes() < USABLE_BYTES_MIN) {
+            return Optional.of("the disk is full");
+        }
+        if (missedAnswers >= MISSED_ANSWERS_MAX) {
+            return Optional.of("PostgreSQL does not answer");
+        }
+        return checksWithoutReplay >= CHECKS_WITHOUT_REPLAY_MAX
+                ? Optional.of("PostgreSQL has stopped replaying")
+                : Optional.empty();
+    }
+
+    /** A new session proves that the main process works. A refusal, for example of too many sessions, is an answer too. */
+    private boolean answers() {
+        try (PostgresSession _ = server.session(ANSWER_MAX)) {
+            return true;
+        } catch (IOException e) {
+            return e instanceof PostgresError;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

@@ -1,0 +1,105 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.node.replication.primary.RunningPrimary;
+import io.omnisql.node.replication.role.RoleMachine;
+import io.omnisql.node.replication.standby.WalSource;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.omnipaxos.Status;
+import java.time.Duration;
+import java.util.Optional;
+import org.jboss.logging.Logger;
+
+/**
+ * Keeps the leadership with a node that can run the primary. Every node reports its standby to the leader, and stands for election only
+ * if it could lead. A leader that cannot do its job hands the leadership to a member that can.
+ */
+final class Leadership {
+    private static final Logger LOG = Logger.getLogger(Leadership.class);
+
+    /** How often {@link #tick} must run. */
+    static final Duration TICK = Duration.ofMillis(100);
+
+    private static final Duration REPORT_MAX = Duration.ofSeconds(1);
+    private static final Duration TRANSFER_RETRY = Duration.ofMillis(500);
+
+    /** How long the other members of a new cluster leave the first leadership to the one that the settings name. */
+    private static final Duration INITIAL_LEADER_MAX = Duration.ofSeconds(15);
+
+    private final Replicator.Parts parts;
+    private final NodeLog log;
+    private final LocalDatabase database;
+    private final RoleMachine machine;
+    private final StandbyReports reports;
+    private final long startNanos = System.nanoTime();
+    private volatile boolean isLeaving;
+
+    // Only the ticking thread uses these.
+    private boolean isCandidate = true;
+    private long transferNanos = startNanos;
+
+    Leadership(
+            Replicator.Parts parts, NodeLog log, LocalDatabase database, RoleMachine machine, StandbyReports reports) {
+        this.parts = parts;
+        this.log = log;
+        this.database = database;
+        this.machine = machine;
+        this.reports = reports;
+    }
+
+    /** This node is about to stop, so it must not be chosen as a successor. */
+    void leave() {
+        isLeaving = true;
+    }
+
+    /** Does not block. */
+    void tick(boolean isHealthy) {
+        long now = System.nanoTime();
+        Status status = log.status();
+        LogPoint point = log.progress().decided().point();
+        boolean defers = point.timelines().isEmpty()
+                && now - startNanos < INITIAL_LEADER_MAX.toNanos()
+                && parts.initialLeader()
+                        .filter(first -> !first.equals(status.node()))
+                        .isPresent();
+        boolean canLead = !defers && machine.canLead();
+        boolean isFit = canLead && isHealthy;
+        Optional<NodeId> successor = isFit ? Optional.empty() : log.successor(null);
+        if (!canLead && successor.isEmpty()) {
+            successor = reports.lastResort(status.configuration().replicas(), now);
+        }
+        machine.yieldLeadership(defers || successor.isPresent());
+        if (isCandidate != isFit && parts.replica().setCandidate(isFit)) {
+            isCandidate = isFit;
+        }
+        if (status.isLeading() && successor.isPresent() && now - transferNanos >= 0) {
+            transferNanos = now + TRANSFER_RETRY.toNanos();
+            LOG.infof("This node does not run the primary now, it hands the leadership on: to=%s", successor.get());
+            log.transferLeadership(successor.get());
+        }
+        report(status, point, canLead && !isLeaving, isHealthy);
+        RunningPrimary primary = database.running();
+        if (primary != null) {
+            primary.standbys(reports.lag(status.configuration().replicas(), point.end(), now), reports.xmin(now));
+        }
+    }
+
+    /** Learners and read replicas know the leader only from the log. */
+    private void report(Status status, LogPoint point, boolean canLead, boolean isHealthy) {
+        Term term = point.term();
+        NodeId leader = status.leader() != null ? status.leader() : term == null ? null : term.node();
+        if (leader != null && !leader.equals(status.node())) {
+            WalSource source = database.source();
+            long position = database.copy().mayContinue(point) ? point.end() : database.replayed();
+            var report = new StandbyReports.Report(canLead, isHealthy, position, source == null ? 0 : source.xmin());
+            var _ = parts.peers()
+                    .call(
+                            leader,
+                            PeerCalls.Kind.STANDBY_REPORT,
+                            report.encode(),
+                            REPORT_MAX); // The next one follows soon.
+        }
+    }
+}

@@ -1,0 +1,385 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.node.cluster.transport.Identity;
+import io.omnisql.node.postgres.ControlFile;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.Standby;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.primary.RunningPrimary;
+import io.omnisql.node.replication.role.Copy;
+import io.omnisql.node.replication.role.Database;
+import io.omnisql.node.replication.snapshot.SnapshotContents;
+import io.omnisql.node.replication.snapshot.Snapshots;
+import io.omnisql.node.replication.standby.WalSource;
+import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.node.replication.wal.WalEnd;
+import io.omnisql.node.replication.wal.WalFiles;
+import io.omnisql.omnipaxos.Ballot;
+import io.omnisql.omnipaxos.NodeId;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** This node's PostgreSQL in its changing roles. The thread of the {@link RoleMachine} changes it; any thread may ask what it is. */
+final class LocalDatabase implements Database {
+    private static final Logger LOG = Logger.getLogger(LocalDatabase.class);
+    private static final Duration SESSION_MAX = Duration.ofSeconds(30);
+    private static final Duration CHECKPOINT_MAX = Duration.ofSeconds(5);
+    private static final Duration TRANSACTIONS_MAX = Duration.ofSeconds(2);
+    private static final Duration LAST_WAL_MAX = Duration.ofSeconds(4);
+    private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(15);
+
+    private final Replicator.Parts parts;
+    private final PostgresServer server;
+    private final StateFiles files;
+    private final NodeLog log;
+    private final Snapshots snapshots;
+    private final Listener listener;
+    private volatile Copy copy;
+    private volatile @Nullable WalSource source;
+    private volatile @Nullable RunningPrimary running;
+    private volatile @Nullable Primary primary;
+    private volatile @Nullable Standby standby;
+    private volatile boolean hasAcceptedSessions;
+    private volatile boolean isHung;
+
+    /** False until PostgreSQL is known to be stopped: an earlier run of the node, or a failed stop, may have left processes. */
+    private boolean isKnown;
+
+    private @Nullable WalEnd walEnd;
+    private @Nullable SnapshotContents fetched;
+
+    /** What the other parts of replication must learn. */
+    interface Listener {
+        /** The primary or the standby that clients may use has changed. */
+        void offerChanged();
+
+        /** The standby has replayed up to this position. */
+        void replayed(long position);
+
+        /** See {@link ClientSessions#hold}. */
+        CompletionStage<Void> hold(Primary primary);
+    }
+
+    LocalDatabase(Replicator.Parts parts, StateFiles files, NodeLog log, Snapshots snapshots, Listener listener)
+            throws IOException {
+        this.parts = parts;
+        this.server = parts.server();
+        this.files = files;
+        this.log = log;
+        this.snapshots = snapshots;
+        this.listener = listener;
+        this.copy = files.copy();
+    }
+
+    @Nullable
+    Primary primary() {
+        return primary;
+    }
+
+    @Nullable
+    Standby standby() {
+        return standby;
+    }
+
+    @Nullable
+    RunningPrimary running() {
+        return running;
+    }
+
+    @Nullable
+    WalSource source() {
+        return source;
+    }
+
+    /** Whether PostgreSQL has accepted sessions since its start, so that it must still answer. */
+    boolean hasAcceptedSessions() {
+        return hasAcceptedSessions;
+    }
+
+    /** PostgreSQL has not answered for so long that only a restart can help. */
+    void reportHung() {
+        isHung = true;
+    }
+
+    /** Whether a base backup now has WAL of a decided timeline only. */
+    boolean canServeSnapshot() {
+        UUID creator = copy.creator();
+        return standby != null
+                || (running != null
+                        && creator != null
+                        && log.progress().applied().point().hasTimelineOf(creator));
+    }
+
+    @Override
+    public Copy copy() {
+        return copy;
+    }
+
+    @Override
+    public void record(Copy next) throws IOException {
+        files.write(next);
+        copy = next;
+        walEnd = null;
+    }
+
+    @Override
+    public void initialise() throws IOException {
+        record(Copy.MISSING);
+        parts.bootstrap().run(server);
+    }
+
+    @Override
+    public WalEnd walEnd() throws IOException {
+        if (walEnd == null) {
+            walEnd = new WalFiles(server.files()).end();
+        }
+        return walEnd;
+    }
+
+    @Override
+    public void undoPromotion(int timeline) throws IOException {
+        server.files().deleteTimelinesAfter(timeline);
+    }
+
+    @Override
+    public boolean isRunning() throws IOException {
+        return !isKnown || server.isRunning();
+    }
+
+    @Override
+    public void checkRunning() throws IOException {
+        if (!server.isRunning()) {
+            throw new IOException("PostgreSQL has ended. " + server.lastFailure());
+        }
+        if (isHung) {
+            throw new IOException("PostgreSQL has not answered for too long");
+        }
+        if (standby != null && server.files().control().isInProduction()) {
+            record(Copy.MISSING);
+            throw new IOException("The standby was promoted by hand, so its data no longer follow the log");
+        }
+        RunningPrimary current = running;
+        IOException failure = current == null ? null : current.failure();
+        if (failure != null) {
+            throw new IOException("A session of the node on its primary has ended: " + failure.getMessage(), failure);
+        }
+    }
+
+    @Override
+    public void kill() throws IOException {
+        isKnown = false;
+        walEnd = null;
+        endTerm();
+        withdrawStandby();
+        hasAcceptedSessions = false;
+        isHung = false;
+        try (RunningPrimary _ = running;
+                WalSource _ = source) {
+            running = null;
+            source = null;
+            snapshots.forget();
+            server.kill();
+        }
+        isKnown = true;
+    }
+
+    private void endTerm() {
+        RunningPrimary current = running;
+        boolean wasOffered = primary != null;
+        primary = null;
+        if (current != null) {
+            current.endTerm();
+        }
+        if (wasOffered) {
+            listener.offerChanged();
+        }
+    }
+
+    @Override
+    public void startStandby() throws IOException {
+        source = WalSource.start(server, log.progress(), parts.log()::read, listener::replayed);
+        server.startStandby();
+    }
+
+    @Override
+    public long replayed() {
+        WalSource current = source;
+        return current == null ? 0 : current.replayed();
+    }
+
+    @Override
+    public boolean lacksWal() {
+        WalSource current = source;
+        return current != null && current.lacksWal();
+    }
+
+    @Override
+    public boolean offerStandby() throws IOException {
+        if (!server.acceptsSessions()) {
+            return false;
+        }
+        standby = new OfferedStandby(server.socketAddress(), UUID.randomUUID());
+        hasAcceptedSessions = true;
+        listener.offerChanged();
+        server.files().deleteReplaced();
+        return true;
+    }
+
+    /** @param run makes each offer differ from all others */
+    private record OfferedStandby(UnixDomainSocketAddress socketAddress, UUID run) implements Standby {}
+
+    @Override
+    public void withdrawStandby() {
+        WalSource current = source;
+        if (current != null) {
+            current.hurry();
+        }
+        if (standby != null) {
+            standby = null;
+            listener.offerChanged();
+        }
+    }
+
+    @Override
+    public void promote() throws IOException {
+        server.promote();
+    }
+
+    @Override
+    public void startPrimary() throws IOException {
+        server.startPrimary();
+    }
+
+    @Override
+    public @Nullable Identity identify() throws IOException {
+        if (!server.acceptsSessions() || !server.files().control().isInProduction()) {
+            return null;
+        }
+        hasAcceptedSessions = true;
+        try (WalSource _ = source;
+                PostgresSession session = server.replicationSession("omnisql", SESSION_MAX)) {
+            source = null;
+            session.deadline(SESSION_MAX);
+            int timeline = Integer.parseInt(
+                    Objects.requireNonNull(session.execute("IDENTIFY_SYSTEM").getFirst()[1]));
+            String history = timeline == 1
+                    ? ""
+                    : session.execute("TIMELINE_HISTORY " + timeline).getFirst()[1];
+            ControlFile control = server.files().control();
+            return new Identity(
+                    control.systemId(), timeline, parseHistory(String.valueOf(history)), control.checkpoint());
+        }
+    }
+
+    private static List<WalEnd> parseHistory(String file) throws IOException {
+        List<WalEnd> ends = new ArrayList<>();
+        for (String line : file.lines().filter(line -> !line.isBlank()).toList()) {
+            String[] fields = line.split("\t", -1);
+            ends.add(new WalEnd(Integer.parseInt(fields[0]), Lsn.parse(fields[1])));
+        }
+        return ends;
+    }
+
+    @Override
+    public void stream(Ballot ballot, long epoch, long from) throws IOException {
+        RunningPrimary current = running;
+        if (current == null) {
+            current = new RunningPrimary(server);
+            running = current;
+        }
+        current.stream(epoch, from, entry -> log.append(ballot, entry));
+    }
+
+    @Override
+    public CompletableFuture<Void> barrier() {
+        return Objects.requireNonNull(running).barrier();
+    }
+
+    @Override
+    public void admit(Term term) {
+        primary = Objects.requireNonNull(running).admit(term);
+        listener.offerChanged();
+    }
+
+    @Override
+    public void shutDown() throws IOException {
+        Primary admitted = primary;
+        if (admitted != null) {
+            checkpoint();
+            try {
+                listener.hold(admitted).toCompletableFuture().get(TRANSACTIONS_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.info("Transactions are still open; the primary stops nevertheless and rolls them back");
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+        endTerm();
+        withdrawStandby();
+        // The primary ends when the record of its shutdown is acknowledged. Without a majority only the end of the
+        // stream lets it go.
+        RunningPrimary current = running;
+        if (!server.shutDown(LAST_WAL_MAX)) {
+            if (current != null) {
+                current.close();
+            }
+            boolean _ = server.shutDown(SHUTDOWN_MAX);
+        }
+    }
+
+    /** Shortens the checkpoint of the shutdown, during which clients wait. */
+    private void checkpoint() {
+        try (PostgresSession session = server.session(CHECKPOINT_MAX)) {
+            session.deadline(CHECKPOINT_MAX);
+            session.execute("CHECKPOINT");
+        } catch (IOException e) {
+            LOG.infof("The primary stops without a checkpoint before: cause=%s", e.getMessage());
+        }
+    }
+
+    @Override
+    public boolean canRewind() {
+        return server.canRewind();
+    }
+
+    @Override
+    public void rewind(NodeId from) throws IOException {
+        try (RewindTunnel _ =
+                RewindTunnel.open(server, parts.loop(), () -> parts.peers().openRewind(from))) {
+            server.rewind();
+        }
+    }
+
+    @Override
+    public boolean fetchSnapshot(long minimumIndex) throws IOException {
+        fetched = snapshots.fetch(minimumIndex, log.status(), server.files()).orElse(null);
+        // A standby that kept running may have passed the snapshot; the log would no longer have the WAL in between.
+        return fetched != null
+                && fetched.point().slot() >= log.progress().applied().point().slot();
+    }
+
+    @Override
+    public void replaceData() throws IOException {
+        server.files().replaceByStaged();
+    }
+
+    @Override
+    public void skipToSnapshot() throws IOException {
+        SnapshotContents contents = Objects.requireNonNull(fetched);
+        log.skipTo(contents.point(), contents.mark());
+    }
+}

@@ -1,0 +1,140 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.node.log.replica.ReplicaLoop;
+import io.omnisql.node.log.replica.SnapshotNeedListener;
+import io.omnisql.node.replication.decided.LogEntry;
+import io.omnisql.node.replication.decided.LogEntryCodec;
+import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.role.Consensus;
+import io.omnisql.omnipaxos.Ballot;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.omnipaxos.SnapshotMark;
+import io.omnisql.omnipaxos.Status;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** This node's consensus log for replication: it takes the decided entries from the protocol, and appends the leader's. Thread-safe. */
+final class NodeLog implements Consensus, SnapshotNeedListener {
+    private static final Logger LOG = Logger.getLogger(NodeLog.class);
+    private static final long INSTALL_SECONDS_MAX = 60;
+
+    private final ReplicaLoop loop;
+    private final WalProgress progress;
+    private final StateFiles files;
+    private final StandbyReports reports;
+    private final AtomicLong refusals = new AtomicLong();
+    private final AtomicLong snapshotRequired = new AtomicLong();
+    private long storedSlot; // Guarded by this.
+
+    NodeLog(ReplicaLoop loop, WalProgress progress, StateFiles files, StandbyReports reports) {
+        this.loop = loop;
+        this.progress = progress;
+        this.files = files;
+        this.reports = reports;
+        this.storedSlot = progress.base().slot();
+    }
+
+    @Override
+    public Status status() {
+        return Objects.requireNonNull(loop.status(), "Replication starts after the protocol");
+    }
+
+    @Override
+    public WalProgress progress() {
+        return progress;
+    }
+
+    @Override
+    public void append(Ballot ballot, LogEntry entry) {
+        if (!loop.append(ballot, LogEntryCodec.encode(entry))) {
+            refused(ballot);
+        }
+    }
+
+    /** The stream of an earlier ballot may still send entries for a moment; their refusal says nothing about the current epoch. */
+    void refused(Ballot ballot) {
+        Status status = loop.status();
+        if (status == null || status.promise().equals(ballot)) {
+            refusals.incrementAndGet();
+        }
+    }
+
+    @Override
+    public long refusals() {
+        return refusals.get();
+    }
+
+    @Override
+    public void required(NodeId sender, long minimumIndex) {
+        if (snapshotRequired.getAndAccumulate(minimumIndex, Math::max)
+                <= progress.decided().index()) {
+            LOG.infof("A snapshot is needed: minimumIndex=%d sender=%s", minimumIndex, sender);
+        }
+    }
+
+    @Override
+    public long snapshotRequired() {
+        return snapshotRequired.get();
+    }
+
+    @Override
+    public Optional<NodeId> successor(@Nullable NodeId wanted) {
+        Status status = status();
+        List<NodeId> members = status.configuration().replicas().stream()
+                .filter(member -> !member.equals(status.node()) && (wanted == null || member.equals(wanted)))
+                .toList();
+        // A report from the time before the first timeline says nothing about data.
+        return reports.mostAdvanced(
+                members, progress.decided().point().timelines().isEmpty() ? 0 : 1, System.nanoTime());
+    }
+
+    @Override
+    public void transferLeadership(NodeId to) {
+        boolean _ = loop.transferLeadership(to); // The callers repeat it.
+    }
+
+    /** Stores how far PostgreSQL has applied the log. Returns the number of entries that may be trimmed. Waits for the disk. */
+    synchronized long storeApplied() {
+        LogPoint applied = progress.applied().point();
+        try {
+            if (applied.slot() > storedSlot) {
+                files.write(new StateFiles.Base(applied, null));
+                storedSlot = applied.slot();
+                progress.rebase(applied);
+            }
+        } catch (IOException e) {
+            LOG.warnf("The log is not trimmed, because the applied position cannot be stored: cause=%s", e);
+        }
+        return progress.base().slot();
+    }
+
+    /** Continues from a snapshot whose data are in place, unless the log has reached it. Waits for the disk and the protocol. */
+    synchronized void skipTo(LogPoint point, SnapshotMark mark) throws IOException {
+        if (point.slot() <= progress.decided().index()) {
+            return;
+        }
+        files.write(new StateFiles.Base(point, mark));
+        storedSlot = point.slot();
+        var installed = new CountDownLatch(1);
+        boolean isQueued = loop.installSnapshot(mark, () -> {
+            progress.skipTo(point);
+            installed.countDown();
+        });
+        try {
+            if (!isQueued || !installed.await(INSTALL_SECONDS_MAX, TimeUnit.SECONDS)) {
+                throw new IOException("The protocol has not taken the snapshot");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted while the protocol took the snapshot", e);
+        }
+    }
+}

@@ -1,0 +1,510 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.log.replica.AppliedIndex;
+import io.omnisql.node.log.replica.Applier;
+import io.omnisql.node.log.replica.DurableLog;
+import io.omnisql.node.log.replica.FatalError;
+import io.omnisql.node.log.replica.ReplicaListener;
+import io.omnisql.node.log.replica.ReplicaLoop;
+import io.omnisql.node.log.replica.SnapshotNeedListener;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.replication.ClientSessions;
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.ReplicationState;
+import io.omnisql.node.replication.Standby;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.primary.RunningPrimary;
+import io.omnisql.node.replication.reads.ReadGrant;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.node.replication.reads.Reads;
+import io.omnisql.node.replication.role.RoleMachine;
+import io.omnisql.node.replication.snapshot.SnapshotSource;
+import io.omnisql.node.replication.snapshot.Snapshots;
+import io.omnisql.node.replication.standby.WalSource;
+import io.omnisql.omnipaxos.Ballot;
+import io.omnisql.omnipaxos.Entry;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.omnipaxos.Output.ReadOutcome;
+import io.omnisql.omnipaxos.Status;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetSocket;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replication of one node. It takes the protocol's output, runs the {@link RoleMachine} on its own thread, and gives the other parts
+ * of the node their views of it.
+ */
+public final class Replicator
+        implements Replication, ReplicationState, Applier, ReplicaListener, PeerCalls.Handler, AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(Replicator.class);
+    private static final Duration BUSY_PAUSE = Duration.ofMillis(4);
+    private static final Duration IDLE_PAUSE = Duration.ofMillis(50);
+    private static final Duration STOP_MAX = Duration.ofSeconds(60);
+    private static final int WAITERS_MAX = 16_384;
+
+    private final Parts parts;
+    private final WatchedWrites writes = new WatchedWrites();
+    private final StandbyReports reports = new StandbyReports();
+    private final AppliedIndex appliedIndex = new AppliedIndex(WAITERS_MAX);
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final WalProgress progress;
+    private final NodeLog log;
+    private final Snapshots snapshots;
+    private final LocalDatabase database;
+    private final RoleMachine machine;
+    private final HealthCheck health;
+    private final Leadership leadership;
+    private final Reads reads;
+    private final NetClient rewindClient;
+    private final Thread thread =
+            Thread.ofPlatform().name("replication").daemon().unstarted(this::run);
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("replication-timer").daemon().factory());
+    private volatile @Nullable ClientSessions sessions;
+
+    private volatile boolean isClosed;
+
+    /**
+     * The components and settings that replication needs.
+     *
+     * @param loop an event loop for the connections of pg_rewind
+     * @param askedMembers returns the members that a read replica asks for read indexes; null on a member
+     * @param initialLeader the member that should lead a new cluster
+     * @param snapshotRateKib maximum rate at which a snapshot is taken and sent, in KiB/s
+     */
+    public record Parts(
+            NodeId self,
+            Path dataFolder,
+            PostgresServer server,
+            ReplicaLoop replica,
+            DurableLog log,
+            PeerTransport peers,
+            Context loop,
+            @Nullable Supplier<List<NodeId>> askedMembers,
+            Optional<NodeId> initialLeader,
+            Bootstrap bootstrap,
+            int snapshotRateKib,
+            FatalError fatalError) {}
+
+    /** Reads the entries that were decided before the restart. PostgreSQL does not run before {@link #start}. */
+    public Replicator(Parts parts, StoredReplication stored) throws IOException {
+        this.parts = parts;
+        this.progress = new WalProgress(stored.base(), new LogEvents());
+        this.log = new NodeLog(parts.replica, progress, stored.files(), reports);
+        var source = new SnapshotSource(parts.server, this::snapshotPoint, parts.replica::mark, parts.snapshotRateKib);
+        this.snapshots = new Snapshots(parts.dataFolder.resolve("snapshots"), source, parts.peers);
+        this.database = new LocalDatabase(parts, stored.files(), log, snapshots, new DatabaseEvents());
+        this.machine = new RoleMachine(
+                log,
+                database,
+                new SecureRandom(),
+                step -> LOG.infof("Replication step: step=%s", step.text()),
+                System.nanoTime());
+        this.health = new HealthCheck(parts.server, database, progress);
+        this.leadership = new Leadership(parts, log, database, machine, reports);
+        this.reads = new Reads(parts.replica, appliedIndex, parts.peers, parts.askedMembers, WAITERS_MAX);
+        this.rewindClient = parts.loop.owner().createNetClient();
+        stored.replay(progress);
+        appliedIndex.advance(progress.applied().index());
+    }
+
+    /** Starts PostgreSQL in the role that the log demands. The protocol must run. */
+    public void start(ClientSessions clients) {
+        sessions = clients;
+        appliedIndex.onWaiter(this::feedStandby);
+        tick();
+        var _ = timer.scheduleWithFixedDelay(this::tick, 0, Leadership.TICK.toMillis(), TimeUnit.MILLISECONDS);
+        reads.start(timer);
+        health.start();
+        thread.start();
+    }
+
+    private void tick() {
+        try {
+            leadership.tick(problem().isEmpty());
+        } catch (RuntimeException e) { // An exception would end the timer.
+            LOG.error("The check of the leadership failed; the next one follows", e);
+        }
+    }
+
+    /** PostgreSQL is a child of this thread and would not survive it, so the thread also stops it. */
+    private void run() {
+        try {
+            while (!isClosed) {
+                machine.step(System::nanoTime);
+                boolean isChanging =
+                        machine.activity() == Activity.PROMOTING || machine.activity() == Activity.STARTING;
+                LockSupport.parkNanos((isChanging ? BUSY_PAUSE : IDLE_PAUSE).toNanos());
+            }
+            synchronized (thread) {
+                boolean _ = Thread.interrupted(); // It was meant for a snapshot or a rewind.
+            }
+            database.shutDown();
+            database.kill();
+        } catch (IOException e) {
+            LOG.warnf("PostgreSQL could not be stopped cleanly: cause=%s", e.getMessage());
+        } catch (RuntimeException | Error broken) {
+            parts.fatalError.stop("A replication step failed: " + broken, broken);
+        }
+    }
+
+    // ---- what the protocol reports
+
+    @Override
+    public void decided(long from, List<Entry> entries) {
+        LogPoint before = progress.decided().point();
+        progress.add(from, entries);
+        WalProgress.Stage decided = progress.decided();
+        RunningPrimary primary = database.running();
+        if (primary != null && primary.owns(decided)) {
+            // First the index: a session that learns of its commit must find it covered.
+            progress.appliedUntil(decided.point().end());
+            appliedIndex.advance(decided.index());
+            primary.decided(decided);
+        }
+        if (!Objects.equals(before.term(), decided.point().term())) {
+            changed();
+        }
+        if (before.epoch() != decided.point().epoch()) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    @Override
+    public void durable(long index) {
+        progress.durableUntil(index);
+        appliedIndex.advance(progress.applied().index());
+        if (database.standby() == null || appliedIndex.isAwaited()) {
+            feedStandby();
+        }
+    }
+
+    private void feedStandby() {
+        WalSource source = database.source();
+        if (source != null) {
+            source.hurry();
+        }
+    }
+
+    @Override
+    public void notAppended(Ballot ballot) {
+        log.refused(ballot);
+    }
+
+    @Override
+    public void read(ReadOutcome outcome) {
+        reads.ended(outcome);
+    }
+
+    @Override
+    public void changed(Status status) {
+        LockSupport.unpark(thread);
+    }
+
+    private void changed() {
+        LockSupport.unpark(thread);
+        listeners.forEach(Runnable::run);
+    }
+
+    /** Is told when the peers have trimmed entries that this node lacks. */
+    public SnapshotNeedListener snapshotNeeds() {
+        return log;
+    }
+
+    private final class LogEvents implements WalProgress.Events {
+        @Override
+        public void committed(int transaction, long index) {
+            RunningPrimary primary = database.running();
+            if (primary != null) {
+                primary.committed(transaction);
+            }
+            writes.committed(transaction, index);
+        }
+
+        @Override
+        public void message(int transaction, ByteBuffer content) {
+            writes.message(transaction, content);
+        }
+
+        @Override
+        public void opened(Term opened) {
+            writes.opened(opened);
+        }
+
+        @Override
+        public void skipped() {
+            writes.giveUp();
+        }
+    }
+
+    private final class DatabaseEvents implements LocalDatabase.Listener {
+        @Override
+        public void offerChanged() {
+
+            changed();
+        }
+
+        @Override
+        public void replayed(long position) {
+            progress.appliedUntil(position);
+            appliedIndex.advance(progress.applied().index());
+        }
+
+        @Override
+        public CompletionStage<Void> hold(Primary primary) {
+            return Objects.requireNonNull(sessions).hold(primary);
+        }
+    }
+
+    // ---- what peers and administrators ask
+
+    @Override
+    public CompletionStage<byte[]> handle(NodeId from, PeerCalls.Kind kind, byte[] payload) {
+        return switch (kind) {
+            case SNAPSHOT_OPEN, SNAPSHOT_READ -> snapshots.handle(from, kind, payload);
+            case READ_INDEX -> reads.answerReadReplica();
+            case STANDBY_REPORT -> {
+                reports.received(from, StandbyReports.Report.decode(payload), System.nanoTime());
+                yield CompletableFuture.completedFuture(new byte[0]);
+            }
+            case HAND_OVER, PROGRESS ->
+                CompletableFuture.failedFuture(new IllegalArgumentException("Not a request of replication: " + kind));
+        };
+    }
+
+    /** Takes a connection of a peer's pg_rewind. */
+    public void acceptRewind(NetSocket peer) {
+        RewindTunnel.serve(peer, primary(), rewindClient);
+    }
+
+    private LogPoint snapshotPoint() throws IOException {
+        if (!database.canServeSnapshot()) {
+            throw new IOException("This node has no PostgreSQL that could provide a snapshot");
+        }
+        return progress.applied().point();
+    }
+
+    /** The snapshots that this node takes, serves and fetches. */
+    public Snapshots snapshots() {
+        return snapshots;
+    }
+
+    /** Starts a planned handover to this member, or to the best one. Returns false if no such member can run the primary. */
+    public boolean handOver(@Nullable NodeId to) {
+        Optional<NodeId> successor = log.successor(to);
+        successor.ifPresent(machine::handOver);
+        LockSupport.unpark(thread);
+        return successor.isPresent();
+    }
+
+    /** This node is about to stop, so no other node should hand the leadership to it. */
+    public void leave() {
+        leadership.leave();
+    }
+
+    /** Whether this node has data that follow the log. */
+    public boolean hasUsableData() {
+        return timeline() > 0 && canLead();
+    }
+
+    /** The read path, which must learn of this node's removal from the cluster. */
+    public Reads reads() {
+        return reads;
+    }
+
+    /** Stores how far PostgreSQL has applied the log, and returns the number of entries that may be trimmed. Waits for the disk. */
+    public long storeApplied() {
+        return log.storeApplied();
+    }
+
+    // ---- Replication
+
+    @Override
+    public NodeId self() {
+        return parts.self;
+    }
+
+    @Override
+    public boolean isReadReplica() {
+        return parts.askedMembers != null;
+    }
+
+    @Override
+    public @Nullable Term term() {
+        return progress.decided().point().term();
+    }
+
+    @Override
+    public @Nullable Primary primary() {
+        return database.primary();
+    }
+
+    @Override
+    public @Nullable Standby standby() {
+        return database.standby();
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public Future<NetSocket> connect(NodeId peer) {
+        return parts.peers.openSession(peer);
+    }
+
+    /** Only a read that must be as recent as other nodes waits for the visibility: the primary's own clients see their commits. */
+    @Override
+    public CompletionStage<ReadGrant> awaitRead(ReadRequest request) {
+        CompletionStage<ReadGrant> applied = reads.await(request);
+        if (request.level() != ReadLevel.LINEARIZABLE
+                && request.notBefore() == 0
+                && request.maxStaleness().isZero()) {
+            return applied;
+        }
+        return applied.thenCompose(grant -> {
+            RunningPrimary primary = database.running();
+            return primary == null || grant instanceof ReadGrant.Refused
+                    ? CompletableFuture.completedFuture(grant)
+                    : visible(primary, request);
+        });
+    }
+
+    private CompletionStage<ReadGrant> visible(RunningPrimary primary, ReadRequest request) {
+        long index = appliedIndex.get();
+        return primary.awaitVisible()
+                .toCompletableFuture()
+                .orTimeout(request.deadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS)
+                // When the term has ended, the next run of PostgreSQL shows these commits before it admits anybody.
+                .handle((visible, failure) -> failure instanceof TimeoutException
+                        ? new ReadGrant.Refused(
+                                SqlError.of("57P03", "this node's PostgreSQL did not show the decided commits in time"))
+                        : new ReadGrant.Local(index));
+    }
+
+    @Override
+    public long appliedIndex() {
+        return appliedIndex.get();
+    }
+
+    @Override
+    public WatchedWrite watch(Term watched) {
+        return writes.watch(watched);
+    }
+
+    @Override
+    public Optional<SqlError> unavailability() {
+        return reads.unavailability();
+    }
+
+    // ---- ReplicationState
+
+    @Override
+    public Activity activity() {
+        return machine.activity();
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return machine.failure() == null
+                ? health.problem()
+                : Optional.of("PostgreSQL has failed; the node's log has the cause");
+    }
+
+    @Override
+    public boolean canLead() {
+        return machine.canLead();
+    }
+
+    @Override
+    public int timeline() {
+        return progress.decided().point().timeline();
+    }
+
+    @Override
+    public long decidedPosition() {
+        return progress.decided().point().end();
+    }
+
+    @Override
+    public long appliedPosition() {
+        return progress.applied().point().end();
+    }
+
+    @Override
+    public long durableAppliedIndex() {
+        return progress.applied().index();
+    }
+
+    @Override
+    public int readsWaiting() {
+        return reads.waiting();
+    }
+
+    @Override
+    public int writesWaiting() {
+        return writes.size();
+    }
+
+    @Override
+    public long stalenessChecks() {
+        return reads.stalenessChecks();
+    }
+
+    @Override
+    public boolean hasKeptData() {
+        return parts.server.files().hasReplaced();
+    }
+
+    /** Stops PostgreSQL cleanly. The protocol should still run, so that the last WAL of a primary is decided. */
+    @Override
+    public void close() {
+        health.close();
+        synchronized (thread) {
+            isClosed = true;
+            if (machine.activity() == Activity.REJOINING) {
+                thread.interrupt();
+            }
+        }
+        snapshots.close();
+        try {
+            if (thread.isAlive() && !thread.join(STOP_MAX)) {
+                LOG.warn("The node stops before its PostgreSQL has");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        timer.shutdownNow();
+        writes.giveUp();
+        var _ = rewindClient.close();
+    }
+}

@@ -1,0 +1,117 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.omnipaxos.NodeId;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The leader's view of the other nodes' standbys, from the reports that they send several times a second. Thread-safe. */
+final class StandbyReports {
+    private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The needs of a standby's queries outlast a few lost reports. */
+    private static final long FORGOTTEN_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** A query on a standby holds back vacuum on the primary for at most this long. */
+    private static final long XMIN_AGE_MAX_NANOS = Duration.ofHours(1).toNanos();
+
+    private static final long HISTORY_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final Map<NodeId, Received> reports = new HashMap<>();
+    private final Deque<Sample> ends = new ArrayDeque<>();
+
+    /**
+     * What a node says about itself.
+     * @param canLead whether its data allow it to run the primary
+     * @param isHealthy whether its disk and its PostgreSQL work
+     * @param replayed how far its PostgreSQL has the WAL; 0 if it has no data or does not know yet
+     * @param xmin the oldest transaction that its queries need; 0 for none
+     */
+    record Report(boolean canLead, boolean isHealthy, long replayed, long xmin) {
+        private static final int BYTES = 2 + 2 * Long.BYTES;
+
+        byte[] encode() {
+            var bytes = new byte[BYTES];
+            ByteBuffer.wrap(bytes)
+                    .put((byte) (canLead ? 1 : 0))
+                    .put((byte) (isHealthy ? 1 : 0))
+                    .putLong(replayed)
+                    .putLong(xmin);
+            return bytes;
+        }
+
+        static Report decode(byte[] bytes) {
+            ByteBuffer in = ByteBuffer.wrap(bytes);
+            return new Report(in.get() != 0, in.get() != 0, in.getLong(), in.getLong());
+        }
+    }
+
+    private record Received(Report report, long nanos, long xminSinceNanos) {}
+
+    private record Sample(long end, long nanos) {}
+
+    synchronized void received(NodeId from, Report report, long nowNanos) {
+        Received before = reports.get(from);
+        boolean isSameXmin = before != null && before.report.xmin == report.xmin;
+        reports.put(
+                from, new Received(report, nowNanos, before != null && isSameXmin ? before.xminSinceNanos : nowNanos));
+        reports.values().removeIf(old -> nowNanos - old.nanos > FORGOTTEN_NANOS);
+    }
+
+    /** The most advanced of these nodes that is healthy, could lead now and has at least this position. */
+    Optional<NodeId> mostAdvanced(Collection<NodeId> members, long positionMin, long nowNanos) {
+        return mostAdvanced(members, report -> report.isHealthy && report.replayed >= positionMin, nowNanos);
+    }
+
+    /** The most advanced of these nodes that has usable data, even if its PostgreSQL has failed lately. */
+    Optional<NodeId> lastResort(Collection<NodeId> members, long nowNanos) {
+        return mostAdvanced(members, report -> report.replayed > 0, nowNanos);
+    }
+
+    private synchronized Optional<NodeId> mostAdvanced(
+            Collection<NodeId> members, Predicate<Report> condition, long nowNanos) {
+        return reports.entrySet().stream()
+                .filter(entry -> members.contains(entry.getKey()) && nowNanos - entry.getValue().nanos <= FRESH_NANOS)
+                .filter(entry -> entry.getValue().report.canLead && condition.test(entry.getValue().report))
+                .max(Comparator.comparingLong(entry -> entry.getValue().report.replayed))
+                .map(Map.Entry::getKey);
+    }
+
+    /**
+     * For how long the most advanced of these members has lacked decided WAL. Zero if none has a working standby: waiting would then
+     * shorten no failover. Must be called regularly with the end of the log.
+     */
+    synchronized Duration lag(Collection<NodeId> members, long end, long nowNanos) {
+        ends.add(new Sample(end, nowNanos));
+        while (nowNanos - ends.element().nanos > HISTORY_NANOS) {
+            ends.remove();
+        }
+        long replayed = mostAdvanced(members, 1, nowNanos)
+                .map(reports::get)
+                .map(best -> best.report.replayed)
+                .orElse(end);
+        return ends.stream()
+                .filter(sample -> sample.end > replayed)
+                .findFirst()
+                .map(oldest -> Duration.ofNanos(nowNanos - oldest.nanos))
+                .orElse(Duration.ZERO);
+    }
+
+    /** The oldest transaction that queries on any standby need; 0 for none. */
+    synchronized long xmin(long nowNanos) {
+        return reports.values().stream()
+                .filter(received -> nowNanos - received.nanos <= FORGOTTEN_NANOS
+                        && nowNanos - received.xminSinceNanos <= XMIN_AGE_MAX_NANOS)
+                .mapToLong(received -> received.report.xmin)
+                .filter(xmin -> xmin != 0)
+                .min()
+                .orElse(0);
+    }
+}

@@ -1,0 +1,69 @@
+package io.omnisql.node.replication.engine;
+
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.omnisql.node.log.replica.DurableFile;
+import io.omnisql.node.postgres.DataFolder;
+import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.node.replication.role.Copy;
+import io.omnisql.omnipaxos.SnapshotMark;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** The two small files of replication: what PostgreSQL's data are, and the point from which the node keeps its log. */
+final class StateFiles {
+    private static final ObjectMapper JSON =
+            JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
+
+    private final Path dataFolder;
+
+    /**
+     * The point up to which this node's PostgreSQL has the WAL.
+     *
+     * @param snapshot if the point comes from a snapshot, the mark that the protocol needs until its log has recorded it
+     */
+    record Base(LogPoint point, @Nullable SnapshotMark snapshot) {}
+
+    StateFiles(Path dataFolder) {
+        this.dataFolder = dataFolder;
+    }
+
+    Path postgresFolder() {
+        return dataFolder.resolve("postgresql");
+    }
+
+    private Path copyFile() {
+        return postgresFolder().resolve("copy.json");
+    }
+
+    private Path baseFile() {
+        return dataFolder.resolve("base.json");
+    }
+
+    Copy copy() throws IOException {
+        return DataFolder.at(postgresFolder()).exists() ? read(copyFile(), Copy.class, Copy.MISSING) : Copy.MISSING;
+    }
+
+    void write(Copy copy) throws IOException {
+        DurableFile.write(copyFile(), JSON.writeValueAsBytes(copy));
+    }
+
+    Base base() throws IOException {
+        return read(baseFile(), Base.class, new Base(LogPoint.ORIGIN, null));
+    }
+
+    void write(Base base) throws IOException {
+        DurableFile.write(baseFile(), JSON.writeValueAsBytes(base));
+    }
+
+    private static <T> T read(Path file, Class<T> type, T missing) throws IOException {
+        try {
+            return Files.exists(file) ? JSON.readValue(Files.readAllBytes(file), type) : missing;
+        } catch (IOException e) {
+            throw new IOException(file + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+}

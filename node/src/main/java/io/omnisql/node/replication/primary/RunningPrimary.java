@@ -1,0 +1,250 @@
+package io.omnisql.node.replication.primary;
+
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.node.replication.decided.LogEntry;
+import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.wal.Lsn;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One run of this node's PostgreSQL as the primary, over one or more epochs. Thread-safe. */
+public final class RunningPrimary implements AutoCloseable {
+    private static final Duration SESSION_MAX = Duration.ofSeconds(30);
+
+    /** Keeps the list of unchecked commits short while nobody asks. */
+    private static final Duration VISIBILITY_PERIOD = Duration.ofMillis(500);
+
+    /** Commits wait while the most advanced standby is further behind. This bounds the time of a failover. */
+    private static final Duration LAG_MAX = Duration.ofSeconds(3);
+
+    /** COPY slows down earlier, so that it does not make the commits of others wait. */
+    private static final Duration COPY_LAG_MAX = Duration.ofSeconds(1);
+
+    private static final long COPY_BACKLOG_BYTES_MAX = 4L << 20;
+
+    private final PostgresServer server;
+    private final CommitVisibility visibility = new CommitVisibility();
+    private final Rounds barriers;
+    private final Rounds visibilityChecks;
+    private final AtomicReference<@Nullable CompletableFuture<Void>> capacity = new AtomicReference<>();
+    private final Object endChanged = new Object();
+    private volatile @Nullable WalStream stream;
+    private volatile long end;
+    private volatile Duration lag = Duration.ZERO;
+    private volatile long waitsCutShort;
+    private volatile boolean hasEnded;
+
+    /** Opens the node's sessions on a PostgreSQL that has ended its recovery. */
+    public RunningPrimary(PostgresServer server) throws IOException {
+        this.server = server;
+        PostgresSession first = server.session(SESSION_MAX);
+        try {
+            this.visibilityChecks =
+                    new Rounds("commit-visibility", server.session(SESSION_MAX), VISIBILITY_PERIOD, visibility::await);
+        } catch (IOException e) {
+            first.close();
+            throw e;
+        }
+        this.barriers = new Rounds("barrier", first, Duration.ZERO, this::runBarrier);
+        barriers.start();
+        visibilityChecks.start();
+    }
+
+    /** Appends the WAL from this position on in this epoch, instead of the previous one. */
+    public void stream(long epoch, long from, Consumer<LogEntry> log) throws IOException {
+        closeStream();
+        WalStream opened = WalStream.open(server, epoch, from, log);
+        stream = opened;
+        opened.start();
+    }
+
+    /** Why this primary no longer works; null while it does. */
+    public @Nullable IOException failure() {
+        WalStream current = stream;
+        return Stream.of(current == null ? null : current.failure(), barriers.failure(), visibilityChecks.failure())
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A commit in the log is decided. Must be called before {@link #decided} covers it. */
+    public void committed(int transaction) {
+        if (!hasEnded) {
+            visibility.decided(transaction);
+        }
+    }
+
+    /**
+     * Whether this stage is in the epoch of this primary's stream. Only then its end is a position in this primary's WAL; in another
+     * epoch it may be on another leader's timeline.
+     */
+    public boolean owns(WalProgress.Stage stage) {
+        WalStream current = stream;
+        return current != null && current.epoch() == stage.point().epoch();
+    }
+
+    /** Releases the commits and barriers that this stage covers. Does not block. */
+    public void decided(WalProgress.Stage stage) {
+        WalStream current = stream;
+        if (current == null || current.epoch() != stage.point().epoch()) {
+            return;
+        }
+        current.decidedUntil(stage.received());
+        if (stage.point().end() > end) {
+            synchronized (endChanged) {
+                end = Math.max(end, stage.point().end());
+                endChanged.notifyAll();
+            }
+            acknowledge(current);
+        }
+        releaseCapacity();
+    }
+
+    private void acknowledge(WalStream current) {
+        synchronized (current) { // A later position must not be overtaken.
+            if (end > 0 && lag.compareTo(LAG_MAX) <= 0) {
+                current.acknowledge(end);
+            }
+        }
+    }
+
+    /**
+     * Takes the state of the standbys, and repeats the acknowledgement. Must be called several times a second.
+     *
+     * @param lag of the most advanced standby that works
+     * @param xmin the oldest transaction that queries on standbys need; 0 for none
+     */
+    public void standbys(Duration lag, long xmin) {
+        this.lag = lag;
+        WalStream current = stream;
+        if (current != null) {
+            acknowledge(current);
+            current.keepRowsFrom(xmin);
+        }
+        releaseCapacity();
+    }
+
+    /** See {@link Primary#barrier}. */
+    public CompletableFuture<Void> barrier() {
+        return barriers.request();
+    }
+
+    /** The message needs no transaction, and so does not depend on PostgreSQL's own wait for the standby. */
+    private void runBarrier(PostgresSession session) throws IOException, InterruptedException {
+        long known = server.log().waitsCutShort();
+        long position = Lsn.parse(
+                session.single("SELECT pg_logical_emit_message(false, $1, ''::text, true)", WatchedWrite.PREFIX));
+        synchronized (endChanged) {
+            while (end < position) {
+                endChanged.wait();
+            }
+        }
+        waitsCutShort = known;
+    }
+
+    /** Completes when the commits that are decided now are visible. */
+    public CompletionStage<Void> awaitVisible() {
+        return visibility.isCurrent() ? CompletableFuture.completedFuture(null) : visibilityChecks.request();
+    }
+
+    private boolean hasCapacity() {
+        WalStream current = stream;
+        return lag.compareTo(COPY_LAG_MAX) <= 0
+                && (current == null || current.backlogBytes() <= COPY_BACKLOG_BYTES_MAX);
+    }
+
+    private void releaseCapacity() {
+        CompletableFuture<Void> waiting = capacity.get();
+        if (waiting != null && (hasEnded || hasCapacity()) && capacity.compareAndSet(waiting, null)) {
+            boolean _ = hasEnded
+                    ? waiting.completeExceptionally(new IOException("The primary's term has ended"))
+                    : waiting.complete(null);
+        }
+    }
+
+    /** This primary as client sessions see it. */
+    public Primary admit(Term term) {
+        return new Admitted(term);
+    }
+
+    private final class Admitted implements Primary {
+        private final Term term;
+
+        Admitted(Term term) {
+            this.term = term;
+        }
+
+        @Override
+        public Term term() {
+            return term;
+        }
+
+        @Override
+        public UnixDomainSocketAddress socketAddress() {
+            return server.socketAddress();
+        }
+
+        @Override
+        public boolean mayAnswer() {
+            try {
+                // The death of PostgreSQL's main process also cuts waits short, without a warning. It ends the stream.
+                WalStream current = stream;
+                return server.log().waitsCutShort() == waitsCutShort
+                        && !hasEnded
+                        && (current == null || current.failure() == null);
+            } catch (IOException nodeStops) {
+                return false;
+            }
+        }
+
+        @Override
+        public CompletionStage<Void> barrier() {
+            return barriers.request();
+        }
+
+        @Override
+        public CompletionStage<Void> awaitCapacity() {
+            if (hasCapacity() && !hasEnded) {
+                return CompletableFuture.completedFuture(null);
+            }
+            CompletableFuture<Void> waiting = Objects.requireNonNull(
+                    capacity.updateAndGet(known -> known == null ? new CompletableFuture<>() : known));
+            releaseCapacity();
+            return waiting.copy();
+        }
+    }
+
+    /** No answer leaves from now on. The stream goes on, so that the WAL of a shutdown is still decided. */
+    public void endTerm() {
+        hasEnded = true;
+        barriers.close();
+        visibilityChecks.close();
+        releaseCapacity();
+    }
+
+    private void closeStream() throws IOException {
+        WalStream current = stream;
+        stream = null;
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        endTerm();
+        closeStream();
+    }
+}

@@ -1,0 +1,169 @@
+package io.omnisql.node.replication.primary;
+
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.client.ReplicationConnection;
+import io.omnisql.node.replication.decided.LogEntry;
+import io.omnisql.node.replication.wal.Lsn;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends the primary's WAL to the log during one epoch, on its own thread. It stops reading while too much is undecided; the rest then
+ * waits in the primary's {@code pg_wal}, where a replication slot keeps it.
+ */
+final class WalStream implements AutoCloseable {
+    private static final long UNDECIDED_BYTES_MAX = 4L << 20;
+    private static final Duration SESSION_MAX = Duration.ofSeconds(30);
+    private static final Duration SLOT_POLL = Duration.ofMillis(5);
+    private static final String DUPLICATE_OBJECT = "42710";
+    private static final String OBJECT_IN_USE = "55006";
+
+    private final ReplicationConnection connection;
+    private final long epoch;
+    private final Consumer<LogEntry> log;
+    private final Thread thread =
+            Thread.ofPlatform().name("wal-stream").daemon().unstarted(this::run);
+    private volatile long decided;
+    private volatile long appended;
+    private volatile long flushed;
+    private volatile boolean isClosed;
+    private volatile @Nullable IOException failure;
+
+    private WalStream(ReplicationConnection connection, long epoch, long from, Consumer<LogEntry> log) {
+        this.connection = connection;
+        this.epoch = epoch;
+        this.log = log;
+        this.decided = from;
+        this.appended = from;
+    }
+
+    /** Connects to the primary. Nothing is appended before {@link #start}. */
+    static WalStream open(PostgresServer server, long epoch, long from, Consumer<LogEntry> log) throws IOException {
+        String slot = PostgresServer.SYNCHRONOUS_STANDBY;
+        PostgresSession session = server.replicationSession(PostgresServer.SYNCHRONOUS_STANDBY, SESSION_MAX);
+        try {
+            session.deadline(SESSION_MAX);
+            createSlot(session, slot);
+            return new WalStream(
+                    startWhenFree(session, "START_REPLICATION SLOT " + slot + " " + Lsn.text(from)), epoch, from, log);
+        } catch (IOException | RuntimeException e) {
+            session.close();
+            throw e;
+        }
+    }
+
+    private static void createSlot(PostgresSession session, String slot) throws IOException {
+        try {
+            session.execute("CREATE_REPLICATION_SLOT " + slot + " PHYSICAL (RESERVE_WAL)");
+        } catch (PostgresError e) {
+            if (!e.sqlState().equals(DUPLICATE_OBJECT)) {
+                throw e;
+            }
+        }
+    }
+
+    /** The process of the previous stream may still hold the slot for a moment. The session's deadline ends the attempts. */
+    private static ReplicationConnection startWhenFree(PostgresSession session, String command) throws IOException {
+        while (true) {
+            try {
+                return session.startReplication(command);
+            } catch (PostgresError e) {
+                if (!e.sqlState().equals(OBJECT_IN_USE)) {
+                    throw e;
+                }
+                char _ = session.next(); // ReadyForQuery.
+                LockSupport.parkNanos(SLOT_POLL.toNanos());
+            }
+        }
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    long epoch() {
+        return epoch;
+    }
+
+    /** Why the stream has ended; null while it runs. */
+    @Nullable
+    IOException failure() {
+        return failure;
+    }
+
+    /** The bytes that the primary has flushed and that are not decided yet. */
+    long backlogBytes() {
+        return flushed - decided;
+    }
+
+    /** The bytes before this position are decided, also those of an incomplete record. */
+    void decidedUntil(long position) {
+        boolean wasFull = isFull();
+        decided = Math.max(decided, position);
+        if (wasFull || isFull()) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private boolean isFull() {
+        return appended - decided > UNDECIDED_BYTES_MAX;
+    }
+
+    /** Releases the commits up to this position. Does not block. */
+    void acknowledge(long end) {
+        try {
+            connection.acknowledge(end);
+        } catch (IOException e) {
+            failure = e;
+        }
+    }
+
+    /** See {@link ReplicationConnection#keepRowsFrom}. */
+    void keepRowsFrom(long xmin) {
+        try {
+            connection.keepRowsFrom(xmin);
+        } catch (IOException e) {
+            failure = e;
+        }
+    }
+
+    private void run() {
+        try {
+            while (!isClosed) {
+                if (isFull()) {
+                    LockSupport.parkNanos(SLOT_POLL.toNanos());
+                } else {
+                    append(connection.next());
+                }
+            }
+        } catch (IOException e) {
+            failure = e;
+        } catch (RuntimeException e) {
+            failure = new IOException("The primary's WAL could not be read", e);
+        }
+    }
+
+    /** Keepalives need no answer of their own, because acknowledgements are repeated regularly. */
+    private void append(ByteBuffer message) {
+        if (message.get() == 'w') {
+            long start = message.getLong();
+            flushed = message.getLong();
+            long _ = message.getLong(); // PostgreSQL's clock.
+            var entry = new LogEntry.Wal(epoch, start, System.currentTimeMillis(), message);
+            appended = entry.end();
+            log.accept(entry);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        isClosed = true;
+        connection.close();
+    }
+}

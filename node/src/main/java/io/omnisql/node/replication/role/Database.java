@@ -1,0 +1,103 @@
+package io.omnisql.node.replication.role;
+
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.wal.WalEnd;
+import io.omnisql.omnipaxos.Ballot;
+import io.omnisql.omnipaxos.NodeId;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** This node's PostgreSQL as {@link RoleMachine} uses it. Methods block until they are done, unless they say otherwise. */
+public interface Database {
+    /** What is recorded about the data. */
+    Copy copy();
+
+    /** Records this durably. */
+    void record(Copy copy) throws IOException;
+
+    /** Creates the data of a new cluster, with its first role. PostgreSQL is stopped afterwards. */
+    void initialise() throws IOException;
+
+    /** Where the WAL of the stopped PostgreSQL ends. */
+    WalEnd walEnd() throws IOException;
+
+    /** Deletes the files that an unfinished promotion from this timeline has created. */
+    void undoPromotion(int timeline) throws IOException;
+
+    /** Whether processes of PostgreSQL may exist. */
+    boolean isRunning() throws IOException;
+
+    /** Throws {@link IOException} with the cause if PostgreSQL, or the stream of its WAL, has ended. */
+    void checkRunning() throws IOException;
+
+    /** Ends all sessions of clients, then stops PostgreSQL as in a crash. */
+    void kill() throws IOException;
+
+    /** Starts PostgreSQL as a standby of this node's log; returns before it accepts sessions. */
+    void startStandby() throws IOException;
+
+    /** The position up to which the standby has replayed; 0 until it has reported one. */
+    long replayed();
+
+    /** Whether the standby has asked for WAL that this node's log no longer has. */
+    boolean lacksWal();
+
+    /** Lets clients read at the standby. Returns false if it accepts no sessions yet. */
+    boolean offerStandby() throws IOException;
+
+    /** Ends the sessions of clients at the standby. */
+    void withdrawStandby();
+
+    /** Requests the promotion of the standby; does not wait for it. */
+    void promote() throws IOException;
+
+    /** Starts PostgreSQL on its own timeline; returns before it accepts sessions. */
+    void startPrimary() throws IOException;
+
+    /** Describes the primary; null while it starts or is being promoted. */
+    @Nullable
+    Identity identify() throws IOException;
+
+    /**
+     * Appends the primary's WAL from this position on to the log, and acknowledges what is decided in this epoch. Replaces an earlier
+     * stream.
+     */
+    void stream(Ballot ballot, long epoch, long from) throws IOException;
+
+    /** See {@link io.omnisql.node.replication.Primary#barrier}. */
+    CompletableFuture<Void> barrier();
+
+    /** Lets clients use the primary. */
+    void admit(Term term);
+
+    /** Stops the primary cleanly, after its open transactions, and lets its last WAL be decided. Every wait has a bound. */
+    void shutDown() throws IOException;
+
+    /** Whether pg_rewind is available. */
+    boolean canRewind();
+
+    /** Rewinds the data from the primary on this node. */
+    void rewind(NodeId primary) throws IOException;
+
+    /**
+     * Fetches a snapshot of at least this many entries from a peer, and puts it beside the current data. PostgreSQL may run. Returns
+     * false, after a pause, if no peer has provided one.
+     */
+    boolean fetchSnapshot(long minimumIndex) throws IOException;
+
+    /** Replaces the data by those of the fetched snapshot. */
+    void replaceData() throws IOException;
+
+    /** Lets the log continue from the fetched snapshot, if it has not reached it. */
+    void skipToSnapshot() throws IOException;
+
+    /**
+     * What a primary says about itself.
+     *
+     * @param history the end of each earlier timeline, the oldest first
+     * @param checkpoint the position of its last checkpoint record
+     */
+    record Identity(long systemId, int timeline, List<WalEnd> history, long checkpoint) {}
+}

@@ -1,0 +1,136 @@
+package io.omnisql.node.replication.role;
+
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.node.replication.wal.WalEnd;
+import io.omnisql.omnipaxos.Status;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jboss.logging.Logger;
+
+/** Makes the data of a stopped PostgreSQL fit for a standby: directly, by a rewind, or by a snapshot. */
+final class Rejoin {
+    private static final Logger LOG = Logger.getLogger(Rejoin.class);
+
+    private final Consensus log;
+    private final Database database;
+    private final Consumer<Step> steps;
+    private volatile boolean isCopying;
+
+    Rejoin(Consensus log, Database database, Consumer<Step> steps) {
+        this.log = log;
+        this.database = database;
+        this.steps = steps;
+    }
+
+    /** Whether a rewind or a snapshot is in progress. Any thread. */
+    boolean isCopying() {
+        return isCopying;
+    }
+
+    /** Takes the next step, or none if the log must decide more first. */
+    void proceed(Status status) throws IOException {
+        Copy copy = database.copy();
+        LogPoint point = log.progress().durable().point();
+        switch (copy.kind()) {
+            case MISSING -> {
+                if (!point.timelines().isEmpty()) {
+                    boolean _ = replaceBySnapshot();
+                }
+            }
+            case FOREIGN -> {
+                switch (point.covers(database.walEnd())) {
+                    case DECIDED -> database.record(Copy.STANDBY);
+                    case DIVERGED -> giveUp("its source was deposed before its end was decided");
+                    case PENDING -> {}
+                }
+            }
+            case OWN -> rejoinAsFormerPrimary(copy, point, status);
+            case STANDBY -> {}
+        }
+    }
+
+    private void rejoinAsFormerPrimary(Copy copy, LogPoint point, Status status) throws IOException {
+        if (!point.hasTimelineOf(Objects.requireNonNull(copy.creator()))) {
+            // Another promotion may have chosen the same timeline id, and pg_rewind could not tell the two apart.
+            if (!copy.mayContinue(point)
+                    && !copy.mayContinue(log.progress().decided().point())) {
+                giveUp("its timeline was never decided");
+            }
+            return;
+        }
+        switch (point.covers(database.walEnd())) {
+            case DECIDED -> {
+                database.record(Copy.STANDBY);
+                steps.accept(Step.REJOINED_DIRECTLY);
+            }
+            case DIVERGED -> rewind(status);
+            case PENDING -> {}
+        }
+    }
+
+    /** Only the primary is a safe source. A failed or interrupted rewind leaves useless data, so they count as missing meanwhile. */
+    private void rewind(Status status) throws IOException {
+        Term term = log.progress().decided().point().term();
+        if (!database.canRewind()) {
+            giveUp("it has undecided WAL, and pg_rewind is not installed");
+        } else if (term != null
+                && term.node().equals(status.leader())
+                && !term.node().equals(status.node())) {
+            database.record(Copy.MISSING);
+            steps.accept(Step.REWIND_RECORDED);
+            isCopying = true;
+            try {
+                database.rewind(term.node());
+            } finally {
+                isCopying = false;
+            }
+            database.record(Copy.FOREIGN);
+            steps.accept(Step.REWOUND);
+        }
+    }
+
+    /** Returns whether the data were a standby's after all: a crash has ended their promotion before it wrote a record. */
+    boolean undoUnfinishedPromotion() throws IOException {
+        WalEnd promotedAt = database.copy().promotedAt();
+        if (promotedAt == null
+                || promotedAt.timeline() == 0
+                || database.walEnd().position() > promotedAt.position()) {
+            return false;
+        }
+        database.undoPromotion(promotedAt.timeline());
+        database.record(Copy.STANDBY);
+        return true;
+    }
+
+    /** Declares the data useless. They stay on disk until a snapshot has replaced them. */
+    void giveUp(String cause) throws IOException {
+        LOG.warnf("This node's copy of the database cannot be used, it needs a snapshot: cause=%s", cause);
+        database.record(Copy.MISSING);
+    }
+
+    /**
+     * Returns false if no peer has provided a snapshot. A standby keeps running until one is here. The log skips entries only after the
+     * data that replace them are durable.
+     */
+    boolean replaceBySnapshot() throws IOException {
+        isCopying = true;
+        try {
+            if (!database.fetchSnapshot(Math.max(
+                    log.snapshotRequired(), log.progress().applied().point().slot()))) {
+                return false;
+            }
+            steps.accept(Step.SNAPSHOT_FETCHED);
+            database.kill();
+            database.record(Copy.MISSING);
+            database.replaceData();
+            database.record(Copy.FOREIGN);
+            database.skipToSnapshot();
+            steps.accept(Step.SNAPSHOT_INSTALLED);
+            return true;
+        } finally {
+            isCopying = false;
+        }
+    }
+}

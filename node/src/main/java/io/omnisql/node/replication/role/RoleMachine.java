@@ -1,0 +1,371 @@
+package io.omnisql.node.replication.role;
+
+import io.omnisql.node.replication.ReplicationState.Activity;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.decided.LogEntry;
+import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.node.replication.decided.Timeline;
+import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.wal.WalEnd;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.omnipaxos.Status;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings this node's PostgreSQL into the role that the log demands. Each {@link #step} compares the two and takes the next action.
+ *
+ * <p>A new leader decides an epoch, lets its standby replay to the end of the log, records the promotion, promotes, checks the new
+ * timeline, streams its WAL, and admits clients after a barrier. A deposed leader stops its PostgreSQL at once and rejoins as a standby.
+ *
+ * <p>One thread calls {@link #step}; any thread may call the other methods.
+ */
+public final class RoleMachine {
+    private static final Logger LOG = Logger.getLogger(RoleMachine.class);
+    private static final long PAUSE_MIN_NANOS = Duration.ofMillis(250).toNanos();
+    private static final int PAUSE_DOUBLINGS_MAX = 4;
+
+    /** A PostgreSQL that has run for this long has overcome its earlier failures. */
+    private static final long STABLE_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /** After this many failures in a row the standby's data may be damaged, so the node tries a snapshot. */
+    private static final int STANDBY_FAILURES_MAX = 6;
+
+    /** How long a former primary waits for the result of an election before it becomes a standby, and for a successor to take over. */
+    private static final long ELECTION_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final Consensus log;
+    private final Database database;
+    private final RandomGenerator random;
+    private final Consumer<Step> steps;
+    private final Epochs epochs;
+    private final Rejoin rejoin;
+    private final AtomicReference<@Nullable NodeId> handOverTo = new AtomicReference<>();
+    private volatile State state;
+    private volatile @Nullable String failure;
+    private volatile boolean yields;
+    private int failures;
+    private long failedNanos;
+
+    private sealed interface State {}
+
+    /** PostgreSQL does not run. Nothing is started before {@code retryNanos}, and no primary before {@code primaryNanos}. */
+    private record Stopped(long sinceNanos, long retryNanos, long primaryNanos) implements State {}
+
+    /** PostgreSQL is a standby; clients may read at it if it is offered. */
+    private record Following(boolean isOffered) implements State {}
+
+    /** This node has its epoch, and the standby replays the rest of the log. */
+    private record CatchingUp() implements State {}
+
+    /** PostgreSQL starts as a primary or is being promoted. */
+    private record Starting() implements State {}
+
+    /** The primary's WAL goes into the log. Clients are admitted once the barrier is done and the term is decided. */
+    private record Streaming(long epoch, Term term, CompletableFuture<Void> barrier, Admission admission)
+            implements State {}
+
+    private enum Admission {
+        WAITING,
+        PROPOSED,
+        ADMITTED
+    }
+
+    /**
+     * Starts with a stopped PostgreSQL.
+     *
+     * @param steps is told of each step when it is done
+     */
+    public RoleMachine(Consensus log, Database database, RandomGenerator random, Consumer<Step> steps, long nowNanos) {
+        this.log = log;
+        this.database = database;
+        this.random = random;
+        this.steps = steps;
+        this.epochs = new Epochs(log, random);
+        this.rejoin = new Rejoin(log, database, steps);
+        this.state = new Stopped(nowNanos, nowNanos, nowNanos);
+    }
+
+    /** What PostgreSQL does now. */
+    public Activity activity() {
+        return switch (state) {
+            case State _ when rejoin.isCopying() -> Activity.REJOINING;
+            case Stopped _ ->
+                database.copy().mayLead(log.progress().decided().point()) ? Activity.STARTING : Activity.REJOINING;
+            case Following(boolean isOffered) -> isOffered ? Activity.STANDBY : Activity.STARTING;
+            case CatchingUp _, Starting _ -> Activity.PROMOTING;
+            case Streaming streaming ->
+                streaming.admission == Admission.ADMITTED ? Activity.PRIMARY : Activity.PROMOTING;
+        };
+    }
+
+    /** Whether this node's data allow it to run the primary now. */
+    public boolean canLead() {
+        return !rejoin.isCopying()
+                && database.copy().mayLead(log.progress().decided().point());
+    }
+
+    /** Why PostgreSQL last had to be stopped or could not start; null once it works again. */
+    public @Nullable String failure() {
+        return failure;
+    }
+
+    /** While set, this node does not begin to make its PostgreSQL the primary, because another member should lead. */
+    public void yieldLeadership(boolean yields) {
+        this.yields = yields;
+    }
+
+    /** Requests a planned handover. The next step forgets the request unless this node runs the primary then. */
+    public void handOver(NodeId to) {
+        handOverTo.set(to);
+    }
+
+    /** Takes the next action, if one is due. It may block for as long as a rewind or a snapshot takes. */
+    public void step(LongSupplier clock) {
+        NodeId successor = handOverTo.getAndSet(null);
+        try {
+            // In this order: the entries are at least as recent as the status.
+            Status status = log.status();
+            WalProgress.Stage decided = log.progress().decided();
+            if (state instanceof Stopped stopped) {
+                start(stopped, status, decided, clock.getAsLong());
+                return;
+            }
+            database.checkRunning();
+            if (state instanceof Following || state instanceof CatchingUp) {
+                follow(status, decided, clock);
+            } else if (isDeposed(status, decided.point())) {
+                stop(clock);
+                steps.accept(Step.DEPOSED);
+            } else if (successor != null && activity() == Activity.PRIMARY && status.isLeading()) {
+                handOver(successor, clock);
+            } else if (Epochs.isCurrentLeader(status, decided) && epochs.holds(status, decided)) {
+                lead(status, decided.point());
+            }
+        } catch (IOException e) {
+            fail(e, clock);
+        }
+    }
+
+    private void start(Stopped stopped, Status status, WalProgress.Stage decided, long now) throws IOException {
+        if (now - stopped.retryNanos < 0) {
+            return;
+        }
+        if (database.isRunning()) {
+            database.kill(); // It is of an earlier run of the node, or an attempt to stop it has failed.
+        }
+        if (rejoin.undoUnfinishedPromotion()) {
+            return;
+        }
+        Copy copy = database.copy();
+        boolean leads = Epochs.isCurrentLeader(status, decided);
+        if (needsSnapshot(decided)) {
+            boolean _ = rejoin.replaceBySnapshot();
+        } else if (copy.equals(Copy.STANDBY) && failures == STANDBY_FAILURES_MAX) {
+            failures++; // One attempt: if it does not help, the cause is another.
+            boolean _ = rejoin.replaceBySnapshot();
+        } else if (copy.equals(Copy.STANDBY)) {
+            database.startStandby();
+            state = new Following(false);
+            steps.accept(Step.STANDBY_STARTED);
+        } else if (copy.mayContinue(decided.point())
+                && database.walEnd().position() < decided.point().end()) {
+            rejoin.proceed(status); // The data have lost WAL that the log has; a standby gets it back.
+        } else if (leads && copy.mayLead(decided.point())) {
+            if (!yields && now - stopped.primaryNanos >= 0) {
+                startPrimary(copy, decided.point());
+            }
+        } else if (!copy.mayContinue(decided.point())
+                || isLedByOther(status)
+                || now - stopped.sinceNanos >= ELECTION_NANOS) {
+            rejoin.proceed(status);
+        }
+    }
+
+    private boolean needsSnapshot(WalProgress.Stage decided) {
+        return log.snapshotRequired() > decided.index();
+    }
+
+    private void startPrimary(Copy copy, LogPoint point) throws IOException {
+        if (copy.mayContinue(point)) {
+            database.startPrimary();
+            state = new Starting();
+        } else {
+            database.initialise();
+            database.record(Copy.own(newId(), point));
+        }
+    }
+
+    private UUID newId() {
+        return new UUID(random.nextLong(), random.nextLong());
+    }
+
+    private void follow(Status status, WalProgress.Stage decided, LongSupplier clock) throws IOException {
+        if (database.lacksWal()) {
+            stop(clock);
+            rejoin.giveUp("it needs WAL that this node's log no longer has");
+        } else if (needsSnapshot(decided)) {
+            if (rejoin.replaceBySnapshot()) {
+                stop(clock);
+            }
+        } else if (Epochs.isCurrentLeader(status, decided) && !yields && epochs.holds(status, decided)) {
+            takeOver(decided.point());
+        } else if (!state.equals(new Following(true))) {
+            // After a restart the standby replays from an earlier position, and reads must not go back in time.
+            boolean isOffered = database.replayed()
+                            >= Math.max(1, log.progress().applied().point().end())
+                    && database.offerStandby();
+            state = new Following(isOffered);
+            failure = isOffered ? null : failure;
+        }
+    }
+
+    private void takeOver(LogPoint point) throws IOException {
+        if (state instanceof Following) {
+            state = new CatchingUp();
+            database.withdrawStandby();
+            steps.accept(Step.EPOCH_DECIDED);
+        }
+        if (database.replayed() >= point.end()) {
+            steps.accept(Step.STANDBY_CAUGHT_UP);
+            database.record(Copy.own(newId(), point));
+            steps.accept(Step.PROMOTION_RECORDED);
+            database.promote();
+            state = new Starting();
+        }
+    }
+
+    private static boolean isLedByOther(Status status) {
+        return status.role() == Status.Role.LEARNER
+                || (status.leader() != null && !status.node().equals(status.leader()));
+    }
+
+    /** The log also shows a leader that came and went between two steps. A leader that has only lost its majority is not deposed. */
+    private boolean isDeposed(Status status, LogPoint point) {
+        return isLedByOther(status)
+                || !database.copy().mayContinue(point)
+                || (state instanceof Streaming streaming
+                        && streaming.admission == Admission.ADMITTED
+                        && !streaming.term.equals(point.term()));
+    }
+
+    private void lead(Status status, LogPoint point) throws IOException {
+        if (state instanceof Streaming streaming && streaming.epoch == point.epoch()) {
+            open(streaming, status, point);
+            return;
+        }
+        Database.Identity primary = database.identify();
+        if (primary == null) {
+            return;
+        }
+        long from = announceTimeline(primary, status, point);
+        database.stream(status.promise(), point.epoch(), from);
+        if (state instanceof Streaming before) {
+            Admission admission = before.admission == Admission.ADMITTED ? Admission.ADMITTED : Admission.WAITING;
+            state = new Streaming(point.epoch(), before.term, before.barrier, admission);
+        } else {
+            state = new Streaming(
+                    point.epoch(), new Term(status.node(), random.nextLong()), database.barrier(), Admission.WAITING);
+            steps.accept(Step.PROMOTED);
+        }
+    }
+
+    /** Checks the primary's history against the log's, and announces its timeline if that is new. Returns where its WAL continues. */
+    private long announceTimeline(Database.Identity primary, Status status, LogPoint point) throws IOException {
+        UUID creator = Objects.requireNonNull(database.copy().creator());
+        List<Timeline> timelines = new ArrayList<>(point.timelines());
+        boolean isNew = !point.hasTimelineOf(creator);
+        long from = timelines.isEmpty() ? primary.checkpoint() : point.end();
+        if (isNew) {
+            timelines.add(new Timeline(primary.timeline(), from, creator, primary.systemId()));
+        }
+        List<WalEnd> history = IntStream.range(1, timelines.size())
+                .mapToObj(i ->
+                        new WalEnd(timelines.get(i - 1).id(), timelines.get(i).start()))
+                .toList();
+        if (!history.equals(primary.history())
+                || primary.timeline() != timelines.getLast().id()
+                || primary.systemId() != timelines.getFirst().systemId()) {
+            database.kill();
+            rejoin.giveUp("its history is " + primary.history() + ", that of the log " + history);
+            throw new IOException("PostgreSQL's timeline does not begin at the end of the log");
+        }
+        if (isNew) {
+            log.append(status.promise(), new LogEntry.NewTimeline(point.epoch(), timelines.getLast()));
+        }
+        return from;
+    }
+
+    /** After a crash recovery undecided commits are visible, so no client is admitted before the barrier. */
+    private void open(Streaming streaming, Status status, LogPoint point) throws IOException {
+        if (streaming.barrier.isCompletedExceptionally()) {
+            throw new IOException("The primary's first barrier failed", streaming.barrier.exceptionNow());
+        }
+        if (streaming.admission == Admission.WAITING && streaming.barrier.isDone() && hasSecondCopy(status, point)) {
+            steps.accept(Step.TIMELINE_DECIDED);
+            log.append(status.promise(), new LogEntry.Open(point.epoch(), streaming.term));
+            state = new Streaming(streaming.epoch, streaming.term, streaming.barrier, Admission.PROPOSED);
+        } else if (streaming.admission == Admission.PROPOSED && streaming.term.equals(point.term())) {
+            database.admit(streaming.term);
+            state = new Streaming(streaming.epoch, streaming.term, streaming.barrier, Admission.ADMITTED);
+            failure = null;
+            steps.accept(Step.TERM_OPENED);
+        }
+    }
+
+    /** The data of initdb are not in the log. Until a second node has them, the loss of this one would lose acknowledged writes. */
+    private boolean hasSecondCopy(Status status, LogPoint point) {
+        return point.term() != null
+                || point.timelines().size() > 1
+                || status.configuration().quorum().accept() == 1
+                || log.successor(null).isPresent();
+    }
+
+    /** The primary's last WAL is decided before it leaves, so it can rejoin without a rewind. */
+    private void handOver(NodeId successor, LongSupplier clock) throws IOException {
+        database.shutDown();
+        stop(clock);
+        steps.accept(Step.HANDOVER_STOPPED);
+        log.transferLeadership(successor);
+        long now = clock.getAsLong();
+        state = new Stopped(now, now, now + ELECTION_NANOS);
+    }
+
+    private void stop(LongSupplier clock) throws IOException {
+        epochs.forget();
+        long now = clock.getAsLong();
+        state = new Stopped(now, now, now);
+        database.kill();
+    }
+
+    private void fail(IOException cause, LongSupplier clock) {
+        long now = clock.getAsLong();
+        failures = now - failedNanos > STABLE_NANOS ? 1 : failures + 1;
+        failedNanos = now;
+        if (!String.valueOf(cause.getMessage()).equals(failure)) {
+            LOG.warnf("Replication step failed, retrying: cause=%s", cause.getMessage());
+        }
+        failure = String.valueOf(cause.getMessage());
+
+        epochs.forget();
+        long retry = now + (PAUSE_MIN_NANOS << Math.min(failures - 1, PAUSE_DOUBLINGS_MAX));
+        state = new Stopped(now, retry, retry);
+        try {
+            database.kill();
+        } catch (IOException e) {
+            LOG.warnf("PostgreSQL could not be stopped: cause=%s", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.omnisql.node.replication.snapshot;
+
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.omnipaxos.SnapshotMark;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+
+/**
+ * What a node needs to take a snapshot.
+ *
+ * @param mark {@link io.omnisql.node.log.replica.ReplicaLoop#mark}
+ * @param rateKib maximum rate, in KiB/s, at which a snapshot is taken and sent to each peer
+ */
+public record SnapshotSource(
+        PostgresServer server,
+        Applied applied,
+        LongFunction<CompletableFuture<Optional<SnapshotMark>>> mark,
+        int rateKib) {
+    /** How far PostgreSQL has applied the log. */
+    @FunctionalInterface
+    public interface Applied {
+        /** Throws {@link IOException} while PostgreSQL cannot provide a snapshot. */
+        LogPoint point() throws IOException;
+    }
+
+    /** Returns the rate. Throws {@link IllegalArgumentException} with the key's name if PostgreSQL would refuse it. */
+    public static int checkedRate(int rateKib) {
+        if (rateKib < BaseBackup.RATE_KIB_MIN || rateKib > BaseBackup.RATE_KIB_MAX) {
+            throw new IllegalArgumentException("omnisql.snapshot.rate-kib: " + rateKib + " is not between "
+                    + BaseBackup.RATE_KIB_MIN + " and " + BaseBackup.RATE_KIB_MAX);
+        }
+        return rateKib;
+    }
+}

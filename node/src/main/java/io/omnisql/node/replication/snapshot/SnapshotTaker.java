@@ -1,0 +1,66 @@
+package io.omnisql.node.replication.snapshot;
+
+import io.omnisql.omnipaxos.SnapshotMark;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jboss.logging.Logger;
+
+/**
+ * Takes a snapshot of this node's PostgreSQL while it continues to serve.
+ * <p>The mark is created after the backup: at that time this node has promised a ballot that is not lower than the ballot of any entry
+ * that the snapshot covers.
+ */
+final class SnapshotTaker {
+    private static final Logger LOG = Logger.getLogger(SnapshotTaker.class);
+    private static final Duration MARK_MAX = Duration.ofSeconds(30);
+
+    private final SnapshotSource source;
+
+    SnapshotTaker(SnapshotSource source) {
+        this.source = source;
+    }
+
+    /** Writes the snapshot to the spool. Afterwards the spool is complete or has failed. Blocks until then. */
+    void take(Spool spool, SnapshotFolder folder) {
+        LOG.infof("Taking a snapshot: id=%016x appliedIndex=%d", spool.id(), spool.fromIndex());
+        try {
+            spool.complete(taken(spool, folder));
+            LOG.infof("Snapshot taken: id=%016x bytes=%d", spool.id(), spool.bytes());
+        } catch (IOException | RuntimeException e) {
+            LOG.errorf("The snapshot could not be taken: id=%016x cause=%s", spool.id(), e.getMessage());
+            spool.fail(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private SnapshotContents taken(Spool spool, SnapshotFolder folder) throws IOException {
+        MessageDigest digest = SnapshotFolder.sha256();
+        try (OutputStream out = new DigestOutputStream(spool.begin(folder), digest)) {
+            if (BaseBackup.write(source.server(), source.rateKib(), out)
+                    < spool.point().end()) {
+                throw new IOException("The backup ends before the applied position: take it again");
+            }
+        }
+        SnapshotMark mark = mark(spool.fromIndex())
+                .orElseThrow(() -> new IOException("The configuration changed meanwhile: take it again"));
+        return new SnapshotContents(spool.bytes(), HexFormat.of().formatHex(digest.digest()), mark, spool.point());
+    }
+
+    private Optional<SnapshotMark> mark(long index) throws IOException {
+        try {
+            return source.mark().apply(index).get(MARK_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("The replica returned no mark: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted while the replica created the mark", e);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.omnisql.node.replication.snapshot;
+
+import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.postgres.DataFolder;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.omnipaxos.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Takes and serves snapshots of this node, and fetches one from a peer. One thread fetches; the rest is thread-safe. */
+public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(Snapshots.class);
+    private static final Duration PAUSE_MIN = Duration.ofMillis(200);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
+
+    private final SnapshotFolder folder;
+    private final SnapshotServer server;
+    private final PeerCalls peers;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile @Nullable Download download;
+    private Duration pause = PAUSE_MIN;
+    private String lastProblem = "";
+
+    /**
+     * The progress of taking and fetching snapshots.
+     *
+     * @param isTaking whether this node takes a snapshot now
+     * @param servedBytes size of the snapshot for peers on this disk
+     * @param isFetching whether this node waits for a snapshot
+     * @param fetchedBytes number of bytes received so far
+     */
+    public record Progress(boolean isTaking, long servedBytes, boolean isFetching, long fetchedBytes) {}
+
+    /** Deletes the files of an earlier run from the folder, and starts to serve. */
+    public Snapshots(Path folder, SnapshotSource source, PeerCalls peers) throws IOException {
+        this.folder = SnapshotFolder.open(folder);
+        this.server = new SnapshotServer(this.folder, source);
+        this.peers = peers;
+    }
+
+    /**
+     * Asks each member once for a snapshot of at least this many entries, and stages the first one beside PostgreSQL's data. Returns
+     * empty, after a pause, if none has provided one.
+     */
+    public Optional<SnapshotContents> fetch(long minimumIndex, Status status, DataFolder target) throws IOException {
+        List<String> problems = new ArrayList<>();
+        try {
+            for (NodeId peer : candidates(status)) {
+                try {
+                    return Optional.of(fetchFrom(peer, minimumIndex, target));
+                } catch (IOException e) {
+                    problems.add(peer + ": " + e.getMessage());
+                } finally {
+                    Files.deleteIfExists(folder.part());
+                }
+            }
+            pauseAfter(problems.isEmpty() ? "no peer is known" : String.join("; ", problems));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            download = null;
+        }
+        return Optional.empty();
+    }
+
+    private SnapshotContents fetchFrom(NodeId peer, long minimumIndex, DataFolder target)
+            throws IOException, InterruptedException {
+        var current = new Download(folder, peers, peer, minimumIndex, closed);
+        download = current;
+        SnapshotContents contents = current.run();
+        target.stage(staged -> SnapshotArchive.extract(folder.part(), staged));
+        LOG.infof(
+                "Snapshot fetched: peer=%s bytes=%d index=%d",
+                peer, contents.bytes(), contents.mark().index());
+        pause = PAUSE_MIN;
+        lastProblem = "";
+        return contents;
+    }
+
+    private void pauseAfter(String problem) throws InterruptedException {
+        if (!problem.equals(lastProblem)) {
+            LOG.infof("No peer has provided a snapshot yet, retrying: cause=%s", problem);
+            lastProblem = problem;
+        }
+        boolean _ = closed.await(pause.toMillis(), TimeUnit.MILLISECONDS);
+        pause = Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX));
+    }
+
+    /** Connected followers first, because a standby has only decided WAL; then the leader; then all other members. */
+    private static List<NodeId> candidates(Status status) {
+        Stream<NodeId> followers = status.peers().stream()
+                .filter(peer -> peer.connected() && !peer.node().equals(status.leader()))
+                .map(Status.Peer::node);
+        return Stream.of(followers, Stream.ofNullable(status.leader()), status.configuration().replicas().stream())
+                .flatMap(Function.identity())
+                .filter(peer -> !status.node().equals(peer))
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<byte[]> handle(NodeId from, PeerCalls.Kind kind, byte[] payload) {
+        return server.handle(from, kind, payload);
+    }
+
+    /** Starts to take a snapshot, unless one exists that covers all entries applied so far. */
+    public void take() throws IOException {
+        server.take();
+    }
+
+    /** PostgreSQL stops. Its snapshot is deleted, because that of a primary may end with WAL that will never be decided. */
+    public void forget() {
+        server.drop();
+    }
+
+    /** The current progress. */
+    public Progress progress() {
+        Download current = download;
+        return new Progress(server.isTaking(), server.bytes(), current != null, current == null ? 0 : current.bytes());
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        server.close();
+    }
+}

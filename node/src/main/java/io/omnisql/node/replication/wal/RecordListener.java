@@ -1,0 +1,21 @@
+package io.omnisql.node.replication.wal;
+
+import java.nio.ByteBuffer;
+
+/** Receives the few records that the node needs, when they are complete. Transaction ids have 32 bits, as in the WAL. */
+public interface RecordListener {
+    /** Ignores all records. */
+    RecordListener NONE = new RecordListener() {
+        @Override
+        public void committed(int transaction) {}
+
+        @Override
+        public void message(int transaction, ByteBuffer content) {}
+    };
+
+    /** A transaction has committed, also a prepared one. */
+    void committed(int transaction);
+
+    /** A transaction has emitted a transactional logical message with the node's prefix. */
+    void message(int transaction, ByteBuffer content);
+}

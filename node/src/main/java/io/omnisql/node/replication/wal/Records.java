@@ -1,0 +1,118 @@
+package io.omnisql.node.replication.wal;
+
+import io.omnisql.node.replication.WatchedWrite;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes commits and logical messages, by the layouts in PostgreSQL's {@code xact.h} and {@code replication/message.h}. */
+final class Records {
+    private static final int XLOG = 0;
+    private static final int TRANSACTION = 1;
+    private static final int LOGICAL_MESSAGE = 21;
+
+    private static final int SEGMENT_SWITCH = 0x40;
+    private static final int OPERATION_MASK = 0x70;
+    private static final int COMMIT = 0x00;
+    private static final int COMMIT_PREPARED = 0x30;
+
+    private static final int HAS_DATABASE = 0x1;
+    private static final int HAS_SUBTRANSACTIONS = 0x2;
+    private static final int HAS_FILES = 0x4;
+    private static final int HAS_INVALIDATIONS = 0x8;
+    private static final int HAS_STATISTICS = 0x100;
+
+    private static final int SHORT_DATA = 255;
+    private static final int LONG_DATA = 254;
+    private static final int ORIGIN = 253;
+
+    private static final int MESSAGE_HEADER_BYTES = 24;
+    private static final int MESSAGE_RECORD_BYTES_MAX = WatchedWrite.CONTENT_BYTES_MAX + 256;
+    private static final int COMMIT_RECORD_BYTES_MAX = 16 << 20;
+    private static final byte[] PREFIX = (WatchedWrite.PREFIX + "\0").getBytes(StandardCharsets.US_ASCII);
+
+    private Records() {}
+
+    private static int length(ByteBuffer header) {
+        return header.getInt(0);
+    }
+
+    private static int transaction(ByteBuffer header) {
+        return header.getInt(4);
+    }
+
+    private static int operation(ByteBuffer header) {
+        return header.get(16) & OPERATION_MASK;
+    }
+
+    private static int resourceManager(ByteBuffer header) {
+        return header.get(17);
+    }
+
+    static boolean isSegmentSwitch(ByteBuffer header) {
+        return resourceManager(header) == XLOG && (header.get(16) & 0xF0) == SEGMENT_SWITCH;
+    }
+
+    /** Whether {@link #report} needs the bytes after this header. */
+    static boolean needsBody(ByteBuffer header) {
+        return switch (resourceManager(header)) {
+            case LOGICAL_MESSAGE -> transaction(header) != 0 && length(header) <= MESSAGE_RECORD_BYTES_MAX;
+            case TRANSACTION -> operation(header) == COMMIT_PREPARED && length(header) <= COMMIT_RECORD_BYTES_MAX;
+            default -> false;
+        };
+    }
+
+    /** Passes a verified record to the listener, if it is of interest. */
+    static void report(ByteBuffer header, @Nullable ByteBuffer body, RecordListener listener) {
+        if (resourceManager(header) == TRANSACTION && operation(header) == COMMIT) {
+            listener.committed(transaction(header));
+        } else if (body != null && resourceManager(header) == TRANSACTION) {
+            listener.committed(preparedTransaction(mainData(body)));
+        } else if (body != null) {
+            ByteBuffer data = mainData(body);
+            boolean isTransactional = data.get(4) != 0;
+            if (isTransactional
+                    && data.getLong(8) == PREFIX.length
+                    && data.slice(MESSAGE_HEADER_BYTES, PREFIX.length).equals(ByteBuffer.wrap(PREFIX))) {
+                listener.message(
+                        transaction(header),
+                        data.position(MESSAGE_HEADER_BYTES + PREFIX.length).slice());
+            }
+        }
+    }
+
+    /** These records refer to no pages: before the main data they can only name an origin and a top-level transaction. */
+    private static ByteBuffer mainData(ByteBuffer body) {
+        body.flip();
+        while (true) {
+            int id = Byte.toUnsignedInt(body.get());
+            int length = switch (id) {
+                case SHORT_DATA -> Byte.BYTES;
+                case ORIGIN -> Short.BYTES;
+                default -> Integer.BYTES;
+            };
+            body.position(body.position() + length);
+            if (id == SHORT_DATA || id == LONG_DATA) {
+                return body.slice().order(ByteOrder.LITTLE_ENDIAN);
+            }
+        }
+    }
+
+    private static int preparedTransaction(ByteBuffer data) {
+        int parts = data.position(Long.BYTES).getInt();
+        data.position(data.position() + ((parts & HAS_DATABASE) == 0 ? 0 : 8));
+        skipArray(data, parts & HAS_SUBTRANSACTIONS, 4);
+        skipArray(data, parts & HAS_FILES, 12);
+        skipArray(data, parts & HAS_STATISTICS, 12);
+        skipArray(data, parts & HAS_INVALIDATIONS, 16);
+        return data.getInt();
+    }
+
+    private static void skipArray(ByteBuffer data, int isPresent, int elementBytes) {
+        if (isPresent != 0) {
+            int count = data.getInt();
+            data.position(data.position() + count * elementBytes);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.omnisql.node.replication.wal;
+
+import io.omnisql.node.postgres.ControlFile;
+import io.omnisql.node.postgres.DataFolder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+
+/** Finds the end of the WAL in the data folder of a stopped PostgreSQL. */
+public final class WalFiles {
+    private static final int READ_BYTES = 256 << 10;
+    private static final int TIMELINE_DIGITS = 8;
+
+    private final DataFolder files;
+
+    /** Reads this folder's {@code pg_wal}. */
+    public WalFiles(DataFolder files) {
+        this.files = files;
+    }
+
+    /** The end of everything that may have changed the data: the last complete record, or the point that a recovery must reach. */
+    public WalEnd end() throws IOException {
+        ControlFile control = files.control();
+        WalEnd found = scan(new WalEnd(control.checkpointTimeline(), control.checkpoint()), 0);
+        return found.position() >= control.recoveryPoint()
+                ? found
+                : new WalEnd(control.recoveryTimeline(), control.recoveryPoint());
+    }
+
+    /**
+     * Whether a complete record follows the one from {@code lastRecord} to {@code end}. In a recycled segment an old record with a valid
+     * checksum may stand there; only its link to the record before tells it apart.
+     */
+    public boolean continuesAfter(long lastRecord, long end) throws IOException {
+        return scan(new WalEnd(0, end), lastRecord).position() > end;
+    }
+
+    /** Of the files of a segment, the one with the highest timeline counts: it begins with a copy of the others. */
+    private WalEnd scan(WalEnd start, long lastRecord) throws IOException {
+        Map<String, Integer> timelines = new HashMap<>();
+        for (String name : files.walFiles()) {
+            timelines.put(name.substring(TIMELINE_DIGITS), HexFormat.fromHexDigits(name, 0, TIMELINE_DIGITS));
+        }
+        var parser = new WalParser(start.position(), lastRecord, RecordListener.NONE);
+        WalEnd end = start;
+        boolean goesOn = true;
+        while (goesOn) {
+            Integer timeline = timelines.get(Lsn.fileName(0, parser.position()).substring(TIMELINE_DIGITS));
+            goesOn = timeline != null && readSegment(timeline, parser);
+            if (timeline != null && parser.end() > end.position()) {
+                end = new WalEnd(timeline, parser.end());
+            }
+        }
+        return end;
+    }
+
+    /** Returns whether the rest of the segment is valid. */
+    private boolean readSegment(int timeline, WalParser parser) throws IOException {
+        long start = Lsn.segmentStart(parser.position());
+        ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES);
+        try (FileChannel file = files.openWal(Lsn.fileName(timeline, start))) {
+            while (file.read(bytes.clear(), parser.position() - start) > 0) {
+                parser.read(bytes.flip());
+            }
+            return parser.position() == start + Lsn.SEGMENT_BYTES;
+        } catch (InvalidWal end) {
+            return false;
+        }
+    }
+}

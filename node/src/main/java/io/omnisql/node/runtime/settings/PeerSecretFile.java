@@ -1,0 +1,51 @@
+package io.omnisql.node.runtime.settings;
+
+import io.omnisql.node.cluster.transport.ClusterSecret;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
+
+/** The file with the secret that the nodes of a cluster use to authenticate each other. */
+public final class PeerSecretFile {
+    private static final String KEY = "omnisql.peer.secret-file";
+    private static final long BYTES_MAX = 4L * ClusterSecret.CHARS_MAX; // In UTF-8, with white space around it.
+
+    private PeerSecretFile() {}
+
+    /**
+     * Returns the secret without surrounding white space.
+     *
+     * @throws IllegalArgumentException if the file cannot be read, all users may read it, or its text is no valid secret; the
+     *     message names the key and never contains the text
+     */
+    public static ClusterSecret read(Path file) {
+        try {
+            if (isOpenToAll(file)) {
+                throw new IllegalArgumentException(KEY + ": every user of this machine may read " + file
+                        + "; let only the node read it (chmod 600)");
+            }
+            if (Files.size(file) > BYTES_MAX) {
+                throw new IllegalArgumentException(KEY + ": " + file + " has more than " + BYTES_MAX + " bytes");
+            }
+            return secret(new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip());
+        } catch (IOException e) {
+            throw new IllegalArgumentException(KEY + ": " + file + " cannot be read: " + e, e);
+        }
+    }
+
+    private static ClusterSecret secret(String text) {
+        try {
+            return new ClusterSecret(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(KEY + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static boolean isOpenToAll(Path file) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+        return view != null && view.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ);
+    }
+}

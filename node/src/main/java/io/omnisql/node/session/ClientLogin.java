@@ -1,0 +1,266 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.protocol.FrontendDecoder;
+import io.omnisql.node.postgres.protocol.FrontendMessage.CancelRequest;
+import io.omnisql.node.postgres.protocol.FrontendMessage.GSSENCRequest;
+import io.omnisql.node.postgres.protocol.FrontendMessage.SSLRequest;
+import io.omnisql.node.postgres.protocol.FrontendMessage.StartupMessage;
+import io.omnisql.node.postgres.protocol.ProtocolViolation;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.session.admission.ClientNetwork;
+import io.omnisql.node.session.admission.PasswordAttempts;
+import io.omnisql.node.session.admission.UnauthenticatedConnections;
+import io.omnisql.node.session.leader.CancelKey;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.login.Login;
+import io.omnisql.node.session.login.LoginVerifiers;
+import io.omnisql.node.session.login.Startup;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.session.wire.SocketLink;
+import io.omnisql.node.session.wire.Sockets;
+import io.omnisql.node.session.wire.Stages;
+import io.omnisql.omnipaxos.NodeId;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetSocket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Handles a connection to the SQL port from its first byte until the client is authenticated. Event loop only. */
+final class ClientLogin implements Link.Listener {
+    private static final Logger LOG = Logger.getLogger(ClientLogin.class);
+    private static final int PACKETS_MAX = 3;
+    private static final int PACKET_BYTES_MAX = 10_000;
+    private static final Duration CLIENT_SILENCE_MAX = Duration.ofSeconds(10);
+
+    /** The node may be slow, for example when all clients reconnect at once. */
+    private static final Duration NODE_WORK_MAX = Duration.ofSeconds(30);
+
+    /** What decides who may log in. */
+    record Guards(
+            @Nullable Encryption encryption,
+            UnauthenticatedConnections unauthenticated,
+            PasswordAttempts attempts,
+            LoginVerifiers verifiers) {}
+
+    private sealed interface Step {}
+
+    private record AwaitingPacket() implements Step {}
+
+    /** The client must wait for the node. */
+    private record Working() implements Step {}
+
+    private record Authenticating(Startup startup, Login login) implements Step {}
+
+    private record Over() implements Step {}
+
+    private final Shared shared;
+    private final Guards guards;
+    private final Context loop;
+    private final NetSocket socket;
+    private final Link client;
+    private final ClientNetwork network;
+    private final UnauthenticatedConnections.Place place;
+    private final Frames input = new Frames();
+    private Step step = new AwaitingPacket();
+    private long timer = -1;
+    private int packets;
+
+    ClientLogin(Shared shared, Guards guards, Context loop, NetSocket socket) {
+        this.shared = shared;
+        this.guards = guards;
+        this.loop = loop;
+        this.socket = socket;
+        this.client = new SocketLink(socket);
+        this.network = ClientNetwork.of(socket.remoteAddress().hostAddress());
+        this.place = guards.unauthenticated.add(network, () -> loop.runOnContext(ignored -> refuse(Errors.DISPLACED)));
+    }
+
+    void begin() {
+        client.listen(this);
+        proceedTo(new AwaitingPacket());
+    }
+
+    @Override
+    public void received(Buffer bytes) {
+        input.add(bytes);
+        advance();
+    }
+
+    @Override
+    public void drained() {}
+
+    @Override
+    public void closed() {
+        finish();
+    }
+
+    private void advance() {
+        try {
+            while (takeNext()) {
+                packets++;
+            }
+            if (step instanceof Working && input.unread() > PACKET_BYTES_MAX) {
+                throw new ProtocolViolation("unexpected data before the authentication");
+            }
+        } catch (ProtocolViolation e) {
+            refuse(SqlError.of(e.sqlState(), String.valueOf(e.getMessage())));
+        } catch (SqlFailure e) {
+            refuse(e.error());
+        }
+    }
+
+    private boolean takeNext() {
+        if (step instanceof Authenticating authenticating) {
+            if (input.nextSize() > PACKET_BYTES_MAX) {
+                throw new ProtocolViolation("invalid message length");
+            }
+            boolean hasMessage = input.next();
+            if (hasMessage) {
+                authenticate(authenticating);
+            }
+            return hasMessage;
+        }
+        Buffer packet = step instanceof AwaitingPacket ? input.nextPacket(PACKET_BYTES_MAX) : null;
+        if (packet == null) {
+            return false;
+        }
+        if (packets == PACKETS_MAX) {
+            throw new ProtocolViolation("too many packets before the session is opened");
+        }
+        switch (FrontendDecoder.UTF_8.startup(ByteBuffer.wrap(packet.getBytes()))) {
+            case SSLRequest _ when guards.encryption != null -> encrypt();
+            case SSLRequest _, GSSENCRequest _ -> {
+                client.write(Buffer.buffer("N"));
+                proceedTo(new AwaitingPacket());
+            }
+            case CancelRequest cancel -> cancel(cancel);
+            case StartupMessage startup -> start(startup);
+        }
+        return true;
+    }
+
+    private void encrypt() {
+        // Unencrypted bytes, perhaps from an attacker, must not be taken for bytes of the encrypted connection.
+        if (socket.isSsl() || input.unread() > 0) {
+            throw new ProtocolViolation("unexpected bytes around the request for encryption");
+        }
+        proceedTo(new AwaitingPacket());
+        client.write(Buffer.buffer("S"));
+        var _ = socket.upgradeToSsl().onFailure(failure -> {
+            LOG.debugf("TLS of a client failed: cause=%s", failure.getMessage());
+            close();
+        });
+    }
+
+    /** The protocol defines no answer, so a client cannot find out which keys exist. It waits until the connection closes. */
+    private void cancel(CancelRequest request) {
+        proceedTo(new Working());
+        if (request.secretKey().length != Integer.BYTES) {
+            throw new ProtocolViolation("invalid length of cancel request");
+        }
+        var key = new CancelKey(request.processId(), ByteBuffer.wrap(request.secretKey()).getInt());
+        NodeId issuer = SessionRegistry.issuer(key);
+        Future<Void> handled = issuer == null || issuer.equals(shared.replication().self())
+                ? shared.registry().cancel(key)
+                : Sockets.sendOnly(shared.servers().connect(issuer), new Control.CancelSession(key).encode());
+        var _ = handled.onComplete(ignored -> loop.runOnContext(here -> close()));
+    }
+
+    private void start(StartupMessage message) {
+        if (guards.encryption != null && guards.encryption.isRequired() && !socket.isSsl()) {
+            throw new SqlFailure(Errors.NOT_ENCRYPTED);
+        }
+        Startup.negotiation(message).map(Messages::answer).ifPresent(client::write);
+        Startup startup = Startup.of(message.parameters(), shared.defaults());
+        if (startup.role().equals(Names.SUPERUSER)) {
+            throw new SqlFailure(
+                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+                    "role \"" + startup.role() + "\" is OmniSQL's own and cannot log in from outside");
+        }
+        SqlError refusal = shared.replication().unavailability().orElse(shared.registry().isDraining() ? Errors.DRAINING : null);
+        if (refusal != null || shared.registry().isFull()) {
+            throw new SqlFailure(refusal != null ? refusal : Errors.TOO_MANY_CLIENTS);
+        }
+        proceedTo(new Working());
+        askWhenAdmitted(startup);
+    }
+
+    /** After many wrong passwords the next attempt is delayed. */
+    private void askWhenAdmitted(Startup startup) {
+        if (step instanceof Over) {
+            return;
+        }
+        Duration delay = guards.attempts.admit(network, startup.role());
+        if (!delay.isZero()) {
+            long _ = Stages.schedule(loop, delay, () -> askWhenAdmitted(startup));
+            return;
+        }
+        var _ = Stages.onLoop(loop, guards.verifiers.find(startup.role(), false))
+                .onFailure(failure -> refuse(Errors.NO_POSTGRES))
+                .onSuccess(verifier -> {
+                    if (step instanceof Working) {
+                        var login = new Login(verifier);
+                        proceedTo(new Authenticating(startup, login));
+                        client.write(login.request());
+                        advance();
+                    }
+                });
+    }
+
+    private void authenticate(Authenticating exchange) {
+        String role = exchange.startup.role();
+        switch (exchange.login.take(input.type(), Messages.body(input.bytes()).getBytes())) {
+            case Login.Verdict.Asked(Buffer answer) -> {
+                proceedTo(exchange);
+                client.write(answer);
+            }
+            case Login.Verdict.Wrong() -> {
+                guards.attempts.failed(network, role);
+                refuse(SqlError.of(SqlState.INVALID_PASSWORD, "password authentication failed for user \"" + role + "\""));
+            }
+            case Login.Verdict.Proven(Buffer answer) -> {
+                guards.attempts.succeeded(network, role);
+                client.write(answer);
+                var session = new Session(shared, loop, client, exchange.startup, false);
+                if (!shared.registry().add(session)) {
+                    throw new SqlFailure(Errors.TOO_MANY_CLIENTS);
+                }
+                finish();
+                session.open(input.takeUnread());
+            }
+        }
+    }
+
+    private void proceedTo(Step next) {
+        step = next;
+        loop.owner().cancelTimer(timer);
+        timer = Stages.schedule(loop, next instanceof Working ? NODE_WORK_MAX : CLIENT_SILENCE_MAX, () -> refuse(Errors.LOGIN_TIMEOUT));
+    }
+
+    private void refuse(SqlError error) {
+        if (!(step instanceof Over)) {
+            client.write(Messages.fatal(error));
+            close();
+        }
+    }
+
+    private void close() {
+        finish();
+        client.close();
+    }
+
+    private void finish() {
+        step = new Over();
+        loop.owner().cancelTimer(timer);
+        boolean _ = place.leave();
+    }
+}

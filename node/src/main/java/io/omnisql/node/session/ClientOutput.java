@@ -1,0 +1,124 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.postgres.protocol.BackendMessage.ParameterStatus;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.routing.ClientSettings;
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.session.wire.Outbox;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The answers on their way to the client. While a request can be repeated elsewhere, the start of its answer is held back. Drivers tell
+ * a primary from a replica by settings, so a member never shows that its own PostgreSQL is a standby. Event loop only.
+ */
+final class ClientOutput {
+    /** More than the largest answer that a watched write logs. */
+    private static final int HELD_BYTES_MAX = 96 << 10;
+
+    private static final String IN_HOT_STANDBY = "in_hot_standby";
+
+    private final Link client;
+    private final SessionState state;
+    private final Replication replication;
+    private final Outbox out = new Outbox();
+    private boolean isHolding;
+    private boolean hasDelivered;
+    private boolean isWithinMessage;
+
+    ClientOutput(Link client, SessionState state, Replication replication) {
+        this.client = client;
+        this.state = state;
+        this.replication = replication;
+    }
+
+    /** Starts the answer to a request. */
+    void begin(boolean hold) {
+        isHolding = hold;
+        hasDelivered = false;
+    }
+
+    /** Whether the client has got a part of the current answer, apart from notices. */
+    boolean hasDelivered() {
+        return hasDelivered;
+    }
+
+    /** Whether only the start of a large message has been added. */
+    boolean isWithinMessage() {
+        return isWithinMessage;
+    }
+
+    void add(Buffer message) {
+        out.add(message);
+    }
+
+    void pass(Frames frame) {
+        frame.passTo(out);
+        isWithinMessage = !frame.isLast();
+    }
+
+    /** A notice may report progress, so it overtakes held messages unless it would change its statement. */
+    void notice(Frames frame, boolean followsCompletion) {
+        if (isHolding && !followsCompletion && frame.isLast()) {
+            client.write(frame.bytes());
+        } else {
+            pass(frame);
+        }
+    }
+
+    /** Adds a ParameterStatus. */
+    void report(Buffer message, boolean isChange) {
+        String name = Messages.text(message, Frames.HEADER_BYTES);
+        if (name.equals(IN_HOT_STANDBY)) {
+            add(Messages.answer(new ParameterStatus(name, onOff(replication.isReadReplica()))));
+        } else {
+            state.reported(name, Messages.text(message, Frames.HEADER_BYTES + name.length() + 1), isChange);
+            add(message);
+        }
+    }
+
+    /** Adds the row of a SHOW. */
+    void shown(String setting, Buffer row, boolean isAloneAtStandby) {
+        String own = setting.startsWith(ClientSettings.PREFIX) ? setting.substring(ClientSettings.PREFIX.length()) : "";
+        if (own.equals(ClientSettings.APPLIED_INDEX)) {
+            add(Messages.row(Long.toString(Math.max(replication.appliedIndex(), state.seenIndex()))));
+        } else if (ClientSettings.NAMES.contains(own) && !own.equals(ClientSettings.IDEMPOTENCY_KEY)) {
+            add(Messages.row(state.shown(own, new String(Messages.values(row).getFirst(), StandardCharsets.UTF_8))));
+        } else if (setting.equals(IN_HOT_STANDBY)) {
+            add(Messages.row(onOff(replication.isReadReplica())));
+        } else if (setting.equals("transaction_read_only") && isAloneAtStandby && !replication.isReadReplica()) {
+            add(Messages.row(onOff(state.view(null).isReadOnly())));
+        } else {
+            add(row);
+        }
+    }
+
+    /** Writes what need not be held any longer. */
+    void flush() {
+        isHolding &= out.size() <= HELD_BYTES_MAX;
+        if (!isHolding && out.size() > 0) {
+            hasDelivered = true;
+            state.statements().confirm();
+            out.flush(client);
+        }
+    }
+
+    /** Writes everything. */
+    void release() {
+        isHolding = false;
+        flush();
+    }
+
+    /** Drops the answer, of which the client has got nothing. */
+    void discard() {
+        out.clear();
+        isWithinMessage = false;
+    }
+
+    private static String onOff(boolean value) {
+        return value ? "on" : "off";
+    }
+}

@@ -1,0 +1,296 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.session.routing.Effects;
+import io.omnisql.node.session.routing.Message;
+import io.omnisql.node.session.routing.Prepared;
+import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.sql.Statement;
+import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.Target;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.session.wire.Outbox;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to run a request at one target. It passes the messages on, and matches the answers to them, to learn what has succeeded and
+ * whether PostgreSQL waits for more input. Event loop only.
+ */
+final class Exchange {
+    /** A standby answers so if the leader could do better: writes, unlogged tables, functions of a primary, conflicts with replay. */
+    private static final Set<String> STANDBY_REFUSALS = Set.of(
+            SqlState.READ_ONLY_SQL_TRANSACTION,
+            SqlState.FEATURE_NOT_SUPPORTED,
+            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+            SqlState.INVALID_SQL_STATEMENT_NAME,
+            SqlState.SERIALIZATION_FAILURE,
+            SqlState.DEADLOCK_DETECTED);
+
+    private final Target target;
+    private final SessionState state;
+    private final ClientOutput output;
+    private final Effects effects;
+    /** The messages whose answers are incomplete. */
+    private final Deque<Message> expected = new ArrayDeque<>();
+
+    private Input input = Input.OPEN;
+    private int parts;
+    /** The number of completed statements of the Query that is being answered. */
+    private int completed;
+
+    private boolean hasCompletion;
+    /** CopyDone and CopyFail messages that the client has sent before PostgreSQL has asked for the data. */
+    private int earlyCopyEnds;
+
+    private boolean awaitsCopyIn;
+    private @Nullable Buffer error;
+    private char status;
+
+    /** What PostgreSQL expects from the client. */
+    private enum Input {
+        /** More messages, up to a Sync. */
+        OPEN,
+        /** The same, but it ignores them after an error. */
+        SKIPPING,
+        /** The data of a COPY. */
+        COPYING,
+        /** Nothing. The node keeps the Sync after a COPY back, because PostgreSQL ignores it if, and only if, it reads the data. */
+        SYNC_DEFERRED,
+        /** Nothing until ReadyForQuery. */
+        CLOSED
+    }
+
+    Exchange(Target target, SessionState state, ClientOutput output, boolean isInBlock) {
+        this.target = target;
+        this.state = state;
+        this.output = output;
+        this.effects = new Effects(isInBlock, List.of());
+    }
+
+    Target target() {
+        return target;
+    }
+
+    /** The effects of all parts so far. */
+    Effects effects() {
+        return effects;
+    }
+
+    /** The status of ReadyForQuery; 0 before it has arrived. */
+    char status() {
+        return status;
+    }
+
+    boolean hasFailed() {
+        return error != null;
+    }
+
+    boolean hasFailedWith(String sqlState) {
+        return error != null && Messages.sqlState(error).equals(sqlState);
+    }
+
+    /** Whether the leader might succeed. A client must learn that the columns of its statement have changed. */
+    boolean isRefusedByStandby() {
+        return target.site() == Site.STANDBY
+                && error != null
+                && STANDBY_REFUSALS.contains(Messages.sqlState(error))
+                && !Messages.field(error, 'R').equals("RevalidateCachedQuery");
+    }
+
+    boolean takesInput() {
+        return input == Input.OPEN || input == Input.SKIPPING || input == Input.COPYING;
+    }
+
+    /** Whether the client waits for ReadyForQuery after an error, instead of sending a Sync. */
+    boolean isReadyDue() {
+        return status != 0 || input == Input.SYNC_DEFERRED || (!expected.isEmpty() && expected.getLast().endsRequest());
+    }
+
+    /** Whether the node still has all messages, and the client has seen no answer. */
+    boolean canBeRepeated() {
+        return hasOnePart() && !output.hasDelivered();
+    }
+
+    boolean hasOnePart() {
+        return parts == 1;
+    }
+
+    /** Whether the only statement is a COPY that still waits for data. */
+    boolean isWithinOnlyCopy() {
+        return input == Input.COPYING && !hasCompletion;
+    }
+
+    /** Notes the statements of a part, before it is sent. */
+    void announce(Request part) {
+        parts++;
+        effects.add(part.executed());
+        state.executing(part.executed());
+    }
+
+    /** Appends the messages of a part that was announced. */
+    void pass(Request part, Outbox toTarget) {
+        for (Message message : part.messages()) {
+            if (message.type() == 'S' && awaitsCopyIn && input == Input.OPEN) {
+                input = Input.SYNC_DEFERRED;
+                toTarget.add(Messages.FLUSH);
+            } else if (input != Input.COPYING || message.type() != 'S') {
+                expect(message);
+                toTarget.add(message.bytes());
+            }
+        }
+    }
+
+    private void expect(Message message) {
+        char type = message.type();
+        if (type == 'c' || type == 'f') {
+            earlyCopyEnds += awaitsCopyIn ? 1 : 0;
+            awaitsCopyIn = false;
+            input = input == Input.COPYING ? inputAfterCopy() : input;
+        } else if (type == 'S' || (input != Input.SKIPPING && "QFPBDEC".indexOf(type) >= 0)) {
+            expected.add(message);
+            awaitsCopyIn = type == 'E' && message.statements().getFirst().kind() == Kind.COPY_IN;
+            input = message.endsRequest() ? Input.CLOSED : input;
+        }
+    }
+
+    private Input inputAfterCopy() {
+        return !expected.isEmpty() && expected.getLast().endsRequest() ? Input.CLOSED : Input.OPEN;
+    }
+
+    /** Takes a frame of the answer, and passes it on unless it is ReadyForQuery. */
+    void take(Frames frame) {
+        if (!frame.isFirst()) {
+            output.pass(frame);
+            return;
+        }
+        switch (frame.type()) {
+            case 'Z' -> ready(frame.firstByte());
+            case 'D' -> row(frame);
+            case 'N' -> output.notice(frame, hasCompletion);
+            case 'S' -> output.report(frame.bytes(), true);
+            default -> {
+                track(frame);
+                output.pass(frame);
+            }
+        }
+        if (input == Input.SYNC_DEFERRED && expected.isEmpty()) {
+            expect(Message.plain('S', Messages.SYNC));
+            target.write(Messages.SYNC);
+        }
+    }
+
+    private void row(Frames frame) {
+        Statement running = running();
+        if (running != null && running.kind() == Kind.SHOW && frame.isLast()) {
+            output.shown(running.name(), frame.bytes(), target.site() == Site.STANDBY && !effects.endsInBlock());
+        } else {
+            output.pass(frame);
+        }
+    }
+
+    private void track(Frames frame) {
+        Message asked = expected.peek();
+        char askedType = asked == null ? 0 : asked.type();
+        switch (frame.type()) {
+            case '1', '2', '3' -> defined(expected.remove());
+            case 'T', 'n' -> removeIf(askedType == 'D');
+            case 'I', 's' -> removeIf(askedType == 'E');
+            case 'C' -> {
+                completed(frame);
+                removeIf(askedType == 'E');
+            }
+            case 'G' -> copyStarted();
+            case 'E' -> failed(frame, asked);
+            default -> {}
+        }
+    }
+
+    private void defined(Message message) {
+        if (message.name() != null) {
+            state.prepared(target, message.name(), message.prepared());
+        }
+    }
+
+    private void completed(Frames frame) {
+        Statement statement = running();
+        hasCompletion = true;
+        completed++;
+        if (statement == null || statement.kind() == Kind.READ || statement.kind() == Kind.WRITE) {
+            return;
+        }
+        switch (Messages.text(frame.bytes(), Frames.HEADER_BYTES)) {
+            case "SET", "RESET" -> state.completed(statement);
+            case "PREPARE" -> state.prepared(target, nameOf(statement), Prepared.bySql(statement));
+            case "DEALLOCATE" -> state.prepared(target, nameOf(statement), null);
+            case "DEALLOCATE ALL", "DISCARD ALL" -> state.deallocatedAll(target);
+            default -> {}
+        }
+    }
+
+    /** A statement that the node has not read gets a name that no client can use. */
+    private static String nameOf(Statement statement) {
+        return statement.name().isEmpty() ? "\0" : statement.name();
+    }
+
+    private void copyStarted() {
+        awaitsCopyIn = false;
+        if (earlyCopyEnds > 0) {
+            earlyCopyEnds--;
+        } else {
+            input = Input.COPYING;
+        }
+    }
+
+    /** After an error in the extended protocol, PostgreSQL skips all messages up to the next Sync. */
+    private void failed(Frames frame, @Nullable Message asked) {
+        error = frame.bytes();
+        state.failed();
+        awaitsCopyIn = false;
+        earlyCopyEnds = 0;
+        if (asked != null && asked.endsRequest()) {
+            input = Input.CLOSED;
+            return;
+        }
+        if (asked != null && asked.type() == 'P' && "".equals(asked.name())) {
+            state.prepared(target, "", null);
+        }
+        expected.removeIf(message -> message.type() != 'S');
+        if (input != Input.SYNC_DEFERRED) {
+            input = expected.isEmpty() ? Input.SKIPPING : Input.CLOSED;
+        }
+    }
+
+    /** Ends the answer. */
+    void ready(char transactionStatus) {
+        if (!expected.isEmpty() && expected.getLast().type() == 'Q') {
+            state.prepared(target, "", null);
+        }
+        expected.clear();
+        input = Input.CLOSED;
+        status = transactionStatus;
+    }
+
+    private @Nullable Statement running() {
+        Message asked = expected.peek();
+        if (asked == null || !asked.executes()) {
+            return null;
+        }
+        List<Statement> statements = asked.statements();
+        return statements.isEmpty() ? null : statements.get(Math.min(completed, statements.size() - 1));
+    }
+
+    private void removeIf(boolean isAnswered) {
+        if (isAnswered) {
+            expected.remove();
+            completed = 0;
+        }
+    }
+}

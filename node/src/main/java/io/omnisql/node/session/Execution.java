@@ -1,0 +1,686 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.node.replication.reads.ReadGrant;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.node.session.RequestListener.ReadPlace;
+import io.omnisql.node.session.RequestListener.WriteOutcome;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.leader.Control.Demand;
+import io.omnisql.node.session.routing.ClientSettings;
+import io.omnisql.node.session.routing.Effects;
+import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.routing.Route;
+import io.omnisql.node.session.routing.Route.Delivery;
+import io.omnisql.node.session.routing.Route.Freshness;
+import io.omnisql.node.session.routing.Router;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.node.session.backend.KeyedWrite;
+import io.omnisql.node.session.backend.Script;
+import io.omnisql.node.session.backend.Server;
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.Target;
+import io.omnisql.node.session.backend.Target.Loss;
+import io.omnisql.node.session.backend.Targets;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.session.wire.Outbox;
+import io.omnisql.node.session.wire.Stages;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes one request from its route to its answer: it waits for a server and for the read level, prepares the target, runs an {@link
+ * Exchange}, and starts over where that is safe. Event loop only.
+ */
+final class Execution {
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
+    /** A server gets this long for the node's own statements, however short the session's timeout is. */
+    private static final Duration CALL_MIN = Duration.ofSeconds(5);
+
+    /** A request that makes every server fail must not be repeated forever. */
+    private static final int LOSSES_MAX = 5;
+
+    private sealed interface Step {}
+
+    /** The request waits for the cluster. The wait may be ended at any time. */
+    private record Waiting(Future<?> condition, boolean endsWithChange) implements Step {}
+
+    /** The node runs statements of its own, or the client's within a keyed write at this target. */
+    private record Calling(Future<?> call, @Nullable Target keyed) implements Step {}
+
+    /** The request runs. It takes its next part when {@code admission} has completed. */
+    private record Running(Exchange exchange, Route.Run route, Future<?> admission) implements Step {}
+
+    private record Ended() implements Step {}
+
+    private static final Step BETWEEN_ATTEMPTS = new Calling(Future.succeededFuture(), null);
+
+    /** What an earlier attempt may have done. */
+    private enum Doubt {
+        NONE,
+        QUERY_WROTE,
+        KEY_COMMITTED
+    }
+
+    private final Session session;
+    private final SessionState state;
+    private final ClientOutput output;
+    private final Replication replication;
+    private final Request request;
+    private final Effects effects;
+    private final long arrivalNanos = System.nanoTime();
+    private final Set<Site> excluded = EnumSet.noneOf(Site.class);
+    private Step step = BETWEEN_ATTEMPTS;
+    private Transaction transaction;
+    private long waitingSinceNanos = arrivalNanos;
+    private Doubt doubt = Doubt.NONE;
+    private @Nullable WatchedWrite watch;
+    private Future<?> cancelling = Future.succeededFuture();
+    private boolean isCancelled;
+    private boolean isRefusedByStandby;
+    private boolean usesKey;
+    private int losses;
+
+    Execution(Session session, Request request, Transaction transaction) {
+        this.session = session;
+        this.state = session.state();
+        this.output = session.output();
+        this.replication = session.shared().replication();
+        this.request = request;
+        this.transaction = transaction;
+        this.effects = new Effects(isInBlock(), request.executed());
+    }
+
+    // ---- before the request runs
+
+    /** Routes the request, at first and whenever an attempt has ended without an answer. */
+    void dispatch() {
+        if (transaction instanceof Transaction.Block block && block.target().loss() != null) {
+            transaction = new Transaction.Lost(false);
+            state.rollBack();
+        }
+        if (isCancelled) {
+            giveUp(Errors.CANCELED);
+        } else if (transaction instanceof Transaction.Lost(boolean isReported) && !endsLostBlock(isReported)) {
+            boolean isExplained = isReported && !effects.has(Kind.SUBTRANSACTION);
+            fail(isExplained ? Errors.IN_FAILED_BLOCK : Errors.ROLLED_BACK, firstKind() != Kind.COMMIT || effects.endsInBlock(), isReadyDue());
+        } else if (!state.statements().hasRoom() && request.definesStatement()) {
+            refuse(Errors.TOO_MANY_STATEMENTS);
+        } else {
+            switch (route(request)) {
+                case Route.Refuse(SqlError error) -> refuse(error);
+                case Route.Wait(ClientSettings settings) -> pause(settings);
+                case Route.Run run -> awaitFreshness(run);
+            }
+        }
+    }
+
+    /** PostgreSQL answers the COMMIT of a failed block with ROLLBACK, which a client that has seen no error takes for success. */
+    private boolean endsLostBlock(boolean isReported) {
+        return firstKind() == Kind.ROLLBACK || (isReported && (firstKind() == Kind.COMMIT || request.mentioned().isEmpty()));
+    }
+
+    private Route route(Request part) {
+        Site block = step instanceof Running running ? running.route.site() : transaction instanceof Transaction.Block open ? open.target().site() : null;
+        return Router.route(part, state.view(block), session.shared().servers().view(excluded));
+    }
+
+    private void pause(ClientSettings settings) {
+        Duration left = timeLeft(settings);
+        SqlError refusal = replication.unavailability().orElse(null);
+        if (refusal != null || !left.isPositive()) {
+            reportRead(settings, ReadPlace.REFUSED);
+            giveUp(refusal != null ? refusal : replication.isReadReplica() ? Errors.NO_POSTGRES : Errors.NO_LEADER);
+            return;
+        }
+        excluded.removeIf(site -> site == Site.LEADER || !isRefusedByStandby);
+        Future<Boolean> over = Stages.within(session.loop(), RETRY_INTERVAL, Promise.<Boolean>promise().future(), true);
+        await(new Waiting(over, true), over, ignored -> dispatch());
+    }
+
+    private void awaitFreshness(Route.Run run) {
+        Future<ReadGrant> grant = grant(run, request);
+        await(new Waiting(grant, false), grant, granted -> {
+            if (granted.succeeded() && granted.result() instanceof ReadGrant.Refused(SqlError error)) {
+                reportRead(run.settings(), ReadPlace.REFUSED);
+                giveUp(error);
+            } else if (granted.failed()) {
+                pause(run.settings());
+            } else {
+                prepare(run);
+            }
+        });
+    }
+
+    private Future<ReadGrant> grant(Route.Run run, Request part) {
+        ClientSettings settings = run.settings();
+        long deadline = System.nanoTime() + timeLeft(settings).toNanos();
+        var granted = new ReadGrant.Local(0);
+        if (run.freshness() == Freshness.OWN_NODE) {
+            long index = Math.max(settings.notBefore(), state.writtenIndex());
+            return awaitRead(new ReadRequest(settings.readLevel(), index, settings.maxStaleness(), deadline));
+        }
+        if (run.freshness() != Freshness.ANY && settings.notBefore() > state.seenIndex()) {
+            return awaitRead(new ReadRequest(ReadLevel.LOCAL, settings.notBefore(), Duration.ZERO, deadline));
+        }
+        if (effects.has(Kind.SHOW) && part.showsAppliedIndex()) {
+            // The node that hands out a token tries to show the write itself. The token is valid in any case.
+            return awaitRead(new ReadRequest(ReadLevel.LOCAL, state.writtenIndex(), Duration.ZERO, deadline)).map(granted);
+        }
+        return Future.succeededFuture(granted);
+    }
+
+    private Future<ReadGrant> awaitRead(ReadRequest read) {
+        return Stages.onLoop(session.loop(), replication.awaitRead(read));
+    }
+
+    /** Opens the target if necessary, and gives it the session's state. */
+    private void prepare(Route.Run run) {
+        if (transaction instanceof Transaction.Block block) {
+            proceed(block.target(), () -> send(run, block.target()));
+            return;
+        }
+        Duration limit = callLimit(run.settings());
+        Target target = session.targets().get(run.site());
+        if (target != null && !target.server().isCurrent()) {
+            target.lose(Loss.UNEXPLAINED);
+            proceed(target, () -> {});
+            return;
+        }
+        if (target == null) {
+            call(session.targets().open(run.site(), limit), opened -> opened(run, opened));
+            return;
+        }
+        if (request.replacesUnnamedStatement() && !state.isAt(target)) {
+            state.statements().set("", null);
+        }
+        call(state.copyTo(target, mustBeReadOnly(), limit), copied -> {
+            if (copied.succeeded()) {
+                proceed(target, () -> begin(run, target));
+            } else if (copied.cause() instanceof SqlFailure && (run.site() == Site.LEADER || replication.isReadReplica())) {
+                session.end(Errors.SETTINGS_LOST);
+            } else {
+                avoid(run.site());
+            }
+        });
+    }
+
+    private void opened(Route.Run run, AsyncResult<Targets.Opened> opened) {
+        if (opened.succeeded()) {
+            prepare(run);
+        } else if (opened.cause() instanceof SqlFailure refused && (run.site() == Site.LEADER || replication.isReadReplica())) {
+            giveUp(refused.error());
+        } else {
+            avoid(run.site());
+        }
+    }
+
+    private void avoid(Site site) {
+        excluded.add(site);
+        dispatch();
+    }
+
+    private void proceed(Target target, Runnable next) {
+        if (step instanceof Ended) {
+            return;
+        }
+        if (isCancelled || target.loss() != null) {
+            dispatch();
+        } else {
+            next.run();
+        }
+    }
+
+    private void begin(Route.Run run, Target target) {
+        Duration limit = callLimit(run.settings());
+        if (transaction instanceof Transaction.Lost) {
+            // A failed block takes the place of the lost one, so that PostgreSQL gives its usual answers.
+            call(target.call(new Script().add("BEGIN").fail().end(), 1, limit), failed -> {
+                transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
+                dispatch();
+            });
+        } else if (doubt == Doubt.QUERY_WROTE) {
+            call(SessionState.callsVolatileFunction(target, request.executed(), limit), isVolatile -> proceed(target, () -> {
+                if (isVolatile.failed() || isVolatile.result()) {
+                    refuse(Errors.UNKNOWN_OUTCOME);
+                } else {
+                    send(run, target);
+                }
+            }));
+        } else if (run.delivery() == Delivery.KEYED) {
+            runKeyed(run, target);
+        } else {
+            send(run, target);
+        }
+    }
+
+    /** A query that is repeated must not write a second time. Sequences may skip values. */
+    private boolean mustBeReadOnly() {
+        return doubt == Doubt.QUERY_WROTE && !effects.has(Trait.SEQUENCE) && !effects.has(Kind.BEGIN) && !effects.changesSession();
+    }
+
+    // ---- while it runs
+
+    private void send(Route.Run run, Target target) {
+        if (run.delivery() == Delivery.WATCHED && target.server() instanceof Server.OfTerm primary) {
+            watch = replication.watch(primary.term());
+        }
+        boolean isHere = !(target.server() instanceof Server.OfTerm primary) || primary.isHere();
+        reportRead(run.settings(), isHere ? ReadPlace.HERE : ReadPlace.LEADER);
+        boolean mayBeRepeated = watch != null || !effects.mayCommit() || run.site() == Site.STANDBY;
+        output.begin(mayBeRepeated && request.isComplete() && !isInBlock());
+        var exchange = new Exchange(target, state, output, isInBlock());
+        step = new Running(exchange, run, Future.succeededFuture());
+        send(exchange, run, request);
+    }
+
+    private void send(Exchange exchange, Route.Run run, Request part) {
+        exchange.announce(part);
+        var toTarget = new Outbox();
+        if (run.site() == Site.LEADER && (exchange.hasOnePart() || !part.executed().isEmpty())) {
+            toTarget.add(start(run, exchange.effects()).encode());
+        }
+        exchange.pass(part, toTarget);
+        if (toTarget.size() > 0) {
+            exchange.target().write(toTarget.take());
+        }
+    }
+
+    private Control.Start start(Route.Run run, Effects sent) {
+        Set<Demand> demands = EnumSet.noneOf(Demand.class);
+        if (run.freshness() == Freshness.CONFIRMED_LEADER) {
+            demands.add(Demand.CONFIRMATION);
+        }
+        // The commit of a watched write waits, and covers the WAL of its sequences.
+        if ((sent.has(Trait.SEQUENCE) && watch == null) || (mayWrite(sent) && state.commitsWithoutWaiting())) {
+            demands.add(Demand.BARRIER);
+        }
+        if (run.settings().readLevel() != ReadLevel.LOCAL || mayWrite(sent) || !demands.isEmpty()) {
+            demands.add(Demand.MAJORITY);
+        }
+        return new Control.Start(demands, run.settings().timeout(), watch == null ? "" : watch.id());
+    }
+
+    private boolean mayWrite(Effects sent) {
+        return sent.mayCommit() || (sent.readsOutsideBlock() && (sent.callsRoutines() || isRefusedByStandby));
+    }
+
+    /** Whether the request runs and needs more messages. */
+    boolean takesInput(boolean isWithinMessage) {
+        return step instanceof Running(Exchange exchange, Route.Run _, Future<?> admission)
+                && admission.isComplete()
+                && !exchange.target().isFull()
+                && (isWithinMessage || exchange.takesInput());
+    }
+
+    /** Passes on a later part. Its site is fixed, and PostgreSQL may be busy, so a refusal can only end the target. */
+    void resume(Request part) {
+        Running running = (Running) step;
+        Exchange exchange = running.exchange;
+        waitingSinceNanos = System.nanoTime();
+        Route route = part.executed().isEmpty() ? running.route : route(part);
+        Route.Run run = route instanceof Route.Run next ? next : running.route;
+        if (route instanceof Route.Refuse && run.site() == Site.STANDBY) {
+            exchange.target().lose(Loss.STALLED);
+            return;
+        }
+        Future<ReadGrant> grant = part.mentioned().isEmpty() ? Future.succeededFuture(new ReadGrant.Local(0)) : grant(run, part);
+        await(new Running(exchange, running.route, grant), grant, granted -> {
+            if (granted.result() instanceof ReadGrant.Local) {
+                send(exchange, run, part);
+            } else {
+                exchange.target().lose(Loss.STALLED);
+            }
+        });
+    }
+
+    /** Takes a frame if it belongs to the answer. */
+    boolean take(Target target, Frames frame) {
+        if (!(step instanceof Running running) || !running.exchange.target().equals(target)) {
+            return false;
+        }
+        running.exchange.take(frame);
+        if (running.exchange.status() != 0) {
+            answered(running.exchange, target.appliedIndex());
+        }
+        return true;
+    }
+
+    private void runKeyed(Route.Run run, Target target) {
+        var exchange = new Exchange(target, state, output, false);
+        exchange.announce(request);
+        String key = Objects.requireNonNull(run.settings().idempotencyKey());
+        var write = new KeyedWrite(session.targets(), target, request, key, start(run, effects));
+        Future<List<Buffer>> answers = write.run(effects.mayCommit());
+        await(new Calling(answers, target), answers, answered -> {
+            if (answered.succeeded()) {
+                usesKey = write.hasUsedKey();
+                play(exchange, answered.result(), target.appliedIndex());
+                return;
+            }
+            doubt = write.mayHaveCommitted() ? Doubt.KEY_COMMITTED : doubt;
+            state.rollBack();
+            if (Objects.requireNonNull(target.loss()).isStalled()) {
+                giveUp(Errors.NO_LEADER);
+            } else {
+                repeat();
+            }
+        });
+    }
+
+    /** Answers the request with messages that the node has collected. */
+    private void play(Exchange exchange, List<Buffer> answers, long appliedIndex) {
+        output.begin(true);
+        exchange.pass(request, new Outbox());
+        var frames = new Frames();
+        for (Buffer answer : answers) {
+            frames.add(answer);
+            while (frames.next(Integer.MAX_VALUE)) {
+                exchange.take(frames);
+            }
+        }
+        exchange.ready('I');
+        answered(exchange, appliedIndex);
+    }
+
+    // ---- after the answer
+
+    private void answered(Exchange exchange, long appliedIndex) {
+        Target target = exchange.target();
+        if (exchange.isRefusedByStandby() && exchange.canBeRepeated() && !isInBlock() && !replication.isReadReplica() && !isCancelled) {
+            if (exchange.status() != 'I') {
+                target.close(true);
+            }
+            isRefusedByStandby = true;
+            discard();
+            avoid(Site.STANDBY);
+            return;
+        }
+        if (mustBeReadOnly() && exchange.hasFailedWith(SqlState.READ_ONLY_SQL_TRANSACTION) && exchange.canBeRepeated()) {
+            discard();
+            refuse(Errors.UNKNOWN_OUTCOME);
+            return;
+        }
+        if (!Router.seesNoData(exchange.effects()) || exchange.effects().mayCommit()) {
+            state.saw(appliedIndex, target.site() == Site.LEADER && mayWrite(exchange.effects()));
+        }
+        // A request to cancel must not hit a later statement.
+        boolean isIdle = exchange.status() == 'I' && target.loss() == null;
+        call(cancelling.compose(ignored -> isIdle ? state.transactionEnded(target) : Future.succeededFuture(List.<SqlError>of())),
+                surveyed -> surveyed(exchange, surveyed));
+    }
+
+    private void surveyed(Exchange exchange, AsyncResult<List<SqlError>> survey) {
+        Target target = exchange.target();
+        boolean isStateLost = survey.failed() && state.hasExplicitChanges() && (target.loss() != null || target.site() == Site.STANDBY);
+        if (isStateLost && target.loss() != null && exchange.canBeRepeated() && !exchange.effects().mayCommit() && !isInBlock()) {
+            interrupted(exchange, Objects.requireNonNull(target.loss()));
+            return;
+        }
+        if (survey.succeeded()) {
+            survey.result().forEach(invalid -> output.add(Messages.warning(invalid)));
+        } else if (target.loss() == null && target.site() == Site.LEADER) {
+            state.surveyFailed();
+        }
+        if (exchange.effects().mayCommit()) {
+            reportWrite(exchange.hasFailed() ? WriteOutcome.FAILED : WriteOutcome.DONE);
+        }
+        boolean isIdle = exchange.status() == 'I';
+        end(isIdle ? Transaction.NONE : new Transaction.Block(target, exchange.status()), true, exchange.hasFailed());
+        if (isStateLost) {
+            session.end(Errors.SETTINGS_LOST);
+        }
+    }
+
+    // ---- failures
+
+    /** A target of the session has ended. */
+    void lost(Target target, Loss loss) {
+        if (step instanceof Running running && running.exchange.target().equals(target)) {
+            interrupted(running.exchange, loss);
+        }
+    }
+
+    private void interrupted(Exchange exchange, Loss loss) {
+        Loss known = exchange.isWithinOnlyCopy() ? new Loss(true, loss.isStalled(), null) : loss;
+        switch (Recovery.of(exchange.target().site(), known, exchange.effects(), watch != null, exchange.canBeRepeated())) {
+            case Recovery.Repeat(boolean mayHaveWritten) -> {
+                doubt = mayHaveWritten ? Doubt.QUERY_WROTE : doubt;
+                discard();
+                repeat();
+            }
+            case Recovery.AskLog() -> askLog(exchange);
+            case Recovery.Fail(SqlError error) -> abandon(exchange, error);
+        }
+    }
+
+    private void askLog(Exchange exchange) {
+        Duration timeout = ((Running) step).route.settings().timeout();
+        Future<WatchedWrite.Outcome> logged = Stages.onLoop(session.loop(), Objects.requireNonNull(watch).outcome());
+        Future<WatchedWrite.Outcome> outcome = Stages.within(session.loop(), timeout, logged, new WatchedWrite.Outcome.Unknown());
+        call(outcome, known -> {
+            boolean canBeRepeated = exchange.canBeRepeated();
+            switch (known.result()) {
+                case WatchedWrite.Outcome.Committed committed -> committed(exchange, committed);
+                case WatchedWrite.Outcome.RolledBack() when canBeRepeated -> {
+                    discard();
+                    repeat();
+                }
+                case WatchedWrite.Outcome.RolledBack() -> abandon(exchange, Errors.ROLLED_BACK);
+                case WatchedWrite.Outcome.Unknown() -> abandon(exchange, Errors.UNKNOWN_OUTCOME);
+            }
+        });
+    }
+
+    private void committed(Exchange lost, WatchedWrite.Outcome.Committed outcome) {
+        byte[] result = new byte[outcome.result().remaining()];
+        outcome.result().duplicate().get(result);
+        state.saw(outcome.index(), true);
+        if (result.length == 0 || !lost.canBeRepeated()) {
+            abandon(lost, Errors.RESULT_LOST);
+            return;
+        }
+        discard();
+        var exchange = new Exchange(lost.target(), state, output, false);
+        exchange.announce(request);
+        play(exchange, List.of(Buffer.buffer(result)), outcome.index());
+    }
+
+    private void repeat() {
+        waitingSinceNanos = System.nanoTime();
+        if (++losses > LOSSES_MAX) {
+            giveUp(Errors.ROLLED_BACK);
+        } else {
+            dispatch();
+        }
+    }
+
+    /** Forgets an attempt of which the client has seen nothing. */
+    private void discard() {
+        output.discard();
+        state.rollBack();
+        stopWatching();
+        step = BETWEEN_ATTEMPTS;
+    }
+
+    /** Reports the loss of a target that has got the request. */
+    private void abandon(Exchange exchange, SqlError error) {
+        if (!output.hasDelivered()) {
+            output.discard();
+        } else {
+            state.statements().confirm();
+        }
+        state.rollBack();
+        if (output.isWithinMessage()) {
+            session.close();
+        } else {
+            fail(error, exchange.effects().endsInBlock(), exchange.isReadyDue());
+        }
+    }
+
+    private void giveUp(SqlError error) {
+        refuse(doubt == Doubt.KEY_COMMITTED || (doubt == Doubt.QUERY_WROTE && effects.callsRoutines()) ? Errors.UNKNOWN_OUTCOME : error);
+    }
+
+    /** Answers with an error although no PostgreSQL has got the request. Like any error, it aborts an open block. */
+    private void refuse(SqlError error) {
+        if (transaction instanceof Transaction.Block(Target target, char _)) {
+            call(target.call(new Script().fail().end(), 1, CALL_MIN), failed -> {
+                output.add(Messages.error(error));
+                end(failed.succeeded() ? new Transaction.Block(target, 'E') : new Transaction.Lost(true), isReadyDue(), true);
+            });
+        } else {
+            usesKey |= effects.mayCommit() && !isInBlock();
+            fail(error, isInBlock(), isReadyDue());
+        }
+    }
+
+    private void fail(SqlError error, boolean isBlockOpen, boolean isReadyDue) {
+        if (effects.mayCommit()) {
+            reportWrite(error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN) ? WriteOutcome.UNKNOWN : WriteOutcome.NOT_DONE);
+        }
+        output.add(Messages.error(error));
+        end(isBlockOpen ? new Transaction.Lost(true) : Transaction.NONE, isReadyDue, true);
+    }
+
+    private void end(Transaction next, boolean isReadyDue, boolean hasFailed) {
+        close();
+        if (usesKey) {
+            state.clearKey();
+        }
+        session.requestEnded(next, isReadyDue, hasFailed);
+    }
+
+    // ---- events of the session
+
+    void cancel() {
+        isCancelled = true;
+        Target target = switch (step) {
+            case Running running -> running.exchange.target();
+            case Calling calling -> calling.keyed;
+            case Waiting _, Ended _ -> null;
+        };
+        if (step instanceof Waiting) {
+            dispatch();
+        } else if (target != null) {
+            Future<Boolean> handled = Stages.within(session.loop(), CALL_MIN, target.cancel().map(true), false);
+            cancelling = Future.join(cancelling, handled);
+        }
+    }
+
+    /** Completes when PostgreSQL has handled all requests to cancel, or cannot be reached. */
+    Future<?> cancelling() {
+        return cancelling;
+    }
+
+    /** Whether the client has seen answers since its last transaction ended. */
+    boolean hasShownEffects() {
+        return isInBlock() || output.hasDelivered();
+    }
+
+    void clusterChanged() {
+        if (step instanceof Waiting waiting && waiting.endsWithChange) {
+            dispatch();
+        }
+    }
+
+    /** Whether the client's messages are at a target, or its answer is being completed. */
+    boolean isUnderWay() {
+        return !(step instanceof Waiting);
+    }
+
+    /** Whether the answer may leave as it arrives. */
+    boolean isRunning() {
+        return step instanceof Running;
+    }
+
+    /** Whether PostgreSQL would commit the request without the client, but the node has taken over the commit. */
+    boolean mustFinish() {
+        return watch != null || (step instanceof Calling calling && calling.keyed != null);
+    }
+
+    /** Stops a query that nobody waits for. */
+    void clientGone() {
+        if (step instanceof Running running && !running.exchange.effects().mayCommit()) {
+            var _ = running.exchange.target().cancel();
+        }
+    }
+
+    void close() {
+        step = new Ended();
+        stopWatching();
+    }
+
+    private void stopWatching() {
+        if (watch != null) {
+            watch.close();
+            watch = null;
+        }
+    }
+
+    private <T> void call(Future<T> call, Consumer<AsyncResult<T>> next) {
+        await(new Calling(call, null), call, next);
+    }
+
+    /** Continues when the future completes, unless something else has ended the step before. */
+    @SuppressWarnings("ReferenceEquality") // Equal steps may share a completed future.
+    private <T> void await(Step waiting, Future<T> future, Consumer<AsyncResult<T>> next) {
+        if (step instanceof Ended) {
+            return;
+        }
+        step = waiting;
+        var _ = future.onComplete(result -> session.handle(() -> {
+            if (step == waiting) {
+                next.accept(result);
+            }
+        }));
+    }
+
+    private boolean isInBlock() {
+        return !(transaction instanceof Transaction.None);
+    }
+
+    private boolean isReadyDue() {
+        return request.last().endsRequest();
+    }
+
+    private @Nullable Kind firstKind() {
+        return request.mentioned().isEmpty() ? null : request.mentioned().getFirst().kind();
+    }
+
+    private Duration timeLeft(ClientSettings settings) {
+        return settings.timeout().minusNanos(System.nanoTime() - waitingSinceNanos);
+    }
+
+    private static Duration callLimit(ClientSettings settings) {
+        return settings.timeout().compareTo(CALL_MIN) > 0 ? settings.timeout() : CALL_MIN;
+    }
+
+    private void reportRead(ClientSettings settings, ReadPlace place) {
+        if (effects.has(Kind.READ) && !effects.mayCommit()) {
+            session.shared().listener().readRouted(settings.readLevel(), place, Duration.ofNanos(System.nanoTime() - arrivalNanos));
+        }
+    }
+
+    private void reportWrite(WriteOutcome outcome) {
+        session.shared().listener().writeEnded(outcome, Duration.ofNanos(System.nanoTime() - arrivalNanos));
+    }
+}

@@ -1,0 +1,87 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.session.login.Startup;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.Messages;
+import io.vertx.core.Context;
+import io.vertx.core.buffer.Buffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Connects a client within this process to its session. The client limits what it sends and keeps, so there is no back pressure. */
+final class LocalClient implements LocalSessions.Session {
+    private final Context loop;
+    private final LocalSessions.Receiver receiver;
+    private final Session session;
+    private final CompletableFuture<LocalSessions.Session> opened = new CompletableFuture<>();
+
+    LocalClient(Shared shared, Context loop, Startup startup, LocalSessions.Receiver receiver) {
+        this.loop = loop;
+        this.receiver = receiver;
+        this.session = new Session(shared, loop, new ToClient(), startup, true);
+    }
+
+    CompletionStage<LocalSessions.Session> open() {
+        boolean _ = session.shared().registry().add(session);
+        loop.runOnContext(ignored -> session.open(Buffer.buffer(0)));
+        return opened;
+    }
+
+    @Override
+    public void send(Buffer messages) {
+        loop.runOnContext(ignored -> session.received(messages));
+    }
+
+    @Override
+    public void cancel() {
+        loop.runOnContext(ignored -> {
+            var _ = session.cancel();
+        });
+    }
+
+    @Override
+    public void close() {
+        loop.runOnContext(ignored -> session.closed());
+    }
+
+    private final class ToClient implements Link {
+        private SqlError refusal = Errors.STOPPING;
+
+        @Override
+        public void listen(Listener listener) {}
+
+        @Override
+        public void write(Buffer bytes) {
+            if (opened.isDone()) {
+                receiver.received(bytes);
+                return;
+            }
+            Frames greeting = Frames.of(bytes);
+            while (greeting.next()) {
+                if (greeting.type() == 'E') {
+                    refusal = Messages.toError(greeting.bytes());
+                } else if (greeting.type() == 'Z') {
+                    opened.complete(LocalClient.this);
+                }
+            }
+        }
+
+        @Override
+        public boolean isFull() {
+            return false;
+        }
+
+        @Override
+        public void setPaused(boolean isPaused) {}
+
+        @Override
+        public void close() {
+            if (!opened.completeExceptionally(new PostgresError(refusal.sqlState(), refusal.message()))) {
+                receiver.closed();
+            }
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.scram.ScramVerifier;
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.session.admission.PasswordAttempts;
+import io.omnisql.node.session.admission.UnauthenticatedConnections;
+import io.omnisql.node.session.leader.PrimarySessions;
+import io.omnisql.node.session.leader.Relay;
+import io.omnisql.node.session.login.LoginVerifiers;
+import io.omnisql.node.session.login.Startup;
+import io.omnisql.node.session.routing.ClientSettings;
+import io.omnisql.node.session.backend.Servers;
+import io.omnisql.node.session.wire.SocketLink;
+import io.omnisql.node.session.wire.Sockets;
+import io.omnisql.node.session.wire.Stages;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SSLOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** The server for PostgreSQL clients. Thread-safe. */
+public final class PgServer implements SqlServer {
+    private static final Logger LOG = Logger.getLogger(PgServer.class);
+    private static final int BACKLOG = 1_024;
+    private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
+
+    /**
+     * The server's configuration.
+     *
+     * @param port positive, because several event loops listen on the same port
+     * @param defaultReadLevel the read level of sessions that do not choose one
+     * @param timeout maximum time that a request waits for the cluster, unless its session sets another
+     * @param clientConnectionsMax maximum number of authenticated clients; further ones get SQLSTATE 53300
+     * @param unauthenticatedConnectionsMax maximum number of connections before authentication; a new one displaces one of them
+     */
+    public record Settings(
+            String host,
+            int port,
+            ReadLevel defaultReadLevel,
+            Duration timeout,
+            int clientConnectionsMax,
+            int unauthenticatedConnectionsMax) {}
+
+    private final Vertx vertx;
+    private final Settings settings;
+    private final PrimarySessions primary;
+    private final SessionRegistry registry;
+    private final Shared shared;
+    private final ClientLogin.Guards guards;
+    private final List<NetServer> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicInteger nextLoop = new AtomicInteger();
+    private volatile List<Context> loops = List.of();
+    private volatile boolean isListening;
+
+    /**
+     * Creates the server; {@link #start} makes it listen.
+     *
+     * @param encryption TLS for clients that request it; null disables TLS
+     */
+    public PgServer(Vertx vertx, Settings settings, @Nullable Encryption encryption, Replication replication) {
+        this.vertx = vertx;
+        this.settings = settings;
+        var sockets = new Sockets(vertx);
+        this.primary = new PrimarySessions(replication, sockets);
+        this.registry = new SessionRegistry(replication.self(), settings.clientConnectionsMax());
+        this.shared = new Shared(
+                new Servers(replication, primary, sockets),
+                ClientSettings.defaults(settings.defaultReadLevel(), settings.timeout()),
+                registry);
+        this.guards = new ClientLogin.Guards(
+                encryption,
+                new UnauthenticatedConnections(settings.unauthenticatedConnectionsMax()),
+                new PasswordAttempts(),
+                new LoginVerifiers(replication));
+        replication.onChange(this::clusterChanged);
+    }
+
+    private void clusterChanged() {
+        primary.clusterChanged();
+        registry.forEach(session -> session.clusterChanged());
+    }
+
+    @Override
+    public CompletionStage<Void> start(List<Context> eventLoops) {
+        loops = List.copyOf(eventLoops);
+        Future<Void> listening = Future.succeededFuture();
+        for (Context loop : eventLoops) {
+            listening = listening.compose(ignored -> listen(loop));
+        }
+        return listening
+                .onSuccess(ignored -> {
+                    isListening = true;
+                    LOG.infof("SQL port open: host=%s port=%d", settings.host(), settings.port());
+                })
+                .toCompletionStage();
+    }
+
+    /** Vert.x binds a server to the event loop on which it starts to listen. */
+    private Future<Void> listen(Context loop) {
+        NetServer server = vertx.createNetServer(options()).connectHandler(this::accept);
+        listeners.add(server);
+        Promise<NetServer> bound = Promise.promise();
+        loop.runOnContext(ignored -> server.listen(settings.port(), settings.host()).onComplete(bound));
+        return bound.future().mapEmpty();
+    }
+
+    private NetServerOptions options() {
+        var options = new NetServerOptions().setAcceptBacklog(BACKLOG).setTcpKeepAlive(true);
+        Encryption encryption = guards.encryption();
+        if (encryption != null) { // Not setSsl: a connection starts unencrypted.
+            SSLOptions certificates = encryption.certificates();
+            options.setKeyCertOptions(certificates.getKeyCertOptions())
+                    .setTrustOptions(certificates.getTrustOptions())
+                    .setClientAuth(encryption.clients())
+                    .setEnabledSecureTransportProtocols(certificates.getEnabledSecureTransportProtocols());
+            certificates.getEnabledCipherSuites().forEach(options::addEnabledCipherSuite);
+        }
+        return options;
+    }
+
+    private void accept(NetSocket socket) {
+        boolean isGone = socket.remoteAddress() == null; // It was reset before it was accepted.
+        if (registry.isStopping() || isGone) {
+            var _ = socket.close();
+        } else {
+            new ClientLogin(shared, guards, vertx.getOrCreateContext(), socket).begin();
+        }
+    }
+
+    @Override
+    public void acceptRelayed(NetSocket socket) {
+        Context loop = vertx.getOrCreateContext();
+        var peer = new SocketLink(socket);
+        peer.listen(new Relay(loop, peer, primary, key -> Stages.onLoop(loop, registry.cancel(key).toCompletionStage())));
+    }
+
+    @Override
+    public CompletionStage<Session> open(Map<String, String> startup, Receiver receiver) {
+        List<Context> known = loops;
+        SqlError refusal = registry.isStopping()
+                ? Errors.STOPPING
+                : known.isEmpty() ? Errors.NO_POSTGRES : shared.replication().unavailability().orElse(null);
+        try {
+            if (refusal != null) {
+                throw new SqlFailure(refusal);
+            }
+            Context loop = known.get(Math.floorMod(nextLoop.getAndIncrement(), known.size()));
+            return new LocalClient(shared, loop, Startup.of(startup, shared.defaults()), receiver).open();
+        } catch (SqlFailure e) {
+            return CompletableFuture.failedFuture(new PostgresError(e.error().sqlState(), e.error().message()));
+        }
+    }
+
+    @Override
+    public boolean isOpen() {
+        return isListening && !registry.isStopping();
+    }
+
+    @Override
+    public void drain(boolean drain) {
+        registry.drain(drain);
+    }
+
+    @Override
+    public int sessions() {
+        return registry.clients();
+    }
+
+    @Override
+    public void awaitNoSessions(Duration timeout) throws InterruptedException {
+        registry.awaitNoClients(timeout);
+    }
+
+    @Override
+    public PasswordAttempts passwordAttempts() {
+        return guards.attempts();
+    }
+
+    @Override
+    public CompletionStage<ScramVerifier> verifier(String role) {
+        return guards.verifiers().find(role, true);
+    }
+
+    @Override
+    public void setListener(RequestListener listener) {
+        shared.setListener(listener);
+    }
+
+    @Override
+    public CompletionStage<Void> hold(Primary held) {
+        return primary.hold(held);
+    }
+
+    @Override
+    public void release(Primary held) {
+        primary.release(held);
+    }
+
+    @Override
+    public void stop(Duration grace) {
+        registry.stop();
+        try {
+            registry.awaitNoSessions(grace);
+            registry.forEach(session -> session.end(Errors.STOPPED));
+            registry.awaitNoSessions(CLOSING_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        // Closing a server closes its connections.
+        listeners.forEach(server -> {
+            var _ = server.close();
+        });
+        shared.servers().sockets().close();
+        guards.verifiers().close();
+    }
+}

@@ -1,0 +1,39 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.replication.reads.ReadLevel;
+import java.time.Duration;
+
+/** Receives the end of client requests, for metrics. Called on event loops, so implementations must only count. */
+public interface RequestListener {
+    /** Ignores all calls. */
+    RequestListener NONE = new RequestListener() {
+        @Override
+        public void writeEnded(WriteOutcome outcome, Duration taken) {}
+
+        @Override
+        public void readRouted(ReadLevel level, ReadPlace place, Duration waited) {}
+    };
+
+    /** How a write outside a block, or a COMMIT, ended. */
+    enum WriteOutcome {
+        DONE,
+        /** PostgreSQL reported an error. */
+        FAILED,
+        /** The node refused it, or it was certainly rolled back. */
+        NOT_DONE,
+        UNKNOWN
+    }
+
+    /** Where a read is executed. */
+    enum ReadPlace {
+        HERE,
+        LEADER,
+        REFUSED
+    }
+
+    /** A write ended {@code taken} after its arrival. */
+    void writeEnded(WriteOutcome outcome, Duration taken);
+
+    /** A read was sent to its place, or refused, after it had waited for this time. */
+    void readRouted(ReadLevel level, ReadPlace place, Duration waited);
+}

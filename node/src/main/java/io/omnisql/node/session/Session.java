@@ -1,0 +1,382 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationOk;
+import io.omnisql.node.postgres.protocol.ProtocolViolation;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.session.leader.CancelKey;
+import io.omnisql.node.session.login.Startup;
+import io.omnisql.node.session.routing.Message;
+import io.omnisql.node.session.routing.PreparedStatements;
+import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.routing.RequestReader;
+import io.omnisql.node.session.routing.Router.ClusterView;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.Target;
+import io.omnisql.node.session.backend.Targets;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.session.wire.Stages;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import org.jboss.logging.Logger;
+
+/**
+ * The session of one authenticated client. It runs one request at a time, and is the only place that pauses input. Every event passes
+ * through {@link #handle}. Event loop only.
+ */
+final class Session implements Link.Listener, Target.Owner {
+    private static final Logger LOG = Logger.getLogger(Session.class);
+
+    /** A new session waits this long for a server, and as long for each server's answer. */
+    private static final Duration OPENING_MAX = Duration.ofSeconds(10);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
+    /** PostgreSQL ignores these messages outside a request: the rest of a failed COPY or of a large message, and Flush. */
+    private static final String IGNORED = "dcfH" + Message.CONTINUATION;
+
+    private sealed interface State {}
+
+    /** The first target is being opened. */
+    private record Opening() implements State {}
+
+    /** The session waits for a request. */
+    private record Ready(Transaction transaction) implements State {}
+
+    /**
+     * A request is being answered.
+     *
+     * @param isSyncOwn whether the node has added the Sync, so that the client expects no ReadyForQuery
+     */
+    private record Busy(Execution execution, boolean isSyncOwn) implements State {}
+
+    /** The node has reported an error, and ignores messages up to the next Sync. */
+    private record Skipping(Transaction transaction) implements State {}
+
+    private record Closed() implements State {}
+
+    private final Shared shared;
+    private final Context loop;
+    private final Link client;
+    private final Startup startup;
+    private final boolean isLocal;
+    private final SessionState state;
+    private final RequestReader reader;
+    private final ClientOutput output;
+    private final Targets targets;
+    private State current = new Opening();
+    private boolean isHandling;
+    private boolean isClientGone;
+
+    /** @param isLocal whether the client is a part of this process, which a drain does not affect */
+    Session(Shared shared, Context loop, Link client, Startup startup, boolean isLocal) {
+        this.shared = shared;
+        this.loop = loop;
+        this.client = client;
+        this.startup = startup;
+        this.isLocal = isLocal;
+        var statements = new PreparedStatements(shared.statementMemory());
+        this.state = new SessionState(statements, shared.defaults());
+        this.reader = new RequestReader(statements, shared.requestMemory(), shared.defaults());
+        this.output = new ClientOutput(client, state, shared.replication());
+        this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
+    }
+
+    Shared shared() {
+        return shared;
+    }
+
+    Context loop() {
+        return loop;
+    }
+
+    SessionState state() {
+        return state;
+    }
+
+    ClientOutput output() {
+        return output;
+    }
+
+    Targets targets() {
+        return targets;
+    }
+
+    boolean isLocal() {
+        return isLocal;
+    }
+
+    /** Opens the first target and greets the client, or ends the session with the reason. */
+    void open(Buffer earlyInput) {
+        client.listen(this);
+        reader.add(earlyInput);
+        handle(() -> open(System.nanoTime() + OPENING_MAX.toNanos(), EnumSet.noneOf(Site.class)));
+    }
+
+    /** Without a leader the session starts at the standby, because its role may have the level local or it may change to it. */
+    private void open(long deadlineNanos, Set<Site> unreachable) {
+        ClusterView cluster = shared.servers().view(unreachable);
+        boolean prefersLeader = startup.settings().readLevel() == ReadLevel.LEADER || cluster.own() == null;
+        Site site = cluster.hasLeader() && prefersLeader ? Site.LEADER : cluster.own();
+        if (!(current instanceof Opening)) {
+            return;
+        }
+        if (site == null && System.nanoTime() - deadlineNanos > 0) {
+            end(Errors.NO_POSTGRES);
+        } else if (site == null) {
+            long _ = Stages.schedule(loop, RETRY_INTERVAL, () -> handle(() -> open(deadlineNanos, EnumSet.noneOf(Site.class))));
+        } else {
+            var _ = targets.open(site, OPENING_MAX).onComplete(opened -> handle(() -> {
+                if (opened.succeeded()) {
+                    greet(opened.result());
+                } else if (opened.cause() instanceof SqlFailure refused) {
+                    end(refused.error());
+                } else {
+                    unreachable.add(site);
+                    open(deadlineNanos, unreachable);
+                }
+            }));
+        }
+    }
+
+    private void greet(Targets.Opened first) {
+        state.start(first);
+        CancelKey key = shared.registry().issueKey(this, first.target().processId());
+        output.add(Messages.answer(new AuthenticationOk()));
+        for (Buffer message : SessionState.reports(first)) {
+            if (message.getByte(0) == 'S') {
+                output.report(message, false);
+            } else {
+                output.add(message);
+            }
+        }
+        output.add(key.announcement());
+        becomeReady(Transaction.NONE, true);
+    }
+
+    @Override
+    public void handle(Runnable event) {
+        if (current instanceof Closed) {
+            return;
+        }
+        boolean isOutermost = !isHandling;
+        isHandling = true;
+        try {
+            event.run();
+            if (isOutermost) {
+                advance();
+            }
+        } catch (ProtocolViolation e) {
+            end(SqlError.of(e.sqlState(), String.valueOf(e.getMessage())));
+        } catch (SqlFailure e) {
+            end(e.error());
+        } catch (RuntimeException e) {
+            LOG.error("Closing a client's session after an internal error", e);
+            end(Errors.INTERNAL);
+        } finally {
+            isHandling = !isOutermost;
+        }
+    }
+
+    /** Takes as many requests as possible, sends the answers, and sets the back pressure in both directions. */
+    private void advance() {
+        while (!endIfDue() && takesInput()) {
+            Request request = reader.next(state.dialect());
+            if (request == null) {
+                break;
+            }
+            take(request);
+        }
+        if (current instanceof Closed) {
+            return;
+        }
+        if (!(current instanceof Busy busy) || busy.execution.isRunning()) {
+            output.flush();
+        }
+        targets.setPaused(client.isFull());
+        client.setPaused(!takesInput() && reader.isFull());
+    }
+
+    private boolean endIfDue() {
+        Transaction between = current instanceof Ready ready ? ready.transaction : null;
+        if (isClientGone && !(current instanceof Busy busy && busy.execution.mustFinish())) {
+            close();
+        } else if (between != null && shared.registry().isStopping()) {
+            end(Errors.STOPPED);
+        } else if (between instanceof Transaction.None && !isLocal && shared.registry().isDraining()) {
+            end(Errors.DRAINED);
+        }
+        return current instanceof Closed;
+    }
+
+    private boolean takesInput() {
+        return switch (current) {
+            case Ready _, Skipping _ -> !client.isFull();
+            case Busy busy -> busy.execution.takesInput(reader.isWithinMessage());
+            case Opening _, Closed _ -> false;
+        };
+    }
+
+    private void take(Request request) {
+        if (request.last().type() == 'X') {
+            close();
+        } else if (current instanceof Busy busy) {
+            busy.execution.resume(request);
+        } else if (current instanceof Skipping(Transaction transaction) && request.last().type() == 'S') {
+            becomeReady(transaction, true);
+        } else if (current instanceof Ready(Transaction transaction) && !request.hasOnly(IGNORED)) {
+            start(request, transaction);
+        }
+    }
+
+    private void start(Request request, Transaction transaction) {
+        if (request.hasOnly("HS") && !(transaction instanceof Transaction.Block)) {
+            becomeReady(transaction, true);
+            return;
+        }
+        // The statements that follow may then go to another server, and a write can be watched.
+        boolean isSyncOwn = request.isFlushedPreparation() && transaction instanceof Transaction.None;
+        var execution = new Execution(this, isSyncOwn ? request.synced() : request, transaction);
+        output.release();
+        current = new Busy(execution, isSyncOwn);
+        execution.dispatch();
+    }
+
+    /**
+     * The answer of the running request is complete, apart from ReadyForQuery.
+     *
+     * @param isReadyDue whether the request has had its Sync or was a Query
+     */
+    void requestEnded(Transaction transaction, boolean isReadyDue, boolean hasFailed) {
+        if (!(current instanceof Busy busy)) {
+            return;
+        }
+        state.statements().confirm();
+        boolean hasClientsSync = isReadyDue && !busy.isSyncOwn;
+        if (hasFailed && !hasClientsSync) {
+            current = new Skipping(transaction);
+            output.release();
+        } else {
+            becomeReady(transaction, hasClientsSync);
+        }
+    }
+
+    private void becomeReady(Transaction transaction, boolean tellsClient) {
+        current = new Ready(transaction);
+        reader.requestEnded(!(transaction instanceof Transaction.Block));
+        if (tellsClient) {
+            output.add(Messages.ready(transaction.status()));
+        }
+        output.release();
+    }
+
+    @Override
+    public void received(Buffer bytes) {
+        handle(() -> reader.add(bytes));
+    }
+
+    @Override
+    public void drained() {
+        handle(() -> {});
+    }
+
+    @Override
+    public void closed() {
+        handle(() -> isClientGone = true);
+    }
+
+    @Override
+    public void received(Target target, Frames frame) {
+        boolean isAnswer = current instanceof Busy busy && busy.execution.take(target, frame);
+        // A notification, or a notice of an idle session.
+        if (!isAnswer && state.isAt(target) && (frame.type() == 'A' || frame.type() == 'N')) {
+            output.pass(frame);
+        }
+    }
+
+    @Override
+    public void lost(Target target, Target.Loss loss) {
+        if (!target.wasOpened() || current instanceof Closed) {
+            return;
+        }
+        Buffer fatal = loss.fatal();
+        boolean mayKnowOfLock = !(current instanceof Busy busy) || busy.execution.hasShownEffects();
+        if (fatal != null && endsSession(target, Messages.sqlState(fatal))) {
+            end(fatal);
+        } else if (target.site() == Site.LEADER && (state.isTiedToLeader() || (mayKnowOfLock && state.mayHaveNewLock()))) {
+            end(Errors.STATE_LOST);
+        } else {
+            state.lost(target);
+            if (current instanceof Busy busy) {
+                busy.execution.lost(target, loss);
+            }
+        }
+    }
+
+    /** The session survives if the node itself has ended the target, or a target that was not in use has timed out. */
+    private boolean endsSession(Target target, String sqlState) {
+        if (target.site() == Site.LEADER) {
+            return state.isAt(target) || !sqlState.equals(SqlState.IDLE_SESSION_TIMEOUT);
+        }
+        return state.isAt(target) && target.server().isCurrent() && !sqlState.equals(SqlState.SERIALIZATION_FAILURE);
+    }
+
+    /** A term, the primary or the standby has changed. */
+    void clusterChanged() {
+        handle(() -> {
+            targets.clusterChanged(current instanceof Busy busy && busy.execution.isUnderWay());
+            if (current instanceof Busy busy) {
+                busy.execution.clusterChanged();
+            }
+        });
+    }
+
+    /** Cancels the running request, if any. Completes when that can no longer hit a later request. */
+    Future<Void> cancel() {
+        if (!(current instanceof Busy busy)) {
+            return Future.succeededFuture();
+        }
+        handle(busy.execution::cancel);
+        return busy.execution.cancelling().mapEmpty();
+    }
+
+    /** Ends the session with a FATAL error. */
+    void end(SqlError error) {
+        end(Messages.fatal(error));
+    }
+
+    private void end(Buffer fatal) {
+        if (!(current instanceof Closed) && !output.isWithinMessage()) {
+            output.add(fatal);
+            output.release();
+        }
+        close();
+    }
+
+    /** Ends the session without a message. */
+    void close() {
+        State last = current;
+        if (last instanceof Closed) {
+            return;
+        }
+        current = new Closed();
+        if (last instanceof Busy busy) {
+            busy.execution.clientGone();
+            busy.execution.close();
+        }
+        targets.close(!(last instanceof Busy));
+        reader.releaseMemory();
+        state.statements().close();
+        shared.registry().remove(this);
+        client.close();
+    }
+}

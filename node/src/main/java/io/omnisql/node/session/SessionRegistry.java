@@ -1,0 +1,155 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.session.leader.CancelKey;
+import io.omnisql.omnipaxos.NodeId;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sessions of this node's own clients, and their keys for cancelling. The first byte of a key's secret names the node, so that any
+ * node can pass a CancelRequest on. That leaves 24 random bits, so the number of guesses for a process id is limited. Thread-safe.
+ */
+final class SessionRegistry {
+    private static final int RANDOM_BITS = 24;
+    private static final int NODE_MAX = 255;
+    private static final int GUESSES_PER_SECOND_MAX = 10;
+
+    private final int clientsMax;
+    private final int node;
+    private final SecureRandom random = new SecureRandom();
+    private final Map<Session, @Nullable CancelKey> keys = new HashMap<>();
+    private final Map<CancelKey, Session> byKey = new HashMap<>();
+    /** Wrong keys in the current second, by the hash of their process id. */
+    private final int[] guesses = new int[1 << 10];
+
+    private long guessesSecond;
+    private int clients;
+    private volatile boolean isDraining;
+    private volatile boolean isStopping;
+
+    /** @param clientsMax the limit for clients of the SQL port */
+    SessionRegistry(NodeId self, int clientsMax) {
+        this.clientsMax = clientsMax;
+        this.node = self.value() > 0 && self.value() <= NODE_MAX ? (int) self.value() : 0;
+    }
+
+    /** The node that has issued the key; null if its id is too large to be named. */
+    static @Nullable NodeId issuer(CancelKey key) {
+        int named = key.secret() >>> RANDOM_BITS;
+        return named == 0 ? null : new NodeId(named);
+    }
+
+    /** Returns false if the limit is reached. */
+    synchronized boolean add(Session session) {
+        if (!session.isLocal() && isFull()) {
+            return false;
+        }
+        clients += session.isLocal() ? 0 : 1;
+        keys.put(session, null);
+        return true;
+    }
+
+    synchronized void remove(Session session) {
+        if (keys.containsKey(session)) {
+            byKey.remove(keys.remove(session));
+            clients -= session.isLocal() ? 0 : 1;
+            notifyAll();
+        }
+    }
+
+    synchronized boolean isFull() {
+        return clients >= clientsMax;
+    }
+
+    synchronized int clients() {
+        return clients;
+    }
+
+    synchronized CancelKey issueKey(Session session, int processId) {
+        CancelKey key;
+        do {
+            key = new CancelKey(processId, node << RANDOM_BITS | random.nextInt(1 << RANDOM_BITS));
+        } while (byKey.putIfAbsent(key, session) != null);
+        keys.put(session, key);
+        return key;
+    }
+
+    /** Cancels the request of the session with this key, if there is one. The future completes on the session's event loop. */
+    Future<Void> cancel(CancelKey key) {
+        Session session = find(key);
+        if (session == null) {
+            return Future.succeededFuture();
+        }
+        Promise<Void> handled = Promise.promise();
+        session.loop().runOnContext(ignored -> session.cancel().onComplete(handled));
+        return handled.future();
+    }
+
+    private synchronized @Nullable Session find(CancelKey key) {
+        long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+        if (second != guessesSecond) {
+            guessesSecond = second;
+            Arrays.fill(guesses, 0);
+        }
+        int bucket = Math.floorMod(key.processId(), guesses.length);
+        Session session = guesses[bucket] < GUESSES_PER_SECOND_MAX ? byKey.get(key) : null;
+        guesses[bucket] += session == null ? 1 : 0;
+        return session;
+    }
+
+    /** Runs the action for each session, on its event loop. */
+    void forEach(Consumer<Session> action) {
+        List<Session> all;
+        synchronized (this) {
+            all = List.copyOf(keys.keySet());
+        }
+        all.forEach(session -> session.loop().runOnContext(ignored -> action.accept(session)));
+    }
+
+    boolean isDraining() {
+        return isDraining;
+    }
+
+    boolean isStopping() {
+        return isStopping;
+    }
+
+    /** Makes the clients of the SQL port leave after their transaction, or reverses that. */
+    void drain(boolean drain) {
+        isDraining = drain;
+        forEach(session -> session.handle(() -> {}));
+    }
+
+    /** Makes all sessions end after their request. */
+    void stop() {
+        isStopping = true;
+        forEach(session -> session.handle(() -> {}));
+    }
+
+    /** Blocks until the SQL port has no clients, or the time is over. */
+    void awaitNoClients(Duration timeout) throws InterruptedException {
+        awaitZero(() -> clients, timeout);
+    }
+
+    /** Blocks until there are no sessions, or the time is over. */
+    void awaitNoSessions(Duration timeout) throws InterruptedException {
+        awaitZero(keys::size, timeout);
+    }
+
+    private synchronized void awaitZero(IntSupplier count, Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (count.getAsInt() > 0 && deadline - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.session.backend.Target;
+
+/** The transaction of a session between two requests. */
+sealed interface Transaction {
+    Transaction NONE = new None();
+
+    /** The status in ReadyForQuery. */
+    char status();
+
+    /** No block is open. */
+    record None() implements Transaction {
+        @Override
+        public char status() {
+            return 'I';
+        }
+    }
+
+    /** A block is open (status T) or has failed (status E) at this target. */
+    record Block(Target target, char status) implements Transaction {}
+
+    /** A block has ended with its target, and the client has yet to roll it back. */
+    record Lost(boolean isReported) implements Transaction {
+        @Override
+        public char status() {
+            return 'E';
+        }
+    }
+}

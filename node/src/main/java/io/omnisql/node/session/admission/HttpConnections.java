@@ -1,0 +1,98 @@
+package io.omnisql.node.session.admission;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadEventLoop;
+import io.netty.util.concurrent.EventExecutor;
+import io.quarkus.runtime.StartupEvent;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.impl.VertxInternal;
+import io.vertx.core.net.SocketAddress;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.microprofile.config.Config;
+import org.jboss.logging.Logger;
+
+/**
+ * Limits the connections to the HTTP port and to the management port whose clients have not sent a valid password or token. Each such
+ * connection may stay open for at most {@value #UNAUTHENTICATED_SECONDS} seconds. Quarkus opens these ports and has no such limits, so
+ * this class adds a {@link ConnectionAcceptor} to its servers. Thread-safe.
+ */
+@Singleton
+public class HttpConnections {
+    static final int UNAUTHENTICATED_MAX = 500;
+    static final int UNAUTHENTICATED_SECONDS = 30;
+
+    private static final Logger LOG = Logger.getLogger(HttpConnections.class);
+    private static final int SEARCH_MILLIS = 50;
+    private static final int SEARCHES_MAX = 1_200;
+
+    private final ConcurrentMap<Connection, UnauthenticatedConnections.Place> places = new ConcurrentHashMap<>();
+    private final Config config;
+
+    @Inject
+    HttpConnections(Config config) {
+        this.config = config;
+    }
+
+    /** A TCP connection by both of its ends. */
+    record Connection(InetSocketAddress client, int port) {
+        static Connection of(Channel channel) {
+            return new Connection(
+                    (InetSocketAddress) channel.remoteAddress(),
+                    ((InetSocketAddress) channel.localAddress()).getPort());
+        }
+
+        static Connection of(SocketAddress client, SocketAddress local) {
+            return new Connection(new InetSocketAddress(client.hostAddress(), client.port()), local.port());
+        }
+    }
+
+    /** The client of this request has sent a valid password or token. The limits no longer apply to its connection. */
+    public void authenticated(HttpServerRequest request) {
+        UnauthenticatedConnections.Place place = places.remove(Connection.of(
+                request.connection().remoteAddress(), request.connection().localAddress()));
+        if (place != null) {
+            boolean _ = place.leave();
+        }
+    }
+
+    void begin(@Observes StartupEvent started, Vertx vertx) {
+        Set<Integer> ports = new HashSet<>();
+        for (String key : new String[] {"quarkus.http.port", "quarkus.http.ssl-port", "quarkus.management.port"}) {
+            config.getOptionalValue(key, Integer.class).ifPresent(ports::add);
+        }
+        for (EventExecutor executor : ((VertxInternal) vertx).getAcceptorEventLoopGroup()) {
+            var acceptor = (SingleThreadEventLoop) executor;
+            acceptor.execute(() -> guard(acceptor, ports, SEARCHES_MAX));
+        }
+    }
+
+    /**
+     * Quarkus opens the ports one by one after the start event and sends no event for it, so this method searches until it has found them
+     * all.
+     */
+    private void guard(SingleThreadEventLoop acceptor, Set<Integer> missing, int searches) {
+        Iterator<Channel> channels = acceptor.registeredChannelsIterator();
+        while (channels.hasNext()) {
+            Channel channel = channels.next();
+            if (channel.localAddress() instanceof InetSocketAddress local && missing.remove(local.getPort())) {
+                channel.pipeline().addFirst(new ConnectionAcceptor(UNAUTHENTICATED_MAX, places));
+                LOG.debugf("Connections are limited: port=%d", local.getPort());
+            }
+        }
+        if (!missing.isEmpty() && searches > 1) {
+            var _ = ((EventLoop) acceptor)
+                    .schedule(() -> guard(acceptor, missing, searches - 1), SEARCH_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.session.wire.Messages;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * PostgreSQL's answer to a call of the node.
+ *
+ * @param messages whole messages, without ReadyForQuery and notifications
+ * @param isCut whether later messages were dropped because of their size
+ */
+public record Answer(List<Buffer> messages, boolean isCut) {
+    /** The messages of one type. */
+    List<Buffer> all(char type) {
+        return messages.stream().filter(message -> message.getByte(0) == type).toList();
+    }
+
+    /** The first ErrorResponse, if any. */
+    @Nullable
+    Buffer error() {
+        List<Buffer> errors = all('E');
+        return errors.isEmpty() ? null : errors.getFirst();
+    }
+
+    /**
+     * The values of all rows.
+     *
+     * @throws SqlFailure if a statement has failed
+     */
+    List<List<byte @Nullable []>> rows() {
+        Buffer error = error();
+        if (error != null) {
+            throw new SqlFailure(Messages.toError(error));
+        }
+        List<List<byte @Nullable []>> rows = new ArrayList<>();
+        all('D').forEach(row -> rows.add(Messages.values(row)));
+        return rows;
+    }
+}

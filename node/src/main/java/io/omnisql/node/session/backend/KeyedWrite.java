@@ -1,0 +1,265 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.routing.Message;
+import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Messages;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a request with an idempotency key at the leader. In one transaction block it looks the key up, and then either repeats the stored
+ * result, or runs the request and stores its result. So it can simply be run again after a failover. Event loop only.
+ */
+public final class KeyedWrite {
+    private static final Duration INSTALLATION_MAX = Duration.ofSeconds(30);
+    private static final String INSTALLATION = resource("idempotency-keys.sql");
+
+    /** Startup parameters override what the owner of the database has set for it. */
+    private static final Map<String, String> INSTALLER = Map.of(
+            "user", Names.SUPERUSER,
+            "search_path", "pg_catalog, pg_temp",
+            "client_encoding", "UTF8",
+            "default_transaction_read_only", "off",
+            "default_tablespace", "",
+            "local_preload_libraries", "",
+            "statement_timeout", "0",
+            "transaction_timeout", "0",
+            "synchronous_commit", "on");
+
+    private static final SqlError TOO_LARGE = SqlError.withHint(
+            SqlState.PROGRAM_LIMIT_EXCEEDED,
+            "the result of a write with an idempotency key is larger than " + (Target.ANSWER_BYTES_MAX >> 20) + " MiB",
+            "The write was rolled back. Return fewer rows or columns.");
+
+    private final Targets targets;
+    private final Target target;
+    private final Request request;
+    private final byte[] key;
+    private final Buffer start;
+    /** The answers for the client so far. */
+    private final List<Buffer> answers = new ArrayList<>();
+
+    /** The last ParameterStatus of each setting. */
+    private final Map<String, Buffer> reports = new LinkedHashMap<>();
+
+    private boolean mayHaveCommitted;
+    private boolean hasUsedKey = true;
+
+    /** @param start precedes each step */
+    public KeyedWrite(Targets targets, Target target, Request request, String key, Control.Start start) {
+        this.targets = targets;
+        this.target = target;
+        this.request = request;
+        this.key = Script.utf8(key);
+        this.start = start.encode();
+    }
+
+    /**
+     * Returns the answer to the request, without ReadyForQuery. Fails only if the target is lost.
+     *
+     * @param isWrite false for a query, which uses the key only if its functions write
+     */
+    public Future<List<Buffer>> run(boolean isWrite) {
+        return claim(true)
+                .compose(stored -> stored == null ? execute(isWrite) : repeat(stored))
+                .recover(this::abort)
+                .map(ignored -> Stream.concat(answers.stream(), reports.values().stream()).toList());
+    }
+
+    /** Whether the COMMIT was sent. */
+    public boolean mayHaveCommitted() {
+        return mayHaveCommitted;
+    }
+
+    /** False if the request was a query that wrote nothing. */
+    public boolean hasUsedKey() {
+        return hasUsedKey;
+    }
+
+    private Future<byte @Nullable []> claim(boolean mayInstall) {
+        return call(new Script().add("BEGIN").add("SELECT pg_omnisql.claim_key($1)", key).end()).compose(answer -> {
+            Buffer error = answer.error();
+            if (mayInstall && error != null && Messages.sqlState(error).equals(SqlState.INVALID_SCHEMA_NAME)) {
+                // If the installation fails, another session has won the race, or the second claim reports the problem.
+                return rollBack()
+                        .compose(ignored -> targets.runBeside(target, INSTALLER, INSTALLATION, INSTALLATION_MAX).otherwiseEmpty())
+                        .compose(ignored -> claim(false));
+            }
+            return Future.<byte @Nullable []>succeededFuture(checked(answer).rows().getFirst().getFirst());
+        });
+    }
+
+    private Future<Void> execute(boolean isWrite) {
+        return call(described(true)).compose(answer -> {
+            Buffer result = Buffer.buffer();
+            Iterator<Boolean> isNodes = descriptions();
+            for (Buffer message : answer.messages()) {
+                if (StoredResult.TYPES.indexOf(message.getByte(0)) >= 0 && !isDescription(message)) {
+                    result.appendBuffer(message);
+                }
+                boolean isOwn = isDescription(message) && !isQuery() && isNodes.next();
+                if (message.getByte(0) == 'T' && (isOwn || isQuery())) {
+                    result.appendBuffer(message);
+                }
+                if (!isOwn && message.getByte(0) != 'S') {
+                    answers.add(message);
+                }
+            }
+            return checked(answer).error() == null ? commit(result, isWrite) : rollBack();
+        });
+    }
+
+    private Future<Void> commit(Buffer result, boolean isWrite) {
+        mayHaveCommitted = true;
+        String store = "SELECT pg_omnisql.store_result($1, $2, " + isWrite + ")";
+        return call(new Script().add(store, key, result.getBytes()).add("COMMIT").end()).compose(answer -> {
+            answers.addAll(answer.all('N'));
+            Buffer error = answer.error();
+            if (error != null) {
+                fail(error);
+                return rollBack();
+            }
+            hasUsedKey = Objects.requireNonNull(answer.rows().getFirst().getFirst())[0] != 0;
+            return Future.succeededFuture();
+        });
+    }
+
+    /** The request's other messages run as usual, because the client expects their effects and answers. */
+    private Future<Void> repeat(byte[] stored) {
+        List<StoredResult> results = StoredResult.parse(stored);
+        if (results.size() != request.executed().size()) {
+            throw new SqlFailure(StoredResult.MISMATCH);
+        }
+        Future<List<Buffer>> others = isQuery()
+                ? call(Messages.close('S', "").appendBuffer(Messages.SYNC)).map(List.of())
+                : call(described(false)).map(answer -> checked(answer).messages());
+        return others.compose(messages -> merge(messages, results.iterator())).compose(ignored -> rollBack());
+    }
+
+    private Future<Void> merge(List<Buffer> messages, Iterator<StoredResult> results) {
+        Future<Void> merged = Future.succeededFuture();
+        Iterator<Boolean> isNodes = descriptions();
+        for (Buffer message : messages) {
+            StoredResult result = isDescription(message) && isNodes.next() ? results.next() : null;
+            Buffer description = message.getByte(0) == 'T' ? message : null;
+            merged = merged.compose(ignored -> result == null ? add(List.of(message)) : add(result, description));
+        }
+        while (isQuery() && results.hasNext()) {
+            StoredResult result = results.next();
+            Buffer description = result.textDescription();
+            merged = merged.compose(ignored -> add(description == null ? List.of() : List.of(description)))
+                    .compose(ignored -> add(result, description));
+        }
+        return merged;
+    }
+
+    private Future<Void> add(StoredResult result, @Nullable Buffer description) {
+        Buffer conversion = result.conversionTo(description);
+        Future<List<Buffer>> rows = conversion == null
+                ? Future.succeededFuture(result.rows())
+                : call(conversion).map(answer -> {
+                    var _ = checked(answer).rows();
+                    return answer.all('D');
+                });
+        return rows.compose(this::add).compose(ignored -> add(List.of(result.completion())));
+    }
+
+    private Future<Void> add(List<Buffer> messages) {
+        answers.addAll(messages);
+        return Future.succeededFuture();
+    }
+
+    /** The request with a Describe before each Execute, or in its place. The stored rows need their types and formats. */
+    private Buffer described(boolean executes) {
+        Buffer messages = Buffer.buffer();
+        for (Message message : request.messages()) {
+            if (message.type() == 'E') {
+                messages.appendBuffer(Messages.describePortal(Objects.requireNonNull(message.name())));
+            }
+            if (message.type() != 'E' || executes) {
+                messages.appendBuffer(message.bytes());
+            }
+        }
+        return messages;
+    }
+
+    /** For each RowDescription or NoData in the answer to {@link #described}: whether the node has asked for it. */
+    private Iterator<Boolean> descriptions() {
+        return request.messages().stream()
+                .filter(message -> message.type() == 'D' || message.type() == 'E')
+                .map(message -> message.type() == 'E')
+                .iterator();
+    }
+
+    private Future<Void> abort(Throwable failure) {
+        if (target.loss() != null) {
+            return Future.failedFuture(failure);
+        }
+        fail(Messages.error(failure instanceof SqlFailure refused ? refused.error() : StoredResult.MISMATCH));
+        return rollBack();
+    }
+
+    /** As in PostgreSQL, the last statement of a Query does not complete if its commit fails. */
+    private void fail(Buffer error) {
+        if (isQuery() && !answers.isEmpty() && answers.getLast().getByte(0) == 'C') {
+            answers.removeLast();
+        }
+        answers.add(error);
+    }
+
+    /** Repeats the ROLLBACK if a request to cancel hits it. */
+    private Future<Void> rollBack() {
+        return call(new Script().add("ROLLBACK").end()).compose(answer -> {
+            Buffer error = answer.error();
+            boolean isCancelled = error != null && Messages.sqlState(error).equals(SqlState.QUERY_CANCELED);
+            return isCancelled ? rollBack() : Future.succeededFuture();
+        });
+    }
+
+    private Future<Answer> call(Buffer messages) {
+        return target.call(Buffer.buffer(start.length() + messages.length()).appendBuffer(start).appendBuffer(messages))
+                .onSuccess(answer -> answer.all('S').forEach(report -> reports.put(Messages.text(report, Frames.HEADER_BYTES), report)));
+    }
+
+    private boolean isQuery() {
+        return request.last().type() == 'Q';
+    }
+
+    private static boolean isDescription(Buffer message) {
+        return message.getByte(0) == 'T' || message.getByte(0) == 'n';
+    }
+
+    private static Answer checked(Answer answer) {
+        if (answer.isCut()) {
+            throw new SqlFailure(TOO_LARGE);
+        }
+        return answer;
+    }
+
+    private static String resource(String name) {
+        try (InputStream in = Objects.requireNonNull(KeyedWrite.class.getResourceAsStream(name), name)) {
+            return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

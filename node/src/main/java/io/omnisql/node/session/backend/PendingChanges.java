@@ -1,0 +1,108 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.session.sql.Statement;
+import io.omnisql.node.session.sql.Statement.Trait;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What the statements since the last {@link Survey} may have changed in the session. A function counts as a change when the session first
+ * calls it, and from then on if it has changed something.
+ */
+final class PendingChanges {
+    private static final int NAMES_MAX = 1_000;
+
+    private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    private final Set<String> routines = new HashSet<>();
+    private final Set<String> customNames = new HashSet<>();
+    private final Map<String, Boolean> changesSession = new HashMap<>();
+    private boolean hasFailed;
+    private boolean hasTooManyNames;
+
+    void add(List<Statement> statements) {
+        for (Statement statement : statements) {
+            traits.addAll(statement.traits());
+            if (statement.has(Trait.SETTINGS)) {
+                statement.customSettings().forEach(this::addCustomName);
+            }
+            for (String routine : statement.routines()) {
+                if (changesSession.getOrDefault(routine, true) && routines.size() < NAMES_MAX) {
+                    routines.add(routine);
+                }
+            }
+        }
+    }
+
+    void add(Trait trait) {
+        traits.add(trait);
+    }
+
+    /** A function that has failed may not have reached its changes. */
+    void failed() {
+        hasFailed = true;
+    }
+
+    boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    /** Whether code has run of which the node knows nothing. */
+    boolean hasUnknownCode() {
+        return !routines.isEmpty() || has(Trait.OPAQUE);
+    }
+
+    /** Whether a statement itself says that it changes the session. */
+    boolean isExplicit() {
+        return has(Trait.SETTINGS) || has(Trait.OWN_SETTINGS) || has(Trait.RESETS) || has(Trait.RESOURCES);
+    }
+
+    Set<String> routines() {
+        return routines;
+    }
+
+    /** The names that may belong to custom settings of the session. */
+    Set<String> customNames() {
+        return customNames;
+    }
+
+    /** Whether custom settings exist that the node does not know. */
+    boolean hasTooManyNames() {
+        return hasTooManyNames;
+    }
+
+    /** Learns from a survey of everything that was pending. */
+    void surveyed(boolean hasChanged) {
+        if (changesSession.size() >= NAMES_MAX) {
+            changesSession.clear();
+        }
+        boolean isConclusive = hasChanged ? !isExplicit() : !hasFailed;
+        if (isConclusive) {
+            routines.forEach(routine -> changesSession.merge(routine, hasChanged, Boolean::logicalOr));
+        }
+        clear();
+    }
+
+    /** Keeps only the names that PostgreSQL knows. */
+    void setCustomNames(Set<String> changedSettings) {
+        customNames.clear();
+        changedSettings.stream().filter(name -> name.contains(".")).forEach(this::addCustomName);
+    }
+
+    void clear() {
+        traits.clear();
+        routines.clear();
+        hasFailed = false;
+    }
+
+    private void addCustomName(String name) {
+        if (customNames.size() < NAMES_MAX) {
+            customNames.add(name);
+        } else {
+            hasTooManyNames |= !customNames.contains(name);
+        }
+    }
+}

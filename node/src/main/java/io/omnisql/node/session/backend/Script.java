@@ -1,0 +1,65 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.postgres.protocol.FrontendMessage.Bind;
+import io.omnisql.node.postgres.protocol.FrontendMessage.Execute;
+import io.omnisql.node.session.wire.Messages;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Statements that the node runs in a client's PostgreSQL session. They leave the client's prepared statements alone, also the unnamed
+ * one. Parameters and results are binary, so values of type bytea are independent of the client's encoding and settings.
+ */
+public final class Script {
+    private static final String STATEMENT = "omnisql:node";
+    private static final List<Integer> BINARY = List.of(1);
+    private static final Buffer CLOSE = Messages.close('S', STATEMENT);
+
+    private final Buffer messages = Buffer.buffer();
+
+    /** A script whose transaction also works on a standby, and does not wait, if the session's default is SERIALIZABLE. */
+    static Script readCommitted() {
+        return new Script().add("SET transaction_isolation = 'read committed'");
+    }
+
+    /** Appends a statement with a raw text. */
+    public Script add(String sql, byte @Nullable []... parameters) {
+        return prepare(sql, List.of()).execute(BINARY, Arrays.asList(parameters), BINARY);
+    }
+
+    /** Prepares a statement for {@link #execute}. */
+    Script prepare(String sql, List<Integer> types) {
+        messages.appendBuffer(CLOSE).appendBuffer(Messages.parse(STATEMENT, sql, types));
+        return this;
+    }
+
+    Script execute(List<Integer> formats, List<byte @Nullable []> parameters, List<Integer> resultFormats) {
+        messages.appendBuffer(Messages.encode(new Bind("", STATEMENT, formats, parameters, resultFormats)));
+        messages.appendBuffer(Messages.encode(new Execute("", 0)));
+        return this;
+    }
+
+    /** Appends a message that fails, so that an open block is aborted. */
+    public Script fail() {
+        messages.appendBuffer(CLOSE).appendBuffer(Messages.encode(new Execute(STATEMENT, 0)));
+        return this;
+    }
+
+    /** The messages, with one Sync at the end. */
+    public Buffer end() {
+        return closed().appendBuffer(Messages.SYNC);
+    }
+
+    /** The messages without a Sync. */
+    Buffer closed() {
+        return messages.appendBuffer(CLOSE);
+    }
+
+    /** The value for a parameter that the statement reads with {@code convert_from($n, 'UTF8')}. */
+    static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

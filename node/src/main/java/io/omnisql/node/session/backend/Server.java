@@ -1,0 +1,82 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.replication.Standby;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.session.leader.CancelKey;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.Sockets;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+
+/** One run of a PostgreSQL server, and the way to reach it. Its methods must be called on an event loop. */
+public sealed interface Server {
+    /** The role of the server. */
+    Site site();
+
+    /** Whether this node still takes it for the server of its site. */
+    boolean isCurrent();
+
+    /** Opens a connection and sends the StartupMessage. */
+    Future<Link> connect(Context loop, Buffer startup);
+
+    /** Cancels the statement of a backend. Completes when PostgreSQL has handled the request. */
+    Future<Void> cancel(CancelKey key);
+
+    /** The primary of a term, on this node or another one. */
+    record OfTerm(Servers servers, Term term) implements Server {
+        @Override
+        public Site site() {
+            return Site.LEADER;
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return term.equals(servers.term());
+        }
+
+        @Override
+        public Future<Link> connect(Context loop, Buffer startup) {
+            return isHere()
+                    ? servers.primary().open(loop, term.id(), startup)
+                    : servers.connect(term.node()).onSuccess(link -> link.write(new Control.Open(term.id(), startup).encode()));
+        }
+
+        @Override
+        public Future<Void> cancel(CancelKey key) {
+            return isHere()
+                    ? servers.primary().cancel(term.id(), key)
+                    : Sockets.sendOnly(servers.connect(term.node()), new Control.CancelBackend(term.id(), key).encode());
+        }
+
+        /** Whether the primary is this node's own PostgreSQL. */
+        public boolean isHere() {
+            return term.node().equals(servers.replication().self());
+        }
+    }
+
+    /** This node's standby. */
+    record OwnStandby(Servers servers, Standby standby) implements Server {
+        @Override
+        public Site site() {
+            return Site.STANDBY;
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return standby.equals(servers.replication().standby());
+        }
+
+        @Override
+        public Future<Link> connect(Context loop, Buffer startup) {
+            return servers.sockets().connect(standby.socketAddress()).onSuccess(link -> link.write(startup));
+        }
+
+        @Override
+        public Future<Void> cancel(CancelKey key) {
+            return Sockets.sendOnly(servers.sockets().connect(standby.socketAddress()), key.request());
+        }
+    }
+}

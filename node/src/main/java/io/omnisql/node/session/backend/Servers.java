@@ -1,0 +1,50 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.Standby;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.session.leader.PrimarySessions;
+import io.omnisql.node.session.routing.Router.ClusterView;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.SocketLink;
+import io.omnisql.node.session.wire.Sockets;
+import io.omnisql.omnipaxos.NodeId;
+import io.vertx.core.Future;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The PostgreSQL servers that the sessions of this node can use now. Thread-safe. */
+public record Servers(Replication replication, PrimarySessions primary, Sockets sockets) {
+    /** The cluster for the router, without the sites that a request cannot use. */
+    public ClusterView view(Set<Site> excluded) {
+        boolean hasLeader = term() != null && !excluded.contains(Site.LEADER);
+        boolean hasStandby = replication.standby() != null && !excluded.contains(Site.STANDBY);
+        Site own = hasStandby ? Site.STANDBY : hasLeader && replication.primary() != null ? Site.LEADER : null;
+        return new ClusterView(replication.isReadReplica(), hasLeader, own);
+    }
+
+    /** Opens a connection to a peer, on the caller's event loop. */
+    public Future<Link> connect(NodeId peer) {
+        return replication.connect(peer).map(SocketLink::new);
+    }
+
+    @Nullable
+    Server at(Site site) {
+        Term term = site == Site.LEADER ? term() : null;
+        Standby standby = site == Site.STANDBY ? replication.standby() : null;
+        return term != null ? new Server.OfTerm(this, term) : standby != null ? new Server.OwnStandby(this, standby) : null;
+    }
+
+    /** The term whose primary may admit this node's clients. */
+    @Nullable
+    Term term() {
+        Primary own = replication.primary();
+        if (own != null) {
+            return own.term();
+        }
+        Term term = replication.term();
+        return term == null || term.node().equals(replication.self()) || replication.isReadReplica() ? null : term;
+    }
+}

@@ -1,0 +1,323 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.session.routing.ClientSettings;
+import io.omnisql.node.session.routing.Prepared;
+import io.omnisql.node.session.routing.PreparedStatements;
+import io.omnisql.node.session.routing.Router;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.sql.Dialect;
+import io.omnisql.node.session.sql.Statement;
+import io.omnisql.node.session.sql.Statement.Trait;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a session as its client knows it: settings and prepared statements, which the node copies to each target that it uses, and
+ * resources, which tie the session to one target. The node keeps it up to date all the time, because the leader may vanish at any time.
+ * Event loop only.
+ */
+public final class SessionState {
+    private static final Duration SURVEY_MAX = Duration.ofSeconds(30);
+    private static final String KEY = ClientSettings.PREFIX + ClientSettings.IDEMPOTENCY_KEY;
+    private static final Set<String> WAITING_COMMIT_MODES = Set.of("on", "remote_write", "remote_apply");
+
+    private final PreparedStatements statements;
+    private final ClientSettings defaults;
+    private final PendingChanges pending = new PendingChanges();
+    private Map<String, String> initialBasics = Map.of();
+    private Map<String, String> basics = Map.of();
+    /** The settings that differ from those at the start. Never changed in place. */
+    private Map<String, String> changed = Map.of();
+
+    private ClientSettings initial;
+    private ClientSettings settings;
+    /** With the SET statements of the open transaction. */
+    private ClientSettings inTransaction;
+
+    private Dialect dialect = Dialect.STANDARD;
+    private @Nullable Site holder;
+    private @Nullable Target last;
+    private boolean hasLastAllStatements = true;
+    private long writtenIndex;
+    private long seenIndex;
+
+    /** @param defaults the node's own defaults */
+    public SessionState(PreparedStatements statements, ClientSettings defaults) {
+        this.statements = statements;
+        this.defaults = defaults;
+        this.initial = defaults;
+        this.settings = defaults;
+        this.inTransaction = defaults;
+    }
+
+    /**
+     * Takes the settings from the startup of the first target.
+     *
+     * @throws SqlFailure if the role or the database has an invalid setting
+     */
+    public void start(Targets.Opened first) {
+        initialBasics = Survey.of(first.greeting()).basics();
+        List<SqlError> invalid = adopt(initialBasics);
+        if (!invalid.isEmpty()) {
+            throw new SqlFailure(invalid.getFirst());
+        }
+        initial = settings;
+        last = first.target();
+    }
+
+    /** The session for the router. */
+    public Router.SessionView view(@Nullable Site block) {
+        return new Router.SessionView(
+                inTransaction,
+                initial,
+                block,
+                last == null || last.loss() != null ? null : last.site(),
+                isTiedToLeader() ? Site.LEADER : holder,
+                "on".equals(basics.get(Survey.READ_ONLY)),
+                "serializable".equals(basics.get(Survey.ISOLATION)));
+    }
+
+    /** The prepared statements. */
+    public PreparedStatements statements() {
+        return statements;
+    }
+
+    /** How PostgreSQL reads the session's next text. */
+    public Dialect dialect() {
+        return dialect;
+    }
+
+    /** Whether the last request ran at this target. */
+    public boolean isAt(Target target) {
+        return target.equals(last);
+    }
+
+    /** Whether the loss of the leader destroys state that the client relies on. */
+    public boolean isTiedToLeader() {
+        return holder == Site.LEADER || !statements.canBeCopied() || pending.hasTooManyNames();
+    }
+
+    /** Whether the open transaction may hold a session lock, which a rollback does not release. */
+    public boolean mayHaveNewLock() {
+        return pending.has(Trait.SESSION_LOCK);
+    }
+
+    /** Whether a commit may return before it is decided. */
+    public boolean commitsWithoutWaiting() {
+        return pending.has(Trait.COMMIT_MODE) || !WAITING_COMMIT_MODES.contains(basics.getOrDefault(Survey.COMMIT_MODE, ""));
+    }
+
+    /** An applied index that covers the session's writes. */
+    public long writtenIndex() {
+        return writtenIndex;
+    }
+
+    /** An applied index that covers what the session has written or read at the leader. */
+    public long seenIndex() {
+        return seenIndex;
+    }
+
+    /** A request at the leader has ended at this applied index. */
+    public void saw(long index, boolean hasWritten) {
+        seenIndex = Math.max(seenIndex, index);
+        writtenIndex = hasWritten ? seenIndex : writtenIndex;
+    }
+
+    /** The value that SHOW returns for a setting {@code omnisql.*} with this text in PostgreSQL. */
+    public String shown(String name, String text) {
+        try {
+            return defaults.with(name, text, defaults).text(name);
+        } catch (SqlFailure invalid) {
+            return text;
+        }
+    }
+
+    /** The statements are about to run. */
+    public void executing(List<Statement> executed) {
+        pending.add(executed);
+    }
+
+    /** A statement has failed. */
+    public void failed() {
+        pending.failed();
+    }
+
+    /** A SET has succeeded. A rollback to a savepoint may undo it, so reads keep the stronger settings until the transaction ends. */
+    public void completed(Statement set) {
+        try {
+            inTransaction = Router.after(set, inTransaction, initial).strongerOf(inTransaction);
+        } catch (SqlFailure invalid) {
+            pending.add(Trait.OWN_SETTINGS); // The survey warns the client.
+        }
+    }
+
+    /** PostgreSQL has sent a ParameterStatus. */
+    public void reported(String name, String value, boolean isChange) {
+        if (name.equals("client_encoding")) {
+            dialect = new Dialect(dialect.hasBackslashEscapes(), value);
+        } else if (name.equals("standard_conforming_strings")) {
+            dialect = new Dialect(value.equals("off"), dialect.encoding());
+        }
+        if (isChange) {
+            pending.add(Trait.SETTINGS);
+        }
+    }
+
+    /** PostgreSQL has defined a statement at this target, or has dropped it if the definition is null. */
+    public void prepared(Target target, String name, @Nullable Prepared definition) {
+        statements.set(name, definition);
+        Prepared _ = definition == null ? target.statements().remove(name) : target.statements().put(name, definition);
+    }
+
+    /** PostgreSQL has dropped all named statements at this target. */
+    public void deallocatedAll(Target target) {
+        statements.removeNamed();
+        target.statements().keySet().removeIf(name -> !name.isEmpty());
+    }
+
+    /** The client will not get the answers since the last {@link PreparedStatements#confirm}, and their transaction is gone. */
+    public void rollBack() {
+        statements.rollBack();
+        hasLastAllStatements = false;
+        pending.clear();
+        inTransaction = settings;
+    }
+
+    /** A target has ended. */
+    public void lost(Target target) {
+        holder = holder == target.site() ? null : holder;
+        pending.failed();
+    }
+
+    /** A write has used the idempotency key. The targets follow when they are used next. */
+    public void clearKey() {
+        if (settings.idempotencyKey() != null) {
+            changed = with(changed, KEY, "");
+            settings = settings.with(ClientSettings.IDEMPOTENCY_KEY, null, defaults);
+            inTransaction = settings;
+        }
+    }
+
+    /**
+     * Gives an idle target the session's settings and prepared statements. Fails with {@link SqlFailure} if PostgreSQL refuses a setting.
+     * A statement that it refuses stays undefined there.
+     *
+     * @param isReadOnly whether the next transaction must be READ ONLY
+     */
+    public Future<Void> copyTo(Target target, boolean isReadOnly, Duration limit) {
+        Map<String, String> wanted = isReadOnly ? with(changed, Survey.READ_ONLY, "on") : changed;
+        Future<Void> copied = StateCopy.settings(target, wanted, limit);
+        if (isAt(target) && hasLastAllStatements) {
+            return copied;
+        }
+        return copied.compose(ignored -> StateCopy.statements(target, statements.all(), limit)).onSuccess(ignored -> {
+            last = target;
+            hasLastAllStatements = true;
+        });
+    }
+
+    /** Whether a statement since the last survey has said that it changes the session. */
+    public boolean hasExplicitChanges() {
+        return pending.isExplicit();
+    }
+
+    /**
+     * Asks the target, which has just become idle, what the transaction has changed; usually there is nothing to ask. Returns the
+     * warnings about invalid settings. Fails with {@link SqlFailure} if the answer is an error.
+     */
+    public Future<List<SqlError>> transactionEnded(Target target) {
+        inTransaction = settings;
+        boolean resets = pending.has(Trait.RESETS) && !changed.isEmpty();
+        boolean forSettings = pending.has(Trait.SETTINGS)
+                || pending.hasUnknownCode()
+                || (resets && !changed.keySet().stream().allMatch(Survey::isCopiedAsBasic));
+        boolean forResources = pending.has(Trait.RESOURCES) || pending.hasUnknownCode() || (pending.has(Trait.RELEASES) && holder != null);
+        if (!forSettings && !forResources && !resets && !pending.has(Trait.OWN_SETTINGS)) {
+            pending.clear();
+            return Future.succeededFuture(List.of());
+        }
+        Script script = Survey.script();
+        if (forSettings) {
+            Survey.addSettings(script, pending.customNames(), pending.routines());
+        }
+        if (forResources) {
+            Survey.addResources(script);
+        }
+        return copyTo(target, false, SURVEY_MAX)
+                .compose(ignored -> target.call(script.end(), 1, SURVEY_MAX))
+                .map(answer -> surveyed(target, Survey.of(answer), forSettings, forResources));
+    }
+
+    /** The state at the leader is unknown until a later survey succeeds. */
+    public void surveyFailed() {
+        holder = Site.LEADER;
+        pending.add(Trait.RELEASES);
+    }
+
+    /** Whether a lost query may have written. Only a volatile function can; any other writer fails in a READ ONLY transaction. */
+    public static Future<Boolean> callsVolatileFunction(Target target, List<Statement> executed, Duration limit) {
+        List<String> routines = executed.stream().flatMap(statement -> statement.routines().stream()).toList();
+        return routines.isEmpty()
+                ? Future.succeededFuture(false)
+                : target.call(Survey.findVolatile(routines), 1, limit).map(answer -> !answer.rows().isEmpty());
+    }
+
+    /** The ParameterStatus messages and notices of a startup, in their order. */
+    public static List<Buffer> reports(Targets.Opened opened) {
+        return opened.greeting().messages().stream()
+                .takeWhile(message -> message.getByte(0) != '3')
+                .filter(message -> message.getByte(0) == 'S' || message.getByte(0) == 'N')
+                .toList();
+    }
+
+    private List<SqlError> surveyed(Target target, Survey survey, boolean hasSettings, boolean hasResources) {
+        Map<String, String> now = new HashMap<>(hasSettings ? survey.changed() : changed);
+        survey.basics().forEach((name, value) -> {
+            if (Survey.isCopiedAsBasic(name)) {
+                String _ = value.equals(initialBasics.get(name)) ? now.remove(name) : now.put(name, value);
+            }
+        });
+        Site holderNow = !hasResources ? holder : survey.hasResources() ? target.site() : holder == target.site() ? null : holder;
+        pending.surveyed(!now.equals(changed) || holderNow != holder);
+        if (hasSettings) {
+            pending.setCustomNames(survey.changed().keySet());
+        }
+        holder = holderNow;
+        changed = now;
+        target.setSettings(now);
+        return adopt(survey.basics());
+    }
+
+    /** An invalid value leaves the earlier one in force, and is reported once. */
+    private List<SqlError> adopt(Map<String, String> surveyed) {
+        List<SqlError> invalid = new ArrayList<>();
+        for (String name : ClientSettings.NAMES) {
+            String text = surveyed.get(ClientSettings.PREFIX + name);
+            try {
+                settings = settings.with(name, text, defaults);
+            } catch (SqlFailure e) {
+                if (text != null && !text.equals(basics.get(ClientSettings.PREFIX + name))) {
+                    invalid.add(e.error());
+                }
+            }
+        }
+        basics = surveyed;
+        inTransaction = settings;
+        return invalid;
+    }
+
+    private static Map<String, String> with(Map<String, String> values, String name, String value) {
+        Map<String, String> copy = new HashMap<>(values);
+        copy.put(name, value);
+        return copy;
+    }
+}

@@ -1,0 +1,99 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.session.routing.Prepared;
+import io.omnisql.node.session.wire.Messages;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Sends an idle target the differences between its state and the session's. */
+final class StateCopy {
+    /** The value NULL resets the setting. */
+    private static final String SET =
+            "SELECT pg_catalog.set_config(pg_catalog.convert_from($1, 'UTF8'), pg_catalog.convert_from($2, 'UTF8'), false)";
+
+    /** Follows each definition. PostgreSQL answers it only if the definition has succeeded. */
+    private static final Buffer CONFIRMATION = Messages.parse("omnisql:copied", "", List.of())
+            .appendBuffer(Messages.message('D', Buffer.buffer("Somnisql:copied\0")))
+            .appendBuffer(Messages.close('S', "omnisql:copied"));
+
+    private StateCopy() {}
+
+    static Future<Void> settings(Target target, Map<String, String> wanted, Duration limit) {
+        Map<String, String> present = target.settings();
+        if (present.equals(wanted)) {
+            return Future.succeededFuture();
+        }
+        Script script = Script.readCommitted();
+        boolean changesRole = !Objects.equals(present.get(Survey.ROLE), wanted.get(Survey.ROLE));
+        if (changesRole) {
+            set(script, Survey.ROLE, null); // Other settings may need the rights of the login role.
+        }
+        Stream.concat(present.keySet().stream(), wanted.keySet().stream())
+                .distinct()
+                .filter(name -> !name.equals(Survey.ROLE) && !Objects.equals(present.get(name), wanted.get(name)))
+                .forEach(name -> set(script, name, wanted.get(name)));
+        if (changesRole) {
+            set(script, Survey.ROLE, wanted.get(Survey.ROLE));
+        }
+        return target.call(script.end(), 1, limit)
+                .map(Answer::rows)
+                .onSuccess(rows -> target.setSettings(wanted))
+                .mapEmpty();
+    }
+
+    static Future<Void> statements(Target target, Map<String, Prepared> wanted, Duration limit) {
+        Buffer messages = Buffer.buffer();
+        for (String name : List.copyOf(target.statements().keySet())) {
+            if (!Objects.equals(target.statements().get(name), wanted.get(name))) {
+                target.statements().remove(name);
+                messages.appendBuffer(Messages.close('S', name));
+            }
+        }
+        messages.appendBuffer(Messages.SYNC);
+        List<Map.Entry<String, Prepared>> missing = new ArrayList<>();
+        wanted.forEach((name, definition) -> {
+            Buffer defining = target.statements().containsKey(name) ? null : defining(definition);
+            if (defining != null) {
+                missing.add(Map.entry(name, definition));
+                messages.appendBuffer(defining).appendBuffer(CONFIRMATION).appendBuffer(Messages.SYNC);
+            }
+        });
+        if (messages.length() == Messages.SYNC.length()) {
+            return Future.succeededFuture();
+        }
+        return target.call(messages, 1 + missing.size(), limit)
+                .onSuccess(answer -> record(target, missing.iterator(), answer))
+                .mapEmpty();
+    }
+
+    private static @Nullable Buffer defining(Prepared definition) {
+        String sql = definition.sql();
+        return sql == null ? definition.parse() : new Script().add(sql).closed();
+    }
+
+    /** Each definition ends with either an error or the NoData of its confirmation. */
+    private static void record(Target target, Iterator<Map.Entry<String, Prepared>> sent, Answer answer) {
+        for (Buffer message : answer.messages()) {
+            if ((message.getByte(0) == 'E' || message.getByte(0) == 'n') && sent.hasNext()) {
+                Map.Entry<String, Prepared> statement = sent.next();
+                if (message.getByte(0) == 'n') {
+                    target.statements().put(statement.getKey(), statement.getValue());
+                }
+            }
+        }
+        // The answer was too long to keep.
+        sent.forEachRemaining(statement -> target.statements().put(statement.getKey(), statement.getValue()));
+    }
+
+    private static void set(Script script, String name, @Nullable String value) {
+        script.add(SET, Script.utf8(name), value == null ? null : Script.utf8(value));
+    }
+}

@@ -1,0 +1,146 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.session.routing.ClientSettings;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What PostgreSQL says about the state of a session. The queries run with the client's rights and search path, so they qualify all names.
+ *
+ * @param basics the settings {@code omnisql.*}, the role, and the settings that routing depends on
+ * @param changed the other settings that the session has changed; complete only if they were asked for
+ * @param hasResources whether the session has state that cannot be copied; known only if it was asked for
+ */
+record Survey(Map<String, String> basics, Map<String, String> changed, boolean hasResources) {
+    static final String ROLE = "role";
+    static final String READ_ONLY = "default_transaction_read_only";
+    static final String ISOLATION = "default_transaction_isolation";
+    static final String COMMIT_MODE = "synchronous_commit";
+
+    private static final List<String> OWN = Stream.concat(ClientSettings.NAMES.stream(), Stream.of(ClientSettings.APPLIED_INDEX))
+            .map(name -> ClientSettings.PREFIX + name)
+            .toList();
+    private static final List<String> BUILT_IN = List.of(ROLE, READ_ONLY, ISOLATION, COMMIT_MODE);
+    private static final List<String> BASICS = Stream.concat(OWN.stream(), BUILT_IN.stream()).toList();
+
+    /** These belong to a transaction. */
+    private static final Set<String> TRANSIENT = Set.of("transaction_isolation", "transaction_read_only", "transaction_deferrable");
+
+    /** Setting a custom setting to its own value defines it, so that SHOW accepts its name from then on. */
+    private static final String READ_BASICS = Stream.concat(
+                    OWN.stream().map("pg_catalog.set_config('%1$s', coalesce(pg_catalog.current_setting('%1$s', true), ''), true)"::formatted),
+                    BUILT_IN.stream().map("pg_catalog.current_setting('%s')"::formatted))
+            .map("pg_catalog.convert_to(%s, 'UTF8')"::formatted)
+            .collect(Collectors.joining(", ", "SELECT ", ""));
+
+    private static final String READ_CHANGED = """
+            SELECT pg_catalog.convert_to(name, 'UTF8'), pg_catalog.convert_to(setting, 'UTF8')
+            FROM pg_catalog.pg_settings WHERE source OPERATOR(pg_catalog.=) 'session'""";
+
+    /** pg_settings lacks custom settings. */
+    private static final String READ_CUSTOM = """
+            SELECT pg_catalog.convert_to(name, 'UTF8'), pg_catalog.convert_to(pg_catalog.current_setting(name, true), 'UTF8')
+            FROM (%s) AS candidates (name)
+            WHERE 'NO_SHOW_ALL' OPERATOR(pg_catalog.=) ANY (pg_catalog.pg_settings_get_flags(name))""";
+
+    private static final String LIST = "pg_catalog.string_to_array(pg_catalog.convert_from($1, 'UTF8'), ',')";
+    private static final String GIVEN_NAMES = "SELECT pg_catalog.unnest(" + LIST + ")";
+
+    /** The custom settings that any function sets, if one of the given functions is the client's own. */
+    private static final String NAMES_IN_FUNCTIONS = """
+            SELECT DISTINCT found.name[1] FROM pg_catalog.pg_proc,
+              pg_catalog.regexp_matches(coalesce(CASE WHEN prosqlbody IS NOT NULL THEN pg_catalog.pg_get_function_sqlbody(oid) END, prosrc),
+                $$(?:set_config\\s*\\(\\s*'|\\mset\\s+(?:session\\s+)?)(\\w+\\.[\\w.]+)$$, 'gi') AS found (name)
+            WHERE oid OPERATOR(pg_catalog.>=) 16384 AND EXISTS (SELECT FROM pg_catalog.pg_proc
+              WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[]) AND oid OPERATOR(pg_catalog.>=) 16384)
+            LIMIT 1000""".formatted(LIST);
+
+    private static final String FIND_RESOURCES = """
+            SELECT true WHERE EXISTS (SELECT FROM pg_catalog.pg_listening_channels())
+              OR EXISTS (SELECT FROM pg_catalog.pg_cursor() WHERE is_holdable)
+              OR EXISTS (SELECT FROM pg_catalog.pg_depend WHERE refobjid OPERATOR(pg_catalog.=) pg_catalog.pg_my_temp_schema()
+                AND refclassid OPERATOR(pg_catalog.=) 'pg_catalog.pg_namespace'::pg_catalog.regclass)
+              OR EXISTS (SELECT FROM pg_catalog.pg_lock_status()
+                WHERE locktype OPERATOR(pg_catalog.=) 'advisory' AND pid OPERATOR(pg_catalog.=) pg_catalog.pg_backend_pid())""";
+
+    private static final String FIND_VOLATILE = """
+            SELECT true FROM pg_catalog.pg_proc WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[])
+              AND oid OPERATOR(pg_catalog.>=) 16384 AND provolatile OPERATOR(pg_catalog.=) 'v' LIMIT 1""".formatted(LIST);
+
+    private static final Buffer NEW_SESSION = script().end();
+
+    /** The script that every new PostgreSQL session runs first. */
+    static Buffer ofNewSession() {
+        return NEW_SESSION;
+    }
+
+    /** A script that asks for the basics. */
+    static Script script() {
+        return Script.readCommitted().add(READ_BASICS);
+    }
+
+    /** Also asks for the changed settings. Custom ones are found by their names, or in the sources of functions. */
+    static void addSettings(Script script, Collection<String> customNames, Collection<String> routines) {
+        script.add(READ_CHANGED);
+        if (!customNames.isEmpty()) {
+            script.add(READ_CUSTOM.formatted(GIVEN_NAMES), list(customNames));
+        }
+        if (!routines.isEmpty()) {
+            script.add(READ_CUSTOM.formatted(NAMES_IN_FUNCTIONS), list(routines));
+        }
+    }
+
+    /** Also asks for temporary objects, subscriptions, held cursors and session locks. */
+    static void addResources(Script script) {
+        script.add(FIND_RESOURCES);
+    }
+
+    /** A script that returns a row if one of these names belongs to a volatile function of a client. */
+    static Buffer findVolatile(Collection<String> routines) {
+        return new Script().add(FIND_VOLATILE, list(routines)).end();
+    }
+
+    /** Reads the answer. The number of columns tells which query a row belongs to. */
+    static Survey of(Answer answer) {
+        Map<String, String> basics = new HashMap<>();
+        Map<String, String> changed = new HashMap<>();
+        boolean hasResources = false;
+        for (List<byte @Nullable []> row : answer.rows()) {
+            if (row.size() == BASICS.size()) {
+                for (int i = 0; i < row.size(); i++) {
+                    basics.put(BASICS.get(i), text(row.get(i)));
+                }
+            } else if (row.size() == 2) {
+                changed.put(text(row.get(0)).toLowerCase(Locale.ROOT), text(row.get(1)));
+            } else {
+                hasResources = true;
+            }
+        }
+        changed.keySet().removeIf(name -> TRANSIENT.contains(name) || isCopiedAsBasic(name));
+        return new Survey(basics, changed, hasResources);
+    }
+
+    /** Whether only the basics tell if the session has changed this setting. */
+    static boolean isCopiedAsBasic(String name) {
+        return name.equals(ROLE) || OWN.contains(name);
+    }
+
+    private static byte[] list(Collection<String> rawNames) {
+        String names = String.join(",", rawNames);
+        // Other bytes may be invalid in the database's encoding.
+        return names.replaceAll("[^ -~]", "?").getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private static String text(byte @Nullable [] value) {
+        return value == null ? "" : new String(value, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,296 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.session.leader.CancelKey;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.routing.Prepared;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.session.wire.Stages;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A PostgreSQL session for one client, on this node or behind the leader's node. Event loop only. */
+public final class Target {
+    /** The node keeps at most this much of the answer to one of its calls. */
+    static final int ANSWER_BYTES_MAX = 4 << 20;
+
+    private static final int MESSAGE_OVERHEAD_BYTES = 64;
+
+    /** The session that a target works for. */
+    public interface Owner {
+        /** Runs the handling of an event, and then continues with whatever has become possible. */
+        void handle(Runnable event);
+
+        /** A frame that does not belong to a call. */
+        void received(Target target, Frames frame);
+
+        /** The target has ended. An open call fails afterwards. */
+        void lost(Target target, Loss loss);
+    }
+
+    /**
+     * How a target has ended.
+     *
+     * @param hadNoEffect whether a request without an answer has certainly committed nothing
+     * @param isStalled whether it has waited too long
+     * @param fatal PostgreSQL's ErrorResponse, if PostgreSQL has ended the session
+     */
+    public record Loss(boolean hadNoEffect, boolean isStalled, @Nullable Buffer fatal) {
+        public static final Loss UNEXPLAINED = new Loss(false, false, null);
+        public static final Loss STALLED = new Loss(false, true, null);
+    }
+
+    private static final class Call {
+        private final Promise<Answer> answer = Promise.promise();
+        private final List<Buffer> messages = new ArrayList<>();
+        private int syncs;
+        private long bytes;
+    }
+
+    private final Context loop;
+    private final Server server;
+    private final Owner owner;
+    private final Frames answers = new Frames();
+    private final Map<String, Prepared> statements = new HashMap<>();
+    private Map<String, String> settings = Map.of();
+    private @Nullable Link link;
+    private @Nullable CancelKey key;
+    private @Nullable Call call;
+    private @Nullable Loss loss;
+    private boolean isOpen;
+    private long appliedIndex;
+
+    Target(Context loop, Server server, Owner owner) {
+        this.loop = loop;
+        this.server = server;
+        this.owner = owner;
+    }
+
+    /** Connects, and runs a first script. The answer starts with the messages of the startup. */
+    Future<Answer> open(Buffer startup, Buffer script, Duration limit) {
+        Future<Answer> opened = limited(expect(2), limit).andThen(answer -> isOpen = answer.succeeded());
+        var _ = server.connect(loop, startup)
+                .onFailure(unreachable -> owner.handle(() -> lose(Loss.UNEXPLAINED)))
+                .onSuccess(connected -> {
+                    link = connected;
+                    connected.listen(new FromServer());
+                    if (loss == null) {
+                        connected.write(script);
+                    } else {
+                        connected.close();
+                    }
+                });
+        return opened;
+    }
+
+    /** The server that it runs on. */
+    public Server server() {
+        return server;
+    }
+
+    /** Where it runs. */
+    public Site site() {
+        return server.site();
+    }
+
+    /** Whether PostgreSQL has ever accepted the session. */
+    public boolean wasOpened() {
+        return isOpen;
+    }
+
+    /** How it has ended; null while it works. */
+    public @Nullable Loss loss() {
+        return loss;
+    }
+
+    /** The process id of the backend; 0 before it is open. */
+    public int processId() {
+        return key == null ? 0 : key.processId();
+    }
+
+    /** The leader's applied index after the last request; 0 for a standby. */
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    /** The prepared statements that PostgreSQL has. The caller keeps the map up to date. */
+    Map<String, Prepared> statements() {
+        return statements;
+    }
+
+    /** The settings that differ from those at the start of the session. */
+    Map<String, String> settings() {
+        return settings;
+    }
+
+    void setSettings(Map<String, String> changed) {
+        settings = changed;
+    }
+
+    /** Sends messages whose answers go to the owner. */
+    public void write(Buffer messages) {
+        if (link != null && loss == null) {
+            link.write(messages);
+        }
+    }
+
+    /** Sends messages that PostgreSQL answers with one ReadyForQuery, and collects the answer. Fails only if the target is lost. */
+    Future<Answer> call(Buffer messages) {
+        Future<Answer> answer = expect(1);
+        write(messages);
+        return answer;
+    }
+
+    /** The same for any number of Syncs. The target is given up if the answer takes longer than the limit. */
+    public Future<Answer> call(Buffer messages, int syncs, Duration limit) {
+        Future<Answer> answer = limited(expect(syncs), limit);
+        write(messages);
+        return answer;
+    }
+
+    /** Whether the client should wait before it sends more. */
+    public boolean isFull() {
+        return link != null && link.isFull();
+    }
+
+    void setPaused(boolean isPaused) {
+        if (link != null && loss == null) {
+            link.setPaused(isPaused);
+        }
+    }
+
+    /** Cancels the running statement. Completes when PostgreSQL has handled the request. */
+    public Future<Void> cancel() {
+        return key == null || loss != null ? Future.succeededFuture() : server.cancel(key);
+    }
+
+    /** Ends the session as if its connection had failed. */
+    public void lose(Loss how) {
+        if (loss != null) {
+            return;
+        }
+        loss = how;
+        if (link != null) {
+            link.close();
+        }
+        owner.lost(this, how);
+        Call interrupted = call;
+        call = null;
+        if (interrupted != null) {
+            interrupted.answer.fail("The PostgreSQL session was lost");
+        }
+    }
+
+    /**
+     * Ends the session without telling the owner.
+     *
+     * @param isIdle false if a message may be incomplete, which the Terminate message would then continue
+     */
+    public void close(boolean isIdle) {
+        if (loss == null) {
+            if (isIdle && call == null) {
+                write(Messages.TERMINATE);
+            }
+            loss = Loss.UNEXPLAINED;
+            if (link != null) {
+                link.close();
+            }
+        }
+    }
+
+    private Future<Answer> expect(int syncs) {
+        if (loss != null) {
+            return Future.failedFuture("The PostgreSQL session was lost");
+        }
+        if (call != null) {
+            throw new IllegalStateException("Another call is open");
+        }
+        call = new Call();
+        call.syncs = syncs;
+        return call.answer.future();
+    }
+
+    private Future<Answer> limited(Future<Answer> answer, Duration limit) {
+        long timer = Stages.schedule(loop, limit, () -> owner.handle(() -> lose(Loss.STALLED)));
+        return answer.andThen(ignored -> loop.owner().cancelTimer(timer));
+    }
+
+    private void take() {
+        char type = answers.type();
+        if (type == Control.TYPE) {
+            control(Control.decode(answers));
+        } else if (Messages.isFatal(answers)) {
+            Buffer fatal = answers.isLast() ? answers.bytes() : Messages.fatal(Messages.toError(answers.bytes()));
+            lose(new Loss(false, false, fatal));
+        } else if (type == 'N' && answers.isFirst() && announcesShutdown(Messages.sqlState(answers.bytes()))) {
+            lose(Loss.UNEXPLAINED);
+        } else if (call != null && type != 'A') {
+            collect(call);
+        } else {
+            owner.received(this, answers);
+        }
+    }
+
+    /** A backend sends a warning, and no error, when its server stops in immediate mode or after a crash. */
+    private boolean announcesShutdown(String sqlState) {
+        boolean isShutdown = sqlState.equals(SqlState.CRASH_SHUTDOWN) || sqlState.equals(SqlState.ADMIN_SHUTDOWN);
+        return isShutdown && Messages.field(answers.bytes(), 'R').equals("quickdie");
+    }
+
+    private void control(Control message) {
+        if (message instanceof Control.Applied(long index)) {
+            appliedIndex = index;
+        } else if (message instanceof Control.Lost(boolean hadNoEffect, boolean isStalled)) {
+            lose(new Loss(hadNoEffect, isStalled, null));
+        }
+    }
+
+    private void collect(Call open) {
+        Buffer message = answers.bytes();
+        if (answers.type() == 'K') {
+            Buffer body = Messages.body(message);
+            key = new CancelKey(body.getInt(0), body.getInt(Integer.BYTES));
+        } else if (answers.type() != 'Z') {
+            open.bytes += answers.isLast() ? message.length() + MESSAGE_OVERHEAD_BYTES : ANSWER_BYTES_MAX + 1;
+            if (open.bytes <= ANSWER_BYTES_MAX) {
+                open.messages.add(message);
+            }
+        } else if (--open.syncs == 0) {
+            call = null;
+            open.answer.complete(new Answer(open.messages, open.bytes > ANSWER_BYTES_MAX));
+        }
+    }
+
+    private final class FromServer implements Link.Listener {
+        @Override
+        public void received(Buffer bytes) {
+            owner.handle(() -> {
+                answers.add(bytes);
+                while (loss == null && answers.next(call == null ? Frames.WHOLE_BYTES_MAX : ANSWER_BYTES_MAX)) {
+                    take();
+                }
+            });
+        }
+
+        @Override
+        public void drained() {
+            owner.handle(() -> {});
+        }
+
+        @Override
+        public void closed() {
+            owner.handle(() -> lose(Loss.UNEXPLAINED));
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.postgres.protocol.FrontendMessage.StartupMessage;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.session.wire.Stages;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The PostgreSQL sessions of one client: at most one at each site, opened when it is first needed. Event loop only. */
+public final class Targets {
+    /** After its term, a leader gets this long to deliver its last answers and to say which requests it has not run. */
+    private static final Duration LAST_WORDS = Duration.ofMillis(200);
+
+    private final Context loop;
+    private final Servers servers;
+    private final Target.Owner owner;
+    private final Map<String, String> parameters;
+    private final Map<Site, Target> bySite = new EnumMap<>(Site.class);
+
+    /** A new target and the answer to its startup. */
+    public record Opened(Target target, Answer greeting) {}
+
+    /** @param parameters the client's startup parameters */
+    public Targets(Context loop, Servers servers, Target.Owner owner, Map<String, String> parameters) {
+        this.loop = loop;
+        this.servers = servers;
+        this.owner = owner;
+        this.parameters = parameters;
+    }
+
+    /** The open target at this site, if any. */
+    public @Nullable Target get(Site site) {
+        Target target = bySite.get(site);
+        return target == null || target.loss() != null ? null : target;
+    }
+
+    /**
+     * Opens the target at this site. Fails with {@link SqlFailure} if PostgreSQL refuses the client, and otherwise if the server is not
+     * available.
+     */
+    public Future<Opened> open(Site site, Duration limit) {
+        Server server = servers.at(site);
+        if (server == null) {
+            return Future.failedFuture("There is no server");
+        }
+        var target = new Target(loop, server, owner);
+        bySite.put(site, target);
+        return target.open(startup(parameters), Survey.ofNewSession(), limit)
+                .map(greeting -> new Opened(target, greeting))
+                .recover(failure -> Future.failedFuture(refusal(target, failure)));
+    }
+
+    /** Runs one Query in a session of its own, on the server and in the database of the target. */
+    Future<Answer> runBeside(Target target, Map<String, String> startup, String sql, Duration limit) {
+        var all = new HashMap<>(startup);
+        String database = parameters.getOrDefault("database", "");
+        all.put("database", database.isEmpty() ? parameters.getOrDefault("user", "") : database);
+        var beside = new Target(loop, target.server(), new Unattended(owner));
+        return beside.open(startup(all), Messages.query(sql), limit).andThen(done -> beside.close(true));
+    }
+
+    /** Ends the targets whose server has been replaced. */
+    public void clusterChanged(boolean isRequestRunning) {
+        for (Target target : List.copyOf(bySite.values())) {
+            if (target.loss() != null || target.server().isCurrent()) {
+                continue;
+            }
+            if (isRequestRunning && target.wasOpened() && target.site() == Site.LEADER) {
+                long _ = Stages.schedule(loop, LAST_WORDS, () -> owner.handle(() -> target.lose(Target.Loss.UNEXPLAINED)));
+            } else {
+                target.lose(Target.Loss.UNEXPLAINED);
+            }
+        }
+    }
+
+    /** Stops or resumes reading answers. */
+    public void setPaused(boolean isPaused) {
+        for (Target target : bySite.values()) {
+            target.setPaused(isPaused);
+        }
+    }
+
+    /** Ends all targets. */
+    public void close(boolean isIdle) {
+        bySite.values().forEach(target -> target.close(isIdle));
+    }
+
+    private static Buffer startup(Map<String, String> parameters) {
+        return Messages.encode(new StartupMessage(3, 0, parameters));
+    }
+
+    /** Class 57 means that the server starts or stops. */
+    private static Throwable refusal(Target target, Throwable failure) {
+        Target.Loss loss = target.loss();
+        Buffer fatal = loss == null ? null : loss.fatal();
+        return fatal == null || Messages.sqlState(fatal).startsWith("57") ? failure : new SqlFailure(Messages.toError(fatal));
+    }
+
+    /** The owner of a target that only runs a call. */
+    private record Unattended(Target.Owner session) implements Target.Owner {
+        @Override
+        public void handle(Runnable event) {
+            session.handle(event);
+        }
+
+        @Override
+        public void received(Target target, Frames frame) {}
+
+        @Override
+        public void lost(Target target, Target.Loss loss) {}
+    }
+}

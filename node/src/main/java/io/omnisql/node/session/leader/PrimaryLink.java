@@ -1,0 +1,297 @@
+package io.omnisql.node.session.leader;
+
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.reads.ReadGrant;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.node.session.leader.Control.Demand;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.session.wire.Outbox;
+import io.omnisql.node.session.wire.Stages;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session of this node's primary, for a client of this or another node. It speaks PostgreSQL's protocol with {@link Control} messages,
+ * and lets an answer leave only when it depends on no undecided WAL. Event loop only.
+ */
+final class PrimaryLink implements Link {
+    private final Context loop;
+    private final PrimarySessions.Tenure tenure;
+    private final Primary primary;
+    private final Link postgres;
+    private final StallWatch stall;
+    private final Frames requests = new Frames();
+    private final Frames answers = new Frames();
+    private final Outbox toPostgres = new Outbox();
+    private final Outbox toClient = new Outbox();
+    private @Nullable Listener listener;
+
+    /** The client's request from its start until its ReadyForQuery has left. */
+    private @Nullable Running running;
+    /** Requests wait until this has completed. */
+    private Future<?> admission = Future.succeededFuture();
+    /** Answers wait until this has completed. */
+    private Future<?> barrier = Future.succeededFuture();
+
+    private boolean isInTransaction;
+    private boolean isPaused;
+    private boolean isTerminated;
+    private boolean isPostgresGone;
+    private boolean isWithinAnswer;
+    private boolean isClosed;
+
+    private static final class Running {
+        private Duration timeout = Duration.ZERO;
+        private boolean needsBarrier;
+        private boolean hasReachedPostgres;
+        private @Nullable WatchedCommit watched;
+        /** The status of its ReadyForQuery; 0 until that has arrived. */
+        private char status;
+    }
+
+    PrimaryLink(Context loop, PrimarySessions.Tenure tenure, Link postgres) {
+        this.loop = loop;
+        this.tenure = tenure;
+        this.primary = tenure.primary();
+        this.postgres = postgres;
+        this.stall = new StallWatch(loop, primary, () -> lose(true));
+        postgres.listen(new FromPostgres());
+    }
+
+    @Override
+    public void listen(Listener next) {
+        listener = next;
+    }
+
+    @Override
+    public void write(Buffer bytes) {
+        requests.add(bytes);
+        forward();
+    }
+
+    @Override
+    public boolean isFull() {
+        return !isClosed && (!admission.isComplete() || postgres.isFull());
+    }
+
+    @Override
+    public void setPaused(boolean pause) {
+        isPaused = pause;
+        postgres.setPaused(isPaused || !barrier.isComplete());
+    }
+
+    @Override
+    public void close() {
+        if (!isClosed) {
+            isClosed = true;
+            listener = null;
+            stall.close();
+            postgres.close();
+            leaveTransaction();
+            tenure.links().remove(this);
+        }
+    }
+
+    /** The term has ended. Any thread. */
+    void termEnded() {
+        loop.runOnContext(ignored -> lose(false));
+    }
+
+    private void forward() {
+        boolean hasCopyData = false;
+        while (!isClosed && admission.isComplete() && mayTakeNext() && requests.next()) {
+            if (requests.type() == Control.TYPE) {
+                start((Control.Start) Control.decode(requests));
+                continue;
+            }
+            hasCopyData |= requests.type() == 'd';
+            if (running != null) {
+                running.hasReachedPostgres = true;
+            }
+            if (running != null && running.watched != null) {
+                running.watched.request(requests);
+            } else {
+                requests.passTo(toPostgres);
+            }
+        }
+        toPostgres.flush(postgres);
+        if (hasCopyData && admission.isComplete()) {
+            admitAfter(Stages.onLoop(loop, primary.awaitCapacity()), false);
+        }
+    }
+
+    /** A request outside a transaction waits during a handover. The node's own short queries have no Start, and pass. */
+    private boolean mayTakeNext() {
+        if (isInTransaction || requests.nextSize() == 0 || requests.nextType() != Control.TYPE) {
+            return true;
+        }
+        CompletionStage<Void> released = tenure.handover().enter();
+        isInTransaction = released == null;
+        if (released != null) {
+            admitAfter(Stages.onLoop(loop, released), false);
+        }
+        return isInTransaction || (admission.isComplete() && mayTakeNext());
+    }
+
+    private void start(Control.Start start) {
+        if (running == null) {
+            running = new Running();
+        }
+        running.timeout = start.timeout();
+        running.needsBarrier |= start.demands().contains(Demand.BARRIER);
+        if (!start.watchId().isEmpty()) {
+            running.watched = new WatchedCommit(start.watchId(), toPostgres, toClient);
+        }
+        if (start.demands().contains(Demand.MAJORITY)) {
+            stall.start(start.timeout());
+        }
+        if (start.demands().contains(Demand.CONFIRMATION)) {
+            long deadline = System.nanoTime() + start.timeout().toNanos();
+            var read = new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, deadline);
+            admitAfter(Stages.onLoop(loop, tenure.replication().awaitRead(read)).compose(this::confirmed), true);
+        }
+    }
+
+    /** A node that was deposed meanwhile grants the read for its standby, and this session is not there. */
+    private Future<Void> confirmed(ReadGrant grant) {
+        boolean isConfirmed = grant instanceof ReadGrant.Local && tenure.isCurrent();
+        return isConfirmed ? Future.succeededFuture() : Future.failedFuture("The leadership is not confirmed");
+    }
+
+    private void admitAfter(Future<?> condition, boolean failsByStall) {
+        if (condition.succeeded()) {
+            return;
+        }
+        admission = condition;
+        var _ = condition.onComplete(result -> {
+            if (result.failed()) {
+                lose(failsByStall && tenure.isCurrent());
+                return;
+            }
+            forward();
+            if (listener != null && !isFull()) {
+                listener.drained();
+            }
+        });
+    }
+
+    private void takeAnswer() {
+        if (Messages.isFatal(answers)) {
+            // PostgreSQL sends the same error when it stops. The barrier fails then, and the client keeps its connection.
+            isTerminated = Messages.sqlState(answers.bytes()).equals(SqlState.ADMIN_SHUTDOWN);
+            answers.passTo(toClient);
+        } else if (running == null || running.status != 0) {
+            answers.passTo(toClient);
+        } else if (running.watched != null ? running.watched.answer(answers) : answers.type() == 'Z') {
+            running.status = answers.firstByte();
+        } else if (running.watched == null) {
+            answers.passTo(toClient);
+        }
+    }
+
+    /** Lets the answers leave that have been read so far, at once or after a barrier. */
+    private void release() {
+        if (isClosed || !barrier.isComplete()) {
+            return;
+        }
+        char status = running == null ? 0 : running.status;
+        if (toClient.size() == 0 && status == 0) {
+            if (isPostgresGone) {
+                lose(false);
+            }
+            return;
+        }
+        boolean isCut = !answers.isLast();
+        boolean needsBarrier = isTerminated || (running != null && running.needsBarrier);
+        if (!needsBarrier && primary.mayAnswer()) {
+            deliver(toClient, status, isCut);
+            return;
+        }
+        if (running != null) {
+            stall.start(running.timeout);
+        }
+        var held = new Outbox();
+        held.add(toClient.take());
+        barrier = Stages.onLoop(loop, primary.barrier());
+        setPaused(isPaused);
+        var _ = barrier.onFailure(ended -> lose(false)).onSuccess(decided -> {
+            setPaused(isPaused);
+            deliver(held, status, isCut);
+        });
+    }
+
+    private void deliver(Outbox out, char status, boolean isCut) {
+        if (status != 0) {
+            out.add(new Control.Applied(tenure.replication().appliedIndex()).encode());
+            out.add(Messages.ready(status));
+            running = null;
+            stall.stop();
+        }
+        isWithinAnswer = isCut;
+        boolean endsTransaction = status == 'I' && isInTransaction;
+        isInTransaction &= !endsTransaction;
+        if (listener != null) {
+            listener.received(out.take());
+        }
+        if (endsTransaction) {
+            tenure.handover().leave();
+        }
+        release();
+    }
+
+    private void leaveTransaction() {
+        if (isInTransaction) {
+            isInTransaction = false;
+            tenure.handover().leave();
+        }
+    }
+
+    private void lose(boolean isStalled) {
+        if (isClosed) {
+            return;
+        }
+        Listener last = Objects.requireNonNull(listener);
+        boolean hadNoEffect = running == null
+                || !running.hasReachedPostgres
+                || (running.watched != null && !running.watched.mayHaveCommitted());
+        close();
+        if (!isWithinAnswer) {
+            last.received(new Control.Lost(hadNoEffect, isStalled).encode());
+        }
+        last.closed();
+    }
+
+    private final class FromPostgres implements Listener {
+        @Override
+        public void received(Buffer bytes) {
+            answers.add(bytes);
+            while (answers.next()) {
+                takeAnswer();
+            }
+            toPostgres.flush(postgres);
+            release();
+        }
+
+        @Override
+        public void drained() {
+            if (listener != null) {
+                listener.drained();
+            }
+        }
+
+        @Override
+        public void closed() {
+            isPostgresGone = true;
+            release();
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.omnisql.node.session.leader;
+
+import io.omnisql.node.replication.ClientSessions;
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.Sockets;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The client sessions of this node's primary. They end with its term. Thread-safe. */
+public final class PrimarySessions implements ClientSessions {
+    private final Replication replication;
+    private final Sockets sockets;
+    private @Nullable Tenure tenure;
+
+    /** What the sessions of one term share. */
+    record Tenure(Replication replication, Primary primary, Handover handover, Set<PrimaryLink> links) {
+        boolean isCurrent() {
+            Primary current = replication.primary();
+            return current != null && current.term().equals(primary.term());
+        }
+    }
+
+    /** The caller must call {@link #clusterChanged} after each change of the primary. */
+    public PrimarySessions(Replication replication, Sockets sockets) {
+        this.replication = replication;
+        this.sockets = sockets;
+    }
+
+    /**
+     * Opens a session and sends its StartupMessage. Fails if this node does not run the primary of that term. Call it on the event loop.
+     */
+    public Future<Link> open(Context loop, long term, Buffer startup) {
+        Tenure current = tenure(term);
+        if (current == null) {
+            return Future.failedFuture("This node does not run the primary of that term");
+        }
+        return sockets.connect(current.primary().socketAddress()).map(postgres -> {
+            var link = new PrimaryLink(loop, current, postgres);
+            current.links().add(link);
+            if (!current.isCurrent()) {
+                link.termEnded();
+            }
+            postgres.write(startup);
+            return link;
+        });
+    }
+
+    /** Cancels the statement of a backend. Completes when PostgreSQL has handled the request. */
+    public Future<Void> cancel(long term, CancelKey key) {
+        Tenure current = tenure(term);
+        return current == null
+                ? Future.succeededFuture()
+                : Sockets.sendOnly(sockets.connect(current.primary().socketAddress()), key.request());
+    }
+
+    /** Ends the sessions of a term that is over. */
+    public synchronized void clusterChanged() {
+        if (tenure != null && !tenure.isCurrent()) {
+            tenure.links().forEach(PrimaryLink::termEnded);
+            tenure = null;
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> hold(Primary primary) {
+        Tenure current = tenure(primary.term().id());
+        return current == null ? CompletableFuture.completedFuture(null) : current.handover().hold();
+    }
+
+    @Override
+    public void release(Primary primary) {
+        Tenure current = tenure(primary.term().id());
+        if (current != null) {
+            current.handover().release();
+        }
+    }
+
+    private synchronized @Nullable Tenure tenure(long term) {
+        clusterChanged();
+        Primary primary = replication.primary();
+        if (tenure == null && primary != null) {
+            tenure = new Tenure(replication, primary, new Handover(), ConcurrentHashMap.newKeySet());
+        }
+        return tenure != null && tenure.primary().term().id() == term ? tenure : null;
+    }
+}

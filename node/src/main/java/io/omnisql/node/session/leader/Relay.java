@@ -1,0 +1,105 @@
+package io.omnisql.node.session.leader;
+
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Link;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.function.Function;
+import org.jboss.logging.Logger;
+
+/** Serves a connection from another node: one session on this node's primary, or one request to cancel. Event loop only. */
+public final class Relay implements Link.Listener {
+    private static final Logger LOG = Logger.getLogger(Relay.class);
+
+    private final Context loop;
+    private final Link peer;
+    private final PrimarySessions primary;
+    private final Function<CancelKey, Future<Void>> cancelSession;
+    private final Frames input = new Frames();
+    private boolean isStarted;
+    private boolean isPeerGone;
+
+    /** @param cancelSession cancels the request of one of this node's own clients */
+    public Relay(Context loop, Link peer, PrimarySessions primary, Function<CancelKey, Future<Void>> cancelSession) {
+        this.loop = loop;
+        this.peer = peer;
+        this.primary = primary;
+        this.cancelSession = cancelSession;
+    }
+
+    @Override
+    public void received(Buffer bytes) {
+        input.add(bytes);
+        try {
+            if (!isStarted && input.next()) {
+                isStarted = true;
+                start(Control.decode(input));
+            }
+        } catch (RuntimeException e) {
+            LOG.warnf("Closing a session of another node: cause=%s", e.toString());
+            peer.close();
+        }
+    }
+
+    @Override
+    public void drained() {}
+
+    @Override
+    public void closed() {
+        isPeerGone = true;
+    }
+
+    private void start(Control first) {
+        peer.setPaused(true);
+        Future<?> _ = switch (first) {
+            case Control.Open(long term, Buffer startup) -> primary.open(loop, term, startup).onComplete(this::opened);
+            case Control.CancelBackend(long term, CancelKey key) -> primary.cancel(term, key).onComplete(done -> peer.close());
+            case Control.CancelSession(CancelKey key) -> cancelSession.apply(key).onComplete(done -> peer.close());
+            case Control.Start _, Control.Applied _, Control.Lost _ ->
+                throw new IllegalStateException("Unexpected first message " + first);
+        };
+    }
+
+    private void opened(AsyncResult<Link> result) {
+        if (result.failed()) {
+            peer.close();
+            return;
+        }
+        Link session = result.result();
+        if (isPeerGone) {
+            session.close();
+            return;
+        }
+        session.listen(new Pipe(session, peer));
+        peer.listen(new Pipe(peer, session));
+        session.write(input.takeUnread());
+        peer.setPaused(session.isFull());
+    }
+
+    /** Passes the bytes of one link to another, as fast as that one takes them. */
+    private record Pipe(Link from, Link to) implements Link.Listener {
+        @Override
+        public void received(Buffer bytes) {
+            try {
+                to.write(bytes);
+                from.setPaused(to.isFull());
+            } catch (RuntimeException e) {
+                LOG.warnf("Closing a session of another node: cause=%s", e.toString());
+                from.close();
+                to.close();
+            }
+        }
+
+        @Override
+        public void drained() {
+            to.setPaused(from.isFull());
+        }
+
+        @Override
+        public void closed() {
+            to.close();
+        }
+    }
+}

@@ -1,0 +1,207 @@
+package io.omnisql.node.session.leader;
+
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.session.wire.Outbox;
+import io.vertx.core.buffer.Buffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one write so that its own transaction logs its id and its answer. The client's statements and the answer that it gets are
+ * unchanged.
+ *
+ * <p>The transaction stays open until the answer is known: a Flush takes the place of the Sync, and a Query runs inside a block. A
+ * FunctionCall then logs the message. It needs no plan and no prepared statement, so a client can neither see nor replace it. Outside a
+ * block it also commits, like the Sync that it replaces.
+ */
+final class WatchedCommit {
+    /** The fixed object id of pg_logical_emit_message(boolean, text, bytea, boolean). */
+    private static final int EMIT_MESSAGE = 3578;
+
+    private static final int RESULT_BYTES_MAX = WatchedWrite.CONTENT_BYTES_MAX - WatchedWrite.ID_CHARS - (1 << 10);
+
+    /** If this fails, PostgreSQL skips the Query that follows. As a Query of its own, it would not. */
+    private static final Buffer BEGIN = Messages.parse("", "BEGIN", List.of())
+            .appendBuffer(Messages.encode(new FrontendMessage.Bind("", "", List.of(), List.of(), List.of())))
+            .appendBuffer(Messages.encode(new FrontendMessage.Execute("", 0)));
+
+    /** The answer to the Close marks the end of the client's answers. */
+    private static final Buffer END_MARK = Messages.close('P', "omnisql:none").appendBuffer(Messages.FLUSH);
+
+    private static final Buffer COMMIT = Messages.query("COMMIT");
+    private static final Buffer ROLLBACK = Messages.query("ROLLBACK");
+
+    private enum Phase {
+        /** The node's BEGIN runs. */
+        BEGINNING,
+        /** The client's statements run. */
+        RUNNING,
+        /** The FunctionCall runs inside the node's block. */
+        LOGGING,
+        COMMITTING,
+        ABORTING
+    }
+
+    private final String id;
+    private final Outbox toPostgres;
+    private final Outbox toClient;
+    private final Outbox result = new Outbox();
+    /** The last ParameterStatus of each setting. The client must not see the values that only held within the node's block. */
+    private final Map<String, Buffer> reports = new LinkedHashMap<>();
+
+    private Phase phase = Phase.RUNNING;
+    private boolean isQuery;
+    private boolean hasSync;
+    private int closes;
+    private boolean hasCompleted;
+    private boolean isStreaming;
+    /** PostgreSQL completes the last statement of a Query only after the commit has succeeded. */
+    private @Nullable Buffer lastCompletion;
+
+    WatchedCommit(String id, Outbox toPostgres, Outbox toClient) {
+        this.id = id;
+        this.toPostgres = toPostgres;
+        this.toClient = toClient;
+    }
+
+    /** Whether PostgreSQL has been asked to commit. */
+    boolean mayHaveCommitted() {
+        return phase == Phase.LOGGING || phase == Phase.COMMITTING;
+    }
+
+    /** Passes on a frame of the request. */
+    void request(Frames frame) {
+        if (frame.type() == 'S' && phase == Phase.RUNNING) {
+            hasSync = true;
+            closes++;
+            toPostgres.add(END_MARK);
+            return;
+        }
+        if (frame.isFirst() && frame.type() == 'Q') {
+            isQuery = true;
+            phase = Phase.BEGINNING;
+            toPostgres.add(BEGIN);
+        }
+        closes += frame.isFirst() && frame.type() == 'C' ? 1 : 0;
+        frame.passTo(toPostgres);
+    }
+
+    /** Takes a frame of the answer. Returns true for the ReadyForQuery that ends the write, which the caller passes on. */
+    boolean answer(Frames frame) {
+        char type = frame.type();
+        if (type == 'N' && !hasCompleted && phase == Phase.RUNNING) {
+            frame.passTo(toClient); // A notice may report the progress of a long statement.
+            return false;
+        }
+        if (type == 'Z') {
+            return ready(frame.firstByte());
+        }
+        if (type == 'S' && frame.isFirst() && frame.isLast()) {
+            reports.put(Messages.text(frame.bytes(), Frames.HEADER_BYTES), frame.bytes());
+            return false;
+        }
+        if (type == 'E' && frame.isFirst()) {
+            failed();
+        }
+        if (phase == Phase.RUNNING) {
+            running(frame);
+        } else if (phase == Phase.BEGINNING && type == 'C') {
+            phase = Phase.RUNNING;
+        } else if ("12CV".indexOf(type) < 0) {
+            keep(frame);
+        }
+        return false;
+    }
+
+    private void running(Frames frame) {
+        char type = frame.type();
+        if (type == '3' && --closes == 0 && hasSync) {
+            log();
+            phase = Phase.COMMITTING;
+            return;
+        }
+        hasCompleted |= type == 'C';
+        keepLastCompletion();
+        if (type == 'C' && isQuery) {
+            lastCompletion = frame.bytes();
+        } else {
+            keep(frame);
+        }
+    }
+
+    private void failed() {
+        if (mayHaveCommitted()) {
+            lastCompletion = null;
+        } else if (phase == Phase.BEGINNING || (phase == Phase.RUNNING && !isQuery)) {
+            if (hasSync || isQuery) {
+                toPostgres.add(Messages.SYNC);
+            }
+            phase = Phase.ABORTING;
+        }
+    }
+
+    private boolean ready(char status) {
+        if (phase == Phase.LOGGING) {
+            phase = Phase.COMMITTING;
+        } else if (status == 'T') {
+            log();
+            toPostgres.add(COMMIT);
+            phase = Phase.LOGGING;
+        } else if (status == 'E') {
+            toPostgres.add(ROLLBACK);
+            phase = Phase.ABORTING;
+        } else {
+            keepLastCompletion();
+            toClient.add(result.take());
+            reports.values().forEach(toClient::add);
+            return true;
+        }
+        return false;
+    }
+
+    /** An answer that is too large is left out. */
+    private void log() {
+        Buffer content = Buffer.buffer(WatchedWrite.ID_CHARS + result.size() + 32).appendString(id);
+        if (!isStreaming) {
+            Buffer kept = result.take();
+            result.add(kept);
+            content.appendBuffer(kept);
+            if (lastCompletion != null) {
+                content.appendBuffer(lastCompletion);
+            }
+        }
+        short binary = 1;
+        Buffer call = Buffer.buffer(content.length() + 64).appendInt(EMIT_MESSAGE);
+        call.appendShort((short) 1).appendShort(binary).appendShort((short) 4);
+        call.appendInt(1).appendByte((byte) 1); // transactional
+        call.appendInt(WatchedWrite.PREFIX.length()).appendString(WatchedWrite.PREFIX);
+        call.appendInt(content.length()).appendBuffer(content);
+        call.appendInt(1).appendByte((byte) 0); // no flush
+        toPostgres.add(Messages.message('F', call.appendShort(binary)));
+    }
+
+    private void keep(Frames frame) {
+        frame.passTo(result);
+        streamIfLarge(!frame.isLast());
+    }
+
+    private void keepLastCompletion() {
+        if (lastCompletion != null) {
+            result.add(lastCompletion);
+            lastCompletion = null;
+            streamIfLarge(false);
+        }
+    }
+
+    private void streamIfLarge(boolean isLarge) {
+        isStreaming |= isLarge || result.size() > RESULT_BYTES_MAX;
+        if (isStreaming) {
+            toClient.add(result.take());
+        }
+    }
+}

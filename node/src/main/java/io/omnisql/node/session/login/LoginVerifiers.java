@@ -1,0 +1,151 @@
+package io.omnisql.node.session.login;
+
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.postgres.scram.ScramVerifier;
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.Standby;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.replication.reads.ReadRequest;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the SCRAM verifiers of roles from the catalogs of the node's PostgreSQL. Uses one session, which runs one query at a time.
+ * Thread-safe.
+ */
+public final class LoginVerifiers implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(LoginVerifiers.class);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+
+    /** Maximum wait for the queries of earlier clients. It is long, because all clients may reconnect at once to a busy node. */
+    private static final Duration QUEUE_MAX = Duration.ofSeconds(20);
+
+    /** Maximum wait until this node knows all acknowledged passwords. Without a majority, clients log in with what it knows. */
+    private static final Duration CURRENT_MAX = Duration.ofSeconds(1);
+
+    /** Maximum wait for a PostgreSQL to ask. There is none during a promotion. */
+    private static final Duration SERVER_MAX = Duration.ofSeconds(5);
+
+    private static final long RETRY_MILLIS = 50;
+
+    /**
+     * Returns the role's verifier, unless the password has expired, and a secret from which verifiers for unknown roles are derived.
+     * The secret is the verifier of the cluster's first role, which is the same on all nodes. 
+     */
+    private static final String QUERY = """
+            SELECT (SELECT rolpassword FROM pg_catalog.pg_authid
+                     WHERE rolname = $1::pg_catalog.text AND (rolvaliduntil IS NULL OR rolvaliduntil >= pg_catalog.now())
+                       AND (rolcanlogin OR NOT $2::pg_catalog.bool)),
+                   (SELECT rolpassword FROM pg_catalog.pg_authid
+                     WHERE oid >= 16384 AND rolpassword IS NOT NULL ORDER BY oid LIMIT 1)
+            """;
+
+    private final Replication replication;
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("login").daemon().factory());
+    private volatile @Nullable PostgresSession session;
+
+    /** Opens a session at the first query. */
+    public LoginVerifiers(Replication replication) {
+        this.replication = replication;
+    }
+
+    /**
+     * Returns the verifier of the role. If the role does not exist, has no SCRAM verifier, or its password has expired, returns a
+     * verifier that matches no password. Fails with {@link PostgresError} 57P03 if PostgreSQL does not answer in time.
+     *
+     * @param checksLogin whether the same holds for a role without LOGIN. Otherwise PostgreSQL refuses it when the session is opened
+     */
+    public CompletionStage<ScramVerifier> find(String role, boolean checksLogin) {
+        var lookup = new Lookup(role, checksLogin, System.nanoTime(), new CompletableFuture<>());
+        var current = new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, lookup.startNanos + CURRENT_MAX.toNanos());
+        var _ = replication.awaitRead(current).whenCompleteAsync((grant, failure) -> attempt(lookup), thread);
+        return lookup.found;
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        forget();
+    }
+
+    private record Lookup(String role, boolean checksLogin, long startNanos, CompletableFuture<ScramVerifier> found) {
+        boolean isOlderThan(Duration age) {
+            return System.nanoTime() - startNanos > age.toNanos();
+        }
+    }
+
+    private void attempt(Lookup lookup) {
+        try {
+            lookup.found.complete(ask(lookup));
+        } catch (IOException | RuntimeException e) {
+            forget();
+            if (lookup.isOlderThan(SERVER_MAX)) {
+                LOG.debugf("Cannot look up the role of a client: cause=%s", e.getMessage());
+                lookup.found.completeExceptionally(
+                        new PostgresError(SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not take connections now"));
+            } else {
+                CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, thread).execute(() -> attempt(lookup));
+            }
+        }
+    }
+
+    private ScramVerifier ask(Lookup lookup) throws IOException {
+        if (lookup.isOlderThan(QUEUE_MAX)) {
+            throw new IOException("Too many clients are logging in");
+        }
+        UnixDomainSocketAddress address = address();
+        PostgresSession known = session;
+        if (known == null) {
+            known = open(address);
+            session = known;
+        }
+        known.deadline(ANSWER_MAX);
+        @Nullable String[] row = known.rows(QUERY, lookup.role, String.valueOf(lookup.checksLogin)).getFirst();
+        byte[] secret = String.valueOf(row[1]).getBytes(StandardCharsets.UTF_8);
+        return Optional.ofNullable(row[0]).flatMap(ScramVerifier::parse).orElseGet(() -> ScramVerifier.mock(secret, lookup.role));
+    }
+
+    private UnixDomainSocketAddress address() throws IOException {
+        Primary primary = replication.primary();
+        Standby standby = replication.standby();
+        if (primary != null) {
+            return primary.socketAddress();
+        }
+        if (standby != null) {
+            return standby.socketAddress();
+        }
+        throw new IOException("This node's PostgreSQL is neither a primary nor a standby now");
+    }
+
+    private static PostgresSession open(UnixDomainSocketAddress address) throws IOException {
+        var options = Map.of(
+                "application_name", "omnisql-login",
+                "search_path", "pg_catalog",
+                "default_transaction_read_only", "on");
+        return PostgresSession.open(address, Names.SUPERUSER, Names.MAINTENANCE_DATABASE, options, ANSWER_MAX);
+    }
+
+    private void forget() {
+        PostgresSession known = session;
+        session = null;
+        if (known != null) {
+            known.close();
+        }
+    }
+}

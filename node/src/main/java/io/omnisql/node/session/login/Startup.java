@@ -1,0 +1,139 @@
+package io.omnisql.node.session.login;
+
+import io.omnisql.node.postgres.protocol.BackendMessage.NegotiateProtocolVersion;
+import io.omnisql.node.postgres.protocol.FrontendMessage.StartupMessage;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.session.routing.ClientSettings;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The checked startup parameters of a client.
+ *
+ * @param role truncated, as PostgreSQL stores it
+ * @param parameters as PostgreSQL gets them
+ * @param settings the node's defaults with the settings {@code omnisql.*} among the parameters
+ */
+public record Startup(String role, Map<String, String> parameters, ClientSettings settings) {
+    private static final int PROTOCOL_MAJOR = 3;
+    private static final int NAME_BYTES_MAX = 63;
+    private static final Set<String> FALSE = Set.of("false", "off", "no", "0");
+
+    /** The prefix of parameters that request protocol extensions instead of settings. */
+    private static final String PROTOCOL_OPTION = "_pq_.";
+
+    /**
+     * Checks the parameters.
+     *
+     * @throws SqlFailure if the node does not accept them
+     */
+    public static Startup of(Map<String, String> given, ClientSettings defaults) {
+        String role = truncated(given.getOrDefault("user", ""));
+        if (role.isEmpty()) {
+            throw new SqlFailure(SqlState.INVALID_AUTHORIZATION_SPECIFICATION, "no PostgreSQL user name specified in startup packet");
+        }
+        if (!FALSE.contains(given.getOrDefault("replication", "off"))) {
+            throw new SqlFailure(SqlError.withHint(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "replication connections are not supported",
+                    "The cluster replicates by its own log."));
+        }
+        var parameters = new LinkedHashMap<>(given);
+        parameters.keySet().removeIf(name -> name.startsWith(PROTOCOL_OPTION));
+        parameters.put("user", role);
+        ClientSettings settings = defaults;
+        for (String assignment : assignments(given.getOrDefault("options", ""))) {
+            String[] parts = assignment.split("=", 2);
+            settings = with(settings, parts[0].replace('-', '_'), parts.length == 2 ? parts[1] : "", defaults);
+        }
+        for (Map.Entry<String, String> parameter : parameters.entrySet()) {
+            settings = with(settings, parameter.getKey(), parameter.getValue(), defaults);
+        }
+        return new Startup(role, parameters, settings);
+    }
+
+    /**
+     * PostgreSQL's first answer to a client that requests more than protocol 3.0; empty for other clients.
+     *
+     * @throws SqlFailure if the client needs another major version
+     */
+    public static Optional<NegotiateProtocolVersion> negotiation(StartupMessage client) {
+        if (client.majorVersion() != PROTOCOL_MAJOR) {
+            throw new SqlFailure(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "unsupported frontend protocol " + client.majorVersion() + "." + client.minorVersion() + ": this server speaks 3.0");
+        }
+        List<String> unknown = client.parameters().keySet().stream()
+                .filter(name -> name.startsWith(PROTOCOL_OPTION))
+                .toList();
+        return client.minorVersion() == 0 && unknown.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new NegotiateProtocolVersion(PROTOCOL_MAJOR << Short.SIZE, unknown));
+    }
+
+    private static ClientSettings with(ClientSettings settings, String name, String value, ClientSettings defaults) {
+        String folded = name.toLowerCase(Locale.ROOT);
+        return folded.startsWith(ClientSettings.PREFIX)
+                ? settings.with(folded.substring(ClientSettings.PREFIX.length()), value, defaults)
+                : settings;
+    }
+
+    /** Cuts a name between two characters. */
+    private static String truncated(String given) {
+        String name = given;
+        while (name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
+            name = name.substring(0, name.offsetByCodePoints(Math.min(name.length(), NAME_BYTES_MAX + 1), -1));
+        }
+        return name;
+    }
+
+    private static List<String> assignments(String options) {
+        List<String> assignments = new ArrayList<>();
+        var words = words(options).iterator();
+        while (words.hasNext()) {
+            String word = words.next();
+            if (word.equals("-c") && words.hasNext()) {
+                assignments.add(words.next());
+            } else if (word.startsWith("-c") || word.startsWith("--")) {
+                assignments.add(word.substring(2));
+            } else {
+                throw new SqlFailure(SqlError.withHint(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "the option \"" + word + "\" is not supported",
+                        "Use -c name=value or --name=value."));
+            }
+        }
+        return assignments;
+    }
+
+    /** Splits as PostgreSQL does: at white space, where a backslash escapes the next character. */
+    private static List<String> words(String options) {
+        List<String> words = new ArrayList<>();
+        var word = new StringBuilder();
+        boolean isEscaped = false;
+        for (int i = 0; i < options.length(); i++) {
+            char c = options.charAt(i);
+            if (isEscaped || (c != '\\' && " \t\n\r\f\013".indexOf(c) < 0)) {
+                word.append(c);
+                isEscaped = false;
+            } else if (c == '\\') {
+                isEscaped = true;
+            } else if (!word.isEmpty()) {
+                words.add(word.toString());
+                word.setLength(0);
+            }
+        }
+        if (!word.isEmpty()) {
+            words.add(word.toString());
+        }
+        return words;
+    }
+}

@@ -1,0 +1,87 @@
+package io.omnisql.node.session.routing;
+
+import io.omnisql.node.session.sql.Statement;
+import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.node.session.sql.Statement.Trait;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** What a sequence of statements does if none of them fails. Not thread-safe. */
+public final class Effects {
+    private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+    private final Set<Kind> outsideBlock = EnumSet.noneOf(Kind.class);
+    private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    private boolean isInBlock;
+    private boolean commitsBlock;
+    private boolean callsRoutines;
+
+    /** @param isInBlock whether a transaction block is open before the first statement */
+    public Effects(boolean isInBlock, List<Statement> statements) {
+        this.isInBlock = isInBlock;
+        add(statements);
+    }
+
+    /** Appends statements. */
+    public void add(List<Statement> statements) {
+        for (Statement statement : statements) {
+            Kind kind = statement.kind();
+            kinds.add(kind);
+            traits.addAll(statement.traits());
+            callsRoutines |= !statement.routines().isEmpty();
+            if (!isInBlock) {
+                outsideBlock.add(kind);
+            }
+            commitsBlock |= kind == Kind.COMMIT && isInBlock;
+            if (kind == Kind.BEGIN) {
+                isInBlock = true;
+            } else if (kind == Kind.COMMIT || kind == Kind.ROLLBACK) {
+                isInBlock &= statement.has(Trait.CHAIN);
+            }
+        }
+    }
+
+    /** Whether a statement has this kind. */
+    public boolean has(Kind kind) {
+        return kinds.contains(kind);
+    }
+
+    /** Whether a statement has this trait. */
+    public boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    /** Whether all statements have one of these kinds. */
+    public boolean hasOnly(Set<Kind> allowed) {
+        return allowed.containsAll(kinds);
+    }
+
+    /** Whether a transaction block is open afterwards. */
+    public boolean endsInBlock() {
+        return isInBlock;
+    }
+
+    /** Whether a statement calls a function that the node knows nothing about. */
+    public boolean callsRoutines() {
+        return callsRoutines;
+    }
+
+    /** Whether a write is committed, apart from writes that a query hides. */
+    public boolean mayCommit() {
+        return commitsBlock
+                || outsideBlock.contains(Kind.WRITE)
+                || outsideBlock.contains(Kind.COPY_IN)
+                || outsideBlock.contains(Kind.OTHER)
+                || has(Trait.UNREAD);
+    }
+
+    /** Whether a query runs outside a block. It commits what its functions write. */
+    public boolean readsOutsideBlock() {
+        return outsideBlock.contains(Kind.READ);
+    }
+
+    /** Whether a statement may change the session beyond its transaction. */
+    public boolean changesSession() {
+        return has(Trait.SETTINGS) || has(Trait.OWN_SETTINGS) || has(Trait.RESETS) || has(Trait.RESOURCES);
+    }
+}

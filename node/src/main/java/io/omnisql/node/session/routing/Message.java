@@ -1,0 +1,49 @@
+package io.omnisql.node.session.routing;
+
+import io.omnisql.node.session.sql.Statement;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message of the client, or one piece of a large message.
+ *
+ * @param type the type in PostgreSQL's protocol, or {@link #CONTINUATION}
+ * @param name the statement of Parse and of a Close for a statement; the portal of Execute; otherwise null
+ * @param statements the statements that it runs or refers to
+ * @param prepared the definition in Parse
+ */
+public record Message(
+        char type,
+        Buffer bytes,
+        @Nullable String name,
+        List<Statement> statements,
+        @Nullable Prepared prepared) {
+
+    /** The type of all pieces of a large message but the first. */
+    public static final char CONTINUATION = '+';
+
+    /** A message that refers to no statement. */
+    public static Message plain(char type, Buffer bytes) {
+        return new Message(type, bytes, null, List.of(), null);
+    }
+
+    /** Whether it makes PostgreSQL run its statements: Query, Execute or FunctionCall. */
+    public boolean executes() {
+        return type == 'Q' || type == 'E' || type == 'F';
+    }
+
+    /** Whether PostgreSQL ends its answer with ReadyForQuery: Query, Sync or FunctionCall. */
+    public boolean endsRequest() {
+        return type == 'Q' || type == 'S' || type == 'F';
+    }
+
+    /** Whether it is CopyData, CopyDone or CopyFail. */
+    public boolean isCopy() {
+        return isCopy(type);
+    }
+
+    static boolean isCopy(char type) {
+        return type == 'd' || type == 'c' || type == 'f';
+    }
+}

@@ -1,0 +1,54 @@
+package io.omnisql.node.session.routing;
+
+import io.omnisql.node.session.sql.Statement;
+import io.vertx.core.buffer.Buffer;
+import org.jspecify.annotations.Nullable;
+
+/** One definition of a prepared statement. Two definitions are equal only if they are the same object. */
+public final class Prepared {
+    private static final int OVERHEAD_BYTES = 512;
+
+    private final Statement statement;
+    private final @Nullable Buffer parse;
+    private final @Nullable String sql;
+
+    private Prepared(Statement statement, @Nullable Buffer parse, @Nullable String sql) {
+        this.statement = statement;
+        this.parse = parse;
+        this.sql = sql;
+    }
+
+    /** Defined by a Parse message; null if the message was too large to keep. */
+    static Prepared byMessage(Statement statement, @Nullable Buffer parse) {
+        return new Prepared(statement, parse, null);
+    }
+
+    /** Defined by this PREPARE statement. */
+    public static Prepared bySql(Statement prepare) {
+        Statement body = prepare.body();
+        return new Prepared(body == null ? Statement.UNKNOWN : body, null, prepare.value());
+    }
+
+    /** What the prepared statement does. */
+    public Statement statement() {
+        return statement;
+    }
+
+    /** The Parse message that defines it, if any. */
+    public @Nullable Buffer parse() {
+        return parse;
+    }
+
+    /** The raw text of the PREPARE statement that defines it, if any. */
+    public @Nullable String sql() {
+        return sql;
+    }
+
+    boolean canBeCopied() {
+        return parse != null || sql != null;
+    }
+
+    int heapBytes() {
+        return OVERHEAD_BYTES + (parse == null ? 0 : parse.length()) + (sql == null ? 0 : sql.length());
+    }
+}

@@ -1,0 +1,92 @@
+package io.omnisql.node.session.routing;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The prepared statements of a session as its client knows them, by raw name. The unnamed statement has the empty name. */
+public final class PreparedStatements {
+    /** One session may use this fraction of the budget. */
+    private static final int SESSION_SHARE = 4;
+
+    private final MemoryBudget budget;
+    private final Map<String, Prepared> byName = new HashMap<>();
+    /** The earlier definitions of the names that have changed since {@link #confirm}. */
+    private final Map<String, @Nullable Prepared> undo = new HashMap<>();
+
+    private long bytes;
+    private int uncopyable;
+
+    /** No statements yet. */
+    public PreparedStatements(MemoryBudget budget) {
+        this.budget = budget;
+    }
+
+    /** A view of all statements. */
+    public Map<String, Prepared> all() {
+        return Collections.unmodifiableMap(byName);
+    }
+
+    @Nullable
+    Prepared get(String name) {
+        return byName.get(name);
+    }
+
+    /** Defines a statement, or removes it if the definition is null. */
+    public void set(String name, @Nullable Prepared definition) {
+        Prepared earlier = replace(name, definition);
+        if ((earlier != null || definition != null) && !undo.containsKey(name)) {
+            undo.put(name, earlier);
+        }
+    }
+
+    /** Removes all statements that have a name. */
+    public void removeNamed() {
+        List.copyOf(byName.keySet()).stream().filter(name -> !name.isEmpty()).forEach(name -> set(name, null));
+    }
+
+    /** Makes the changes final, because the client has got their answers. */
+    public void confirm() {
+        undo.clear();
+    }
+
+    /** Takes back the changes since {@link #confirm}, because the client will not get their answers. */
+    public void rollBack() {
+        undo.forEach(this::replace);
+        undo.clear();
+    }
+
+    /** Whether the node can define all statements in another PostgreSQL session. */
+    public boolean canBeCopied() {
+        return uncopyable == 0;
+    }
+
+    /** Whether the session may define more statements. */
+    public boolean hasRoom() {
+        return bytes < budget.bytesMax() / SESSION_SHARE && !budget.isExhausted();
+    }
+
+    /** Gives the memory back. */
+    public void close() {
+        List.copyOf(byName.keySet()).forEach(name -> replace(name, null));
+        undo.clear();
+    }
+
+    private @Nullable Prepared replace(String name, @Nullable Prepared definition) {
+        Prepared earlier = definition == null ? byName.remove(name) : byName.put(name, definition);
+        count(earlier, -1);
+        count(definition, 1);
+        return earlier;
+    }
+
+    private void count(@Nullable Prepared definition, int sign) {
+        if (definition != null) {
+            long change = (long) sign * definition.heapBytes();
+            bytes += change;
+            budget.add(change);
+            uncopyable += definition.canBeCopied() ? 0 : sign;
+        }
+    }
+}

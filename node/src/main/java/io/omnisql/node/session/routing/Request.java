@@ -1,0 +1,86 @@
+package io.omnisql.node.session.routing;
+
+import io.omnisql.node.session.sql.Statement;
+import io.omnisql.node.session.wire.Messages;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A client's messages up to Sync, Query or FunctionCall. If the client waits for answers earlier, or sends more than the node keeps in
+ * memory, the request comes in several parts, and this is one of them.
+ *
+ * @param messages at least one
+ * @param isComplete whether this part ends the request, and its last message has arrived completely
+ * @param executed the statements that it runs, in order
+ * @param mentioned the same, and those that it only prepares, binds or describes
+ */
+public record Request(List<Message> messages, boolean isComplete, List<Statement> executed, List<Statement> mentioned) {
+
+    /** Collects the statements of the messages. */
+    public static Request of(List<Message> messages, boolean isComplete) {
+        List<Statement> executed = new ArrayList<>(2);
+        List<Statement> mentioned = new ArrayList<>(4);
+        for (Message message : messages) {
+            for (Statement statement : message.statements()) {
+                mentioned.add(statement);
+                if (message.executes()) {
+                    executed.add(statement);
+                }
+            }
+        }
+        return new Request(messages, isComplete, executed, mentioned);
+    }
+
+    /** The last message. */
+    public Message last() {
+        return messages.getLast();
+    }
+
+    /** Whether all messages have one of these types. */
+    public boolean hasOnly(String types) {
+        for (Message message : messages) {
+            if (types.indexOf(message.type()) < 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether it is one Query, or extended-protocol messages and a Sync. Only then can the node add to its transaction. */
+    public boolean isOneTransaction() {
+        return isComplete && (hasOnly("Q") || hasOnly("PBDECHS"));
+    }
+
+    /** Whether it only prepares or describes statements, and the client waits for the answers without a Sync. */
+    public boolean isFlushedPreparation() {
+        return last().type() == 'H' && hasOnly("PDCH");
+    }
+
+    /** Whether it defines a prepared statement with a name. */
+    public boolean definesStatement() {
+        for (Message message : messages) {
+            if (message.type() == 'P' && !"".equals(message.name())) {
+                return true;
+            }
+        }
+        return executed.stream().anyMatch(statement -> statement.kind() == Statement.Kind.PREPARE);
+    }
+
+    /** Whether it runs {@code SHOW omnisql.applied_index}. */
+    public boolean showsAppliedIndex() {
+        return executed.stream().anyMatch(statement -> statement.name().equals(ClientSettings.PREFIX + ClientSettings.APPLIED_INDEX));
+    }
+
+    /** This part with a Sync in place of its last message. */
+    public Request synced() {
+        List<Message> synced = new ArrayList<>(messages);
+        synced.set(synced.size() - 1, Message.plain('S', Messages.SYNC));
+        return of(synced, true);
+    }
+
+    /** Whether its first message drops the unnamed statement. */
+    public boolean replacesUnnamedStatement() {
+        Message first = messages.getFirst();
+        return first.type() == 'Q' || (first.type() == 'P' && "".equals(first.name()));
+    }
+}

@@ -1,0 +1,259 @@
+package io.omnisql.node.session.routing;
+
+import io.omnisql.node.postgres.protocol.ProtocolViolation;
+import io.omnisql.node.session.sql.Classifier;
+import io.omnisql.node.session.sql.Dialect;
+import io.omnisql.node.session.sql.Statement;
+import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.node.session.wire.Frames;
+import io.omnisql.node.session.wire.Messages;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Groups the bytes of a client into requests, and attaches to each message the statements that it refers to. Not thread-safe. */
+public final class RequestReader {
+    /** A larger request is streamed, so it cannot be repeated after a failover. */
+    static final int REQUEST_BYTES_MAX = 20 << 20;
+
+    /** Every session may keep this much. More needs a share of the budget. */
+    static final int FREE_BYTES = 128 << 10;
+
+    private static final int MESSAGE_OVERHEAD_BYTES = 128;
+    private static final int NAMES_MAX = 1_000;
+    private static final int NAME_BYTES_MAX = 63;
+    private static final int BODY = Frames.HEADER_BYTES;
+    private static final String TYPES = "QPBDECHSFXdcf";
+
+    /** Drivers use FunctionCall for large objects. */
+    private static final Statement FUNCTION_CALL = Statement.of(Kind.OTHER, Set.of());
+
+    private final Frames input = new Frames();
+    private final PreparedStatements prepared;
+    private final MemoryBudget budget;
+    private final ClientSettings defaults;
+    /** The statements of Parse messages that PostgreSQL may not have answered yet. */
+    private final Map<String, Statement> parsed = new HashMap<>();
+
+    private final Map<String, Statement> portals = new HashMap<>();
+    private List<Message> messages = new ArrayList<>();
+    private int bytes;
+    private int reserved;
+    private boolean isAnswerDue;
+
+    /**
+     * @param budget for the requests of all sessions
+     * @param defaults what {@code SHOW omnisql.*} shows for settings that the session has not changed
+     */
+    public RequestReader(PreparedStatements prepared, MemoryBudget budget, ClientSettings defaults) {
+        this.defaults = defaults;
+        this.prepared = prepared;
+        this.budget = budget;
+    }
+
+    /** Appends received bytes. */
+    public void add(Buffer received) {
+        input.add(received);
+    }
+
+    /** Whether the client should be paused while the session takes no request. */
+    public boolean isFull() {
+        return input.unread() >= FREE_BYTES;
+    }
+
+    /**
+     * The next request or part of one; null if more bytes must arrive first.
+     *
+     * @throws ProtocolViolation if the bytes are not messages of a client
+     */
+    public @Nullable Request next(Dialect dialect) {
+        if (messages.isEmpty() && input.nextSize() <= FREE_BYTES) {
+            releaseMemory();
+        }
+        while (true) {
+            int size = input.nextSize();
+            if (size > 0 && TYPES.indexOf(input.nextType()) < 0) {
+                throw new ProtocolViolation("invalid frontend message type " + (int) input.nextType());
+            }
+            boolean fits = size == 0 || reserve(input.nextType(), size);
+            if (size > 0 && !messages.isEmpty() && (!fits || startsNewPart(input.nextType()))) {
+                return finish(false);
+            }
+            if (!input.next(fits ? size : 0)) {
+                return isAnswerDue ? finish(false) : null;
+            }
+            Message message = message(dialect);
+            messages.add(message);
+            bytes += message.bytes().length() + MESSAGE_OVERHEAD_BYTES;
+            isAnswerDue |= message.type() == 'H' || message.isCopy();
+            boolean isWhole = input.isFirst() && input.isLast();
+            if (!isWhole || message.endsRequest() || message.type() == 'X') {
+                return finish(isWhole && message.endsRequest());
+            }
+        }
+    }
+
+    /** Whether the last part has ended within a message other than CopyData. */
+    public boolean isWithinMessage() {
+        return !input.isLast() && input.type() != 'd';
+    }
+
+    /** Forgets what only holds until ReadyForQuery, and the portals if the transaction has ended. */
+    public void requestEnded(boolean isIdle) {
+        parsed.clear();
+        if (isIdle) {
+            portals.clear();
+        }
+    }
+
+    /** Gives the memory of the last request back. */
+    public void releaseMemory() {
+        budget.add(-reserved);
+        reserved = 0;
+    }
+
+    /** The data of a COPY and Terminate do not share a part with the messages around them. */
+    private boolean startsNewPart(char type) {
+        return type == 'X' || messages.getLast().isCopy() != Message.isCopy(type) || "cf".indexOf(messages.getLast().type()) >= 0;
+    }
+
+    private boolean reserve(char type, int size) {
+        int needed = bytes + size - FREE_BYTES - reserved;
+        if (needed <= 0) {
+            return true;
+        }
+        if (type == 'd' || bytes + size > REQUEST_BYTES_MAX || !budget.tryReserve(needed)) {
+            return false;
+        }
+        reserved += needed;
+        return true;
+    }
+
+    private Request finish(boolean isComplete) {
+        Request request = Request.of(messages, isComplete);
+        messages = new ArrayList<>();
+        bytes = 0;
+        isAnswerDue = false;
+        return request;
+    }
+
+    private Message message(Dialect dialect) {
+        Buffer frame = input.bytes();
+        char type = input.type();
+        if (type == 'd' && !(input.isFirst() && input.isLast())) {
+            // COPY ignores the boundaries of messages, and may end while a large one is still arriving.
+            return Message.plain(type, Messages.message(type, input.isFirst() ? Messages.body(frame) : frame));
+        }
+        if (!input.isFirst()) {
+            return Message.plain(Message.CONTINUATION, frame);
+        }
+        return switch (type) {
+            case 'Q' -> query(frame, dialect);
+            case 'P' -> parse(frame, dialect);
+            case 'B' -> bind(frame);
+            case 'D' -> new Message(type, frame, null, List.of(described(frame)), null);
+            case 'E' -> execute(frame);
+            case 'C' -> close(frame);
+            case 'F' -> new Message(type, frame, null, List.of(FUNCTION_CALL), null);
+            default -> Message.plain(type, frame);
+        };
+    }
+
+    private Message query(Buffer frame, Dialect dialect) {
+        if (!input.isLast() || frame.length() == BODY) {
+            return new Message('Q', frame, null, List.of(Statement.UNKNOWN), null);
+        }
+        List<Statement> statements = new ArrayList<>(Classifier.classify(frame.getBytes(BODY, frame.length() - 1), dialect));
+        statements.replaceAll(this::resolved);
+        return new Message('Q', isShowAll(statements) ? Messages.query(defaults.showAllQuery()) : frame, null, statements, null);
+    }
+
+    private Message parse(Buffer frame, Dialect dialect) {
+        String name = Messages.text(frame, BODY);
+        Prepared definition = Prepared.byMessage(Statement.UNKNOWN, null);
+        Buffer sent = frame;
+        if (input.isLast()) {
+            byte[] sql = Messages.text(frame, BODY + name.length() + 1).getBytes(StandardCharsets.ISO_8859_1);
+            List<Statement> statements = Classifier.classify(sql, dialect);
+            // PostgreSQL refuses a Parse with several statements.
+            Statement statement = statements.isEmpty() ? Statement.EMPTY : statements.getFirst();
+            sent = isShowAll(statements) ? Messages.parse(name, defaults.showAllQuery(), List.of()) : frame;
+            definition = Prepared.byMessage(statement, Buffer.buffer(sent.getBytes()));
+        }
+        remember(parsed, truncated(name), definition.statement());
+        return new Message('P', sent, truncated(name), List.of(resolved(definition.statement())), definition);
+    }
+
+    private Message bind(Buffer frame) {
+        String portal = Messages.text(frame, BODY);
+        Statement statement = resolved(statement(Messages.text(frame, BODY + portal.length() + 1)));
+        if (statement.has(Trait.SET_CONFIG)) {
+            statement = statement.boundTo(frame.toString(StandardCharsets.ISO_8859_1));
+        }
+        remember(portals, truncated(portal), statement);
+        return new Message('B', frame, null, List.of(statement), null);
+    }
+
+    private Statement described(Buffer frame) {
+        String target = Messages.text(frame, BODY);
+        return target.startsWith("S") ? resolved(statement(target.substring(1))) : portal(Messages.text(frame, BODY + 1));
+    }
+
+    private Message execute(Buffer frame) {
+        String portal = Messages.text(frame, BODY);
+        return new Message('E', frame, portal, List.of(portal(portal)), null);
+    }
+
+    private Message close(Buffer frame) {
+        String name = truncated(Messages.text(frame, BODY + 1));
+        boolean isStatement = Messages.text(frame, BODY).startsWith("S");
+        (isStatement ? parsed : portals).remove(name);
+        return new Message('C', frame, isStatement ? name : null, List.of(), null);
+    }
+
+    private Statement portal(String name) {
+        return portals.getOrDefault(truncated(name), Statement.UNKNOWN);
+    }
+
+    private Statement statement(String name) {
+        Statement recent = parsed.get(truncated(name));
+        if (recent != null) {
+            return recent;
+        }
+        Prepared known = prepared.get(truncated(name));
+        return known == null ? Statement.UNKNOWN : known.statement();
+    }
+
+    /** Replaces an EXECUTE by the statement that it runs. */
+    private Statement resolved(Statement statement) {
+        if (statement.kind() != Kind.EXECUTE) {
+            return statement;
+        }
+        Statement named = statement(statement.name());
+        return named.kind() == Kind.READ || named.kind() == Kind.WRITE ? statement.executing(named) : Statement.UNKNOWN;
+    }
+
+    /** A name that is forgotten counts as an unknown statement, which is slower and safe. */
+    private static void remember(Map<String, Statement> names, String name, Statement statement) {
+        if (names.size() >= NAMES_MAX) {
+            names.keySet().removeIf(known -> !known.isEmpty());
+        }
+        names.put(name, statement);
+    }
+
+    private static boolean isShowAll(List<Statement> statements) {
+        return statements.size() == 1
+                && statements.getFirst().kind() == Kind.SHOW
+                && statements.getFirst().name().equals(ClientSettings.PREFIX + "*");
+    }
+
+    private static String truncated(String name) {
+        return name.length() > NAME_BYTES_MAX ? name.substring(0, NAME_BYTES_MAX) : name;
+    }
+}

@@ -1,0 +1,3 @@
+/** Groups a client's messages into requests and decides where each request runs. */
+@org.jspecify.annotations.NullMarked
+package io.omnisql.node.session.routing;

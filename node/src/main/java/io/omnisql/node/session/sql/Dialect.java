@@ -1,0 +1,34 @@
+package io.omnisql.node.session.sql;
+
+import java.util.Set;
+
+/**
+ * The settings of a session that change how PostgreSQL splits a text into tokens.
+ *
+ * @param hasBackslashEscapes whether {@code standard_conforming_strings} is off
+ * @param encoding the value of {@code client_encoding}, as PostgreSQL reports it
+ */
+public record Dialect(boolean hasBackslashEscapes, String encoding) {
+    public static final Dialect STANDARD = new Dialect(false, "UTF8");
+
+    /** In these encodings the second byte of a character may look like ASCII, for example like a backslash. */
+    private static final Set<String> AMBIGUOUS = Set.of("SJIS", "SHIFT_JIS_2004", "BIG5", "GBK", "UHC", "GB18030", "JOHAB");
+
+    /** The text with all bytes of characters outside ASCII at or above 0x80. Returns the argument if that is so already. */
+    byte[] unambiguous(byte[] text) {
+        if (!AMBIGUOUS.contains(encoding)) {
+            return text;
+        }
+        boolean isShiftJis = encoding.contains("JIS");
+        byte[] masked = text.clone();
+        int at = 0;
+        while (at < masked.length - 1) {
+            int lead = masked[at++] & 0xFF;
+            boolean isKatakana = isShiftJis && lead >= 0xA1 && lead <= 0xDF;
+            if (lead >= 0x80 && !isKatakana) {
+                masked[at++] = (byte) 0x80;
+            }
+        }
+        return masked;
+    }
+}

@@ -1,0 +1,130 @@
+package io.omnisql.node.session.sql;
+
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the node knows about one statement. Texts are raw: each character stands for one byte of the client's encoding.
+ *
+ * @param name the setting of SET and SHOW; the prepared statement of PREPARE, EXECUTE and DEALLOCATE; otherwise empty
+ * @param value the value of SET, null for its default; the whole text of PREPARE
+ * @param body the statement that PREPARE defines
+ * @param hints the values of a leading comment <code>/&#42; omnisql: name=value &#42;/</code>
+ * @param routines the functions and procedures that it calls, apart from common built-in ones
+ * @param customSettings names with a dot that it may set. PostgreSQL has no list of such settings
+ */
+public record Statement(
+        Kind kind,
+        Set<Trait> traits,
+        String name,
+        @Nullable String value,
+        @Nullable Statement body,
+        Map<String, String> hints,
+        Set<String> routines,
+        Set<String> customSettings) {
+
+    /** A statement that the node has not read, so it may do anything. */
+    public static final Statement UNKNOWN =
+            of(Kind.OTHER, EnumSet.of(Trait.UNREAD, Trait.OPAQUE, Trait.SEQUENCE, Trait.SETTINGS, Trait.RESOURCES));
+
+    /** The text of a Parse message without a statement. */
+    public static final Statement EMPTY = of(Kind.SESSION, Set.of());
+
+    /** What a statement does. */
+    public enum Kind {
+        /** A query. Its functions may still write. */
+        READ,
+        /** Changes or locks rows, behaves the same inside and outside a block, and cannot commit. */
+        WRITE,
+        COPY_IN,
+        BEGIN,
+        /** COMMIT, END or PREPARE TRANSACTION. */
+        COMMIT,
+        ROLLBACK,
+        /** Savepoints and the modes of the current transaction. */
+        SUBTRANSACTION,
+        /** SET or RESET. */
+        SET,
+        SHOW,
+        PREPARE,
+        EXECUTE,
+        /** FETCH, MOVE or CLOSE. */
+        CURSOR,
+        /** DEALLOCATE, DISCARD, UNLISTEN, or an empty statement. */
+        SESSION,
+        /** Everything else: it may write, and may commit several times. */
+        OTHER
+    }
+
+    /** A property that is independent of the kind. */
+    public enum Trait {
+        /** It takes or releases advisory locks. A standby would grant them, although they exclude nobody there. */
+        ADVISORY_LOCK,
+        /** It may take a lock that outlasts its transaction. */
+        SESSION_LOCK,
+        /** It names nextval or setval, whose WAL PostgreSQL does not wait for. */
+        SEQUENCE,
+        /** It names synchronous_commit, so the commit of its transaction may not wait. */
+        COMMIT_MODE,
+        /** It calls set_config, so its parameters may be names of settings. */
+        SET_CONFIG,
+        /** It may change a setting {@code omnisql.*} beyond its transaction. */
+        OWN_SETTINGS,
+        /** It may change any setting beyond its transaction. */
+        SETTINGS,
+        /** It may create temporary objects, held cursors, subscriptions or session locks. */
+        RESOURCES,
+        /** It may reset settings. */
+        RESETS,
+        /** It may drop what {@link #RESOURCES} creates. */
+        RELEASES,
+        /** It runs code that has no name. */
+        OPAQUE,
+        /** The node has not read it, so it may even end a block. */
+        UNREAD,
+        READ_ONLY,
+        /** It asks for READ WRITE or SERIALIZABLE, which a standby does not have. */
+        PRIMARY_MODE,
+        /** AND CHAIN. */
+        CHAIN
+    }
+
+    /** A statement without names. */
+    public static Statement of(Kind kind, Set<Trait> traits) {
+        return new Statement(kind, traits, "", null, null, Map.of(), Set.of(), Set.of());
+    }
+
+    /** Whether it has the trait. */
+    public boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    /** This EXECUTE as the statement that it runs. */
+    public Statement executing(Statement prepared) {
+        return new Statement(
+                prepared.kind,
+                union(traits, prepared.traits),
+                "",
+                null,
+                null,
+                hints.isEmpty() ? prepared.hints : hints,
+                union(routines, prepared.routines),
+                union(customSettings, prepared.customSettings));
+    }
+
+    /** This statement with the raw bytes of its parameters, which may name settings and values for set_config. */
+    public Statement boundTo(String parameters) {
+        Set<Trait> more = parameters.contains(Classifier.COMMIT_SETTING) ? Set.of(Trait.COMMIT_MODE) : Set.of();
+        Set<String> names = union(customSettings, Classifier.dottedNames(parameters));
+        return new Statement(kind, union(traits, more), name, value, body, hints, routines, names);
+    }
+
+    private static <T> Set<T> union(Set<T> one, Set<T> other) {
+        Set<T> both = new HashSet<>(one);
+        both.addAll(other);
+        return both;
+    }
+}

@@ -1,3 +1,0 @@
-/** Connections between nodes: frames over TCP, authentication, reconnection, back-pressure, calls and their answers. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.transport;

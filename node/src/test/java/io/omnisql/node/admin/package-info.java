@@ -1,3 +1,0 @@
-/** Tests of the admin API over HTTP. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.admin;

@@ -1,0 +1,305 @@
+package io.omnisql.node.api.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.omnisql.node.api.http.StartingNodeProfile;
+import io.omnisql.node.cluster.membership.Change;
+import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.node.cluster.membership.Member;
+import io.omnisql.node.cluster.membership.MembershipAdmin;
+import io.omnisql.node.cluster.membership.MembershipView;
+import io.omnisql.node.cluster.membership.Reply;
+import io.omnisql.node.cluster.membership.RoleRequest;
+import io.omnisql.node.cluster.membership.SchemaRequest;
+import io.quarkus.test.common.http.TestHTTPResource;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** HTTP, JSON, token and errors of the admin API. The requests are only recorded. */
+@QuarkusTest
+@TestProfile(StartingNodeProfile.class)
+class AdminApiTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String ROOT = "/admin/v1/";
+    private static final UUID UID = new UUID(1, 2);
+    private static final ClusterMembership CONFIGURATION =
+            new ClusterMembership(3, 5, List.of(new Member(4, new UUID(3, 4), "a.example:7000", 0)), 1, 1);
+
+    @TestHTTPResource(value = "/", management = true)
+    @SuppressWarnings("NullAway.Init") // Quarkus sets it.
+    URI admin;
+
+    @Inject
+    @SuppressWarnings("NullAway.Init") // Quarkus sets it.
+    AdminApiContext api;
+
+    @TempDir
+    Path folder;
+
+    private final RecordedRequests requests = new RecordedRequests();
+    private String[] generated = {};
+
+    private HttpResponse<String> post(String path, String body, String... headers)
+            throws IOException, InterruptedException {
+        return send(
+                HttpRequest.newBuilder(admin.resolve(ROOT + path)).POST(HttpRequest.BodyPublishers.ofString(body)),
+                headers);
+    }
+
+    private HttpResponse<String> get(String path, String... headers) throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder(admin.resolve(ROOT + path)), headers);
+    }
+
+    private HttpResponse<String> send(HttpRequest.Builder request, String... own)
+            throws IOException, InterruptedException {
+        String[] headers = own.length == 0 ? generated : own;
+        try (var client = HttpClient.newHttpClient()) {
+            HttpRequest sent = headers.length == 0
+                    ? request.build()
+                    : request.headers(headers).build();
+            return client.send(sent, HttpResponse.BodyHandlers.ofString());
+        }
+    }
+
+    /** Opens the API with a generated token, which requests without explicit headers use. */
+    private void open() throws IOException {
+        api.open(requests, Optional.empty(), folder);
+        generated = Files.readString(folder.resolve("admin-header")).strip().split(": ", 2);
+    }
+
+    @Test
+    void returnsTheMembershipOfTheNode() throws IOException, InterruptedException {
+        open();
+
+        JsonNode view = JSON.readTree(get("membership").body());
+
+        assertThat(view).isEqualTo(JSON.readTree("""
+                {"clusterUid":null,"memberId":null,"incarnation":"00000000-0000-0003-0000-000000000004","state":"Joining",
+                 "address":"a.example:7000","configuration":null,"leader":null,"acceptedIndex":1,"decidedIndex":2,
+                 "appliedIndex":3,"trimmedIndex":4,"caughtUp":false,"lagEntries":5,"draining":false,"bootstrapped":false,
+                 "configurationConfirmed":false,
+                 "version":"0"}"""));
+    }
+
+    @Test
+    void requestsArriveUnchanged() throws IOException, InterruptedException {
+        open();
+
+        post("join", "{\"clusterUid\":\"" + UID + "\",\"memberId\":4,\"members\":[\"a.example:7000\"]}");
+        assertThat(requests.last).isEqualTo(new MembershipAdmin.Join(UID, 4, List.of("a.example:7000")));
+        post(
+                "reconfigure",
+                "{\"expectedConfigurationId\":2,\"members\":[{\"memberId\":4,\"incarnation\":\"" + new UUID(3, 4)
+                        + "\",\"address\":\"a.example:7000\"}],\"prepareQuorum\":1}");
+        assertThat(requests.last).isEqualTo(new Change.Request(2, CONFIGURATION.members(), 1, null));
+        post("leadership", "{\"memberId\":2}");
+        assertThat(requests.last).isEqualTo("transfer 2");
+        post("leadership", "");
+        assertThat(requests.last).isEqualTo("transfer null");
+        post("priorities", "{\"memberId\":2,\"priority\":-5}");
+        assertThat(requests.last).isEqualTo("priority 2 -5");
+        post("recover-from-quorum-loss", "{\"clusterUid\":\"" + UID + "\"}");
+        assertThat(requests.last).isEqualTo("recover " + UID);
+        post("cancel-write", "{\"slot\":17}");
+        assertThat(requests.last).isEqualTo("cancel write 17 false");
+        post("cancel-write", "{\"slot\":17,\"anyway\":true}");
+        assertThat(requests.last).isEqualTo("cancel write 17 true");
+        post("roles", "{\"name\":\"shop\",\"login\":true,\"connectionLimit\":5,\"memberOf\":[\"readers\"]}");
+        assertThat(requests.last).isEqualTo(new RoleRequest("shop", null, null, true, 5, List.of("readers")));
+        post("drain", "{\"drain\":true}");
+        assertThat(requests.last).isEqualTo("drain true");
+        for (String order : List.of("snapshot", "trim", "retire")) {
+            assertThat(post(order, "").statusCode()).isEqualTo(200);
+            assertThat(requests.last).isEqualTo(order);
+        }
+    }
+
+    @Test
+    void missingFieldsAreNamedInTheError() throws IOException, InterruptedException {
+        open();
+
+        for (String order :
+                List.of("reconfigure members", "join clusterUid", "drain drain", "cancel-write slot", "roles name")) {
+            String[] parts = order.split(" ", 2);
+            HttpResponse<String> refused = post(parts[0], "{}");
+            assertThat(refused.statusCode()).as(order).isEqualTo(400);
+            assertThat(JSON.readTree(refused.body()).at("/error/message").asText())
+                    .isEqualTo("missing or wrong: " + parts[1]);
+        }
+    }
+
+    @Test
+    void repliesAndErrorsHaveTheDocumentedFormat() throws IOException, InterruptedException {
+        open();
+
+        requests.reply = Reply.conflict("other_configuration", "configuration 3 is in force", CONFIGURATION);
+        HttpResponse<String> conflict = post("trim", "");
+        assertThat(conflict.statusCode()).isEqualTo(409);
+        assertThat(JSON.readTree(conflict.body())).isEqualTo(JSON.readTree("""
+                {"error":{"code":"other_configuration","message":"configuration 3 is in force"},
+                 "configuration":{"id":3,"nextMemberId":5,"prepareQuorum":1,"acceptQuorum":1,"members":[
+                  {"memberId":4,"incarnation":"00000000-0000-0003-0000-000000000004","address":"a.example:7000","priority":0}]}}"""));
+        requests.reply = Reply.unavailable("no_leader", "none");
+        assertThat(post("leadership", "{}").statusCode()).isEqualTo(503);
+        requests.reply = Reply.badRequest("never");
+        assertThat(post("leadership", "{}").statusCode()).isEqualTo(400);
+        for (String malformed : List.of(
+                "{", "[]", "{\"memberId\":\"x\"}", "{\"unknown\":1}", "{\"clusterUid\":\"x\",\"memberId\":1}", "{}")) {
+            assertThat(post("join", malformed).statusCode()).as(malformed).isEqualTo(400);
+        }
+        assertThat(post("priorities", "{\"memberId\":2}").statusCode()).isEqualTo(400);
+        assertThat(post("recover-from-quorum-loss", "{}").statusCode()).isEqualTo(400);
+        assertThat(post("cancel-write", "{}").statusCode()).isEqualTo(400);
+        assertThat(post("cancel-write", "{\"slott\":1}").body()).contains("\"message\":\"unknown: slott\"");
+        assertThat(get("nothing").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void requiresTheCurrentToken() throws IOException, InterruptedException {
+        Path token = folder.resolve("token");
+        Files.writeString(token, "first\n");
+        api.open(requests, Optional.of(token), folder);
+
+        assertThat(get("membership").statusCode()).isEqualTo(401);
+        assertThat(get("membership", "Authorization", "Bearer firs").statusCode())
+                .isEqualTo(401);
+        assertThat(get("membership", "Authorization", "Bearer first").statusCode())
+                .isEqualTo(200);
+        Files.writeString(token, "second");
+        assertThat(get("membership", "Authorization", "Bearer first").statusCode())
+                .isEqualTo(401);
+        assertThat(get("membership", "Authorization", "Bearer second").statusCode())
+                .isEqualTo(200);
+        Files.delete(token);
+        assertThat(get("membership", "Authorization", "Bearer second").statusCode())
+                .isEqualTo(401);
+    }
+
+    @Test
+    void requiresAGeneratedTokenByDefault() throws IOException, InterruptedException {
+        open();
+        Path file = folder.resolve("admin-header");
+
+        assertThat(Files.getPosixFilePermissions(file))
+                .containsExactlyInAnyOrder(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
+        assertThat(get("membership", "Accept", "*/*").statusCode()).isEqualTo(401);
+        assertThat(post("retire", "", "Origin", "http://evil.example").statusCode())
+                .isEqualTo(401);
+        assertThat(get("membership").statusCode()).isEqualTo(200);
+
+        String before = Files.readString(file);
+        open();
+        assertThat(file).as("after a restart").hasContent(before);
+    }
+
+    /** Records the requests. */
+    private static final class RecordedRequests implements MembershipAdmin {
+        private volatile Object last = "none";
+        private volatile Reply reply = new Reply.Done(Map.of());
+
+        private Reply record(Object order) {
+            last = order;
+            return reply;
+        }
+
+        @Override
+        public MembershipView view() {
+            return new MembershipView(
+                    null,
+                    null,
+                    new UUID(3, 4),
+                    MembershipView.State.Joining,
+                    "a.example:7000",
+                    null,
+                    null,
+                    1,
+                    2,
+                    3,
+                    4,
+                    false,
+                    5,
+                    false,
+                    false,
+                    false,
+                    "0");
+        }
+
+        @Override
+        public Reply join(Join order) {
+            return record(order);
+        }
+
+        @Override
+        public Reply reconfigure(Change.Request order) {
+            return record(order);
+        }
+
+        @Override
+        public Reply handOver(@Nullable Long memberId) {
+            return record("transfer " + memberId);
+        }
+
+        @Override
+        public Reply prioritise(long memberId, int priority) {
+            return record("priority " + memberId + " " + priority);
+        }
+
+        @Override
+        public Reply takeSnapshot() {
+            return record("snapshot");
+        }
+
+        @Override
+        public Reply trim() {
+            return record("trim");
+        }
+
+        @Override
+        public Reply drain(boolean drain) {
+            return record("drain " + drain);
+        }
+
+        @Override
+        public Reply retire() {
+            return record("retire");
+        }
+
+        @Override
+        public Reply cancelWrite(long slot, boolean anyway) {
+            return record("cancel write " + slot + " " + anyway);
+        }
+
+        @Override
+        public Reply changeRole(RoleRequest wanted) {
+            return record(wanted);
+        }
+
+        @Override
+        public Reply changeSchema(SchemaRequest wanted) {
+            return record(wanted);
+        }
+
+        @Override
+        public Reply recoverFromQuorumLoss(UUID typedUid) {
+            return record("recover " + typedUid);
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package io.omnisql.node.cluster;
+
+import static io.omnisql.node.cluster.PendingStatement.undecidedCommit;
+import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node whose PostgreSQL has crashed, hangs, is lost or has undecided WAL gets back a correct copy. */
+@Tag("long")
+class RejoinIT {
+    @TempDir
+    static Path folder;
+
+    @AutoClose
+    static TestCluster cluster;
+
+    @BeforeAll
+    static void startThreeNodes() throws IOException {
+        cluster = TestCluster.start(folder, 3, Rewind.settings());
+    }
+
+    @BeforeEach
+    void createTable() throws SQLException {
+        cluster.recover();
+        cluster.execute("DROP TABLE IF EXISTS item", "CREATE TABLE item (id int)");
+    }
+
+    @AfterEach
+    void nodesAreEqual() {
+        cluster.recover();
+        cluster.assertEqualDumps();
+    }
+
+    /** Crash recovery makes the undecided commit visible in PostgreSQL. */
+    @Test
+    void formerPrimaryHidesItsUndecidedCommitAndIsRewound() throws SQLException {
+        Rewind.assumeAvailable();
+        TestNode leader = cluster.leader();
+        try (Connection writer = leader.connect("leader")) {
+            undecidedCommit(cluster, leader, writer, "INSERT INTO item VALUES (1)");
+            leader.kill();
+        }
+        var steps = new ReplicationSteps(leader);
+
+        leader.start();
+        Awaitility.await("the node runs").atMost(TIMEOUT).until(() -> leader.status("role") != null);
+        Awaitility.await("the isolated node is not ready and hides the row")
+                .during(Duration.ofSeconds(2))
+                .atMost(TIMEOUT)
+                .failFast(() -> showsARow(leader))
+                .until(() -> !leader.isReady());
+        cluster.awaitLeaderOtherThan(leader.id());
+        cluster.execute("INSERT INTO item VALUES (2)");
+        cluster.recover();
+
+        assertThat(leader.queryPostgres("TABLE item")).containsExactly("2");
+        assertThat(steps.names())
+                .containsSubsequence("rewind-recorded", "rewound", "standby-started")
+                .doesNotContain("snapshot-fetched");
+    }
+
+    private static boolean showsARow(TestNode node) {
+        var properties = Map.of("options", "-c omnisql.read_level=local -c omnisql.timeout=200ms");
+        try (Connection connection = node.connect(TestCluster.ROLE, TestCluster.DATABASE, properties)) {
+            return !TestCluster.query(connection, "TABLE item").isEmpty();
+        } catch (SQLException refused) {
+            return false;
+        }
+    }
+
+    /** Crash recovery cancels the incomplete record, which the other nodes' logs already hold in part. */
+    @Test
+    void clusterRestartsAfterAnIncompleteRecord() throws SQLException {
+        cluster.execute("INSERT INTO item VALUES (1)");
+        cluster.leader().sendIncompleteRecord();
+        cluster.running().forEach(TestNode::pause);
+        cluster.running().forEach(TestNode::kill);
+
+        cluster.recover();
+        cluster.execute("INSERT INTO item VALUES (2)");
+
+        assertThat(cluster.query("SELECT id FROM item ORDER BY id")).containsExactly("1", "2");
+    }
+
+    @Test
+    void standbyContinuesAfterCrashesWithoutANewCopy() throws SQLException {
+        TestNode follower = cluster.followers().getFirst();
+        var steps = new ReplicationSteps(follower);
+        try (var load = new CheckedLoad(cluster)) {
+            for (Runnable crash : List.<Runnable>of(follower::killPostgres, follower::kill)) {
+                crash.run();
+                load.awaitProgress("without the standby");
+                cluster.recover();
+            }
+            load.stopAndCheck();
+        }
+        assertThat(steps.names()).contains("standby-started").doesNotContain("snapshot-fetched", "rewind-recorded");
+    }
+
+    /** The node still answers heartbeats, so no election starts by itself. */
+    @Test
+    void leaderWithAHungPostgresResigns() throws SQLException {
+        TestNode leader = cluster.leader();
+        try (Connection client = cluster.followers().getFirst().connect("leader")) {
+            TestCluster.execute(client, "INSERT INTO item VALUES (1)");
+            leader.pausePostgres();
+
+            TestCluster.execute(client, "INSERT INTO item VALUES (2)");
+
+            assertThat(TestCluster.query(client, "SELECT id FROM item ORDER BY id"))
+                    .containsExactly("1", "2");
+        } finally {
+            leader.resumePostgres();
+        }
+    }
+
+    @Test
+    void standbysThatStopReplayingAreNotReadyAndDelayCommits() throws Exception {
+        List<TestNode> followers = cluster.followers();
+        try (var load = new CheckedLoad(cluster)) {
+            load.awaitProgress("at first");
+            try (var _ = followers.getFirst().pauseReplay();
+                    var _ = followers.getLast().pauseReplay()) {
+                Awaitility.await("commits wait").atMost(TIMEOUT).until(() -> !progressesWithinASecond(load));
+                Awaitility.await("not ready").atMost(TIMEOUT).until(() -> !followers.getFirst().isReady());
+            }
+            load.awaitProgress("after replay has continued");
+            load.stopAndCheck();
+        }
+    }
+
+    private static boolean progressesWithinASecond(CheckedLoad load) {
+        int before = load.acknowledged();
+        return Awaitility.await().pollDelay(Duration.ofSeconds(1)).until(load::acknowledged, _ -> true) > before;
+    }
+
+    /** The only node with all entries has lost its PostgreSQL, so the other one must fetch them and lead. */
+    @Test
+    void nodeWithoutACopyVotesButDoesNotLead() throws IOException, SQLException {
+        TestNode leader = cluster.leader();
+        TestNode behind = cluster.followers().getFirst();
+        TestNode emptied = cluster.followers().getLast();
+        behind.kill();
+        cluster.execute("INSERT INTO item VALUES (1)");
+        leader.kill();
+        emptied.kill();
+        Folders.delete(emptied.folder().resolve("postgresql"));
+        var steps = new ReplicationSteps(emptied);
+
+        behind.start();
+        emptied.start();
+        cluster.awaitReady();
+
+        assertThat(emptied.queryPostgres("TABLE item")).containsExactly("1");
+        assertThat(steps.names()).contains("snapshot-installed");
+    }
+
+    @Test
+    void standbyThatWasPromotedByHandIsReplaced() throws SQLException {
+        TestNode follower = cluster.followers().getFirst();
+        var steps = new ReplicationSteps(follower);
+
+        follower.queryPostgres("SELECT pg_promote(false)");
+        Awaitility.await("a new copy").atMost(TIMEOUT).until(() -> {
+            cluster.execute("INSERT INTO item VALUES (1)");
+            return steps.names().contains("snapshot-installed");
+        });
+        cluster.awaitReady();
+
+        assertThat(follower.queryPostgres("SELECT pg_is_in_recovery()")).containsExactly("t");
+    }
+}

@@ -1,0 +1,3 @@
+/** Tests of the membership rules, without a network. */
+@org.jspecify.annotations.NullMarked
+package io.omnisql.node.cluster.membership;

@@ -1,3 +1,0 @@
-/** Tests of the membership rules, without a network. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.membership;

@@ -1,0 +1,65 @@
+package io.omnisql.node.replication.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.node.replication.engine.StandbyReports.Report;
+import io.omnisql.omnipaxos.NodeId;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StandbyReportsTest {
+    private static final NodeId A = new NodeId(2);
+    private static final NodeId B = new NodeId(3);
+    private static final NodeId READER = new NodeId(1L << 32);
+    private static final List<NodeId> MEMBERS = List.of(A, B);
+
+    private final StandbyReports reports = new StandbyReports();
+
+    private static long second(long number) {
+        return Duration.ofSeconds(number).toNanos();
+    }
+
+    @Test
+    void successorIsTheMostAdvancedHealthyMemberThatHasReportedLately() {
+        reports.received(A, Report.decode(new Report(true, true, 100, 0).encode()), 0);
+        reports.received(B, new Report(true, false, 200, 0), 0);
+        reports.received(READER, new Report(true, true, 300, 0), 0);
+
+        assertThat(reports.mostAdvanced(MEMBERS, 1, 0)).contains(A);
+        assertThat(reports.lastResort(MEMBERS, 0)).contains(B);
+        assertThat(reports.mostAdvanced(MEMBERS, 1, second(2))).isEmpty();
+    }
+
+    @Test
+    void lagIsTheAgeOfTheOldestWalThatTheBestStandbyLacks() {
+        for (int time = 0; time < 5; time++) {
+            reports.received(A, new Report(true, true, 100, 0), second(time));
+            reports.received(B, new Report(true, true, 200, 0), second(time));
+            assertThat(reports.lag(MEMBERS, 100L * (time + 1), second(time)))
+                    .isEqualTo(Duration.ofSeconds(Math.max(0, time - 2)));
+        }
+    }
+
+    @Test
+    void commitsDoNotWaitForStandbysThatDoNotWork() {
+        assertThat(reports.lag(MEMBERS, 500, 0)).isZero();
+        reports.received(A, new Report(true, false, 100, 0), second(5));
+        reports.received(B, new Report(false, true, 0, 0), second(5));
+
+        assertThat(reports.lag(MEMBERS, 500, second(5))).isZero();
+    }
+
+    @Test
+    void queryOnAStandbyHoldsBackVacuumForALimitedTime() {
+        reports.received(READER, new Report(true, true, 1, 700), 0);
+        reports.received(A, new Report(true, true, 1, 900), 0);
+        reports.received(B, new Report(true, true, 1, 0), 0);
+        assertThat(reports.xmin(0)).isEqualTo(700);
+
+        reports.received(READER, new Report(true, true, 1, 700), second(4_000));
+        reports.received(A, new Report(true, true, 1, 950), second(4_000));
+        assertThat(reports.xmin(second(4_000))).isEqualTo(950);
+        assertThat(reports.xmin(second(4_060))).isZero();
+    }
+}

@@ -1,0 +1,258 @@
+package io.omnisql.node.replication.primary;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.TestPostgres;
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.decided.LogEntry;
+import io.omnisql.node.replication.decided.LogEntryCodec;
+import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.node.replication.decided.Timeline;
+import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.omnipaxos.Entry;
+import io.omnisql.omnipaxos.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A real primary, and a log whose decisions the test controls. */
+class RunningPrimaryTest {
+    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final NodeId SELF = new NodeId(1);
+    private static final long EPOCH = 7;
+
+    private final List<Entry> undecided = new ArrayList<>();
+    private final ExecutorService clients = Executors.newCachedThreadPool();
+    private boolean hasMajority = true;
+    private TestPostgres postgres;
+    private PostgresSession observer;
+    private RunningPrimary running;
+    private Primary primary;
+    private WalProgress progress;
+
+    @BeforeEach
+    void startPrimary() throws Exception {
+        postgres = TestPostgres.start();
+        observer = postgres.session();
+        observer.execute("CREATE TABLE t (n int)");
+        running = new RunningPrimary(postgres.server());
+        progress = new WalProgress(LogPoint.ORIGIN, new WalProgress.Events() {
+            @Override
+            public void committed(int transaction, long index) {
+                running.committed(transaction);
+            }
+        });
+        long start = postgres.server().files().control().checkpoint();
+        append(new LogEntry.Epoch(EPOCH, SELF));
+        append(new LogEntry.NewTimeline(EPOCH, new Timeline(1, start, UUID.randomUUID(), 1)));
+        running.stream(EPOCH, start, this::append);
+        running.barrier().get(SOON.toSeconds(), TimeUnit.SECONDS);
+        primary = running.admit(new Term(SELF, 1));
+        await().atMost(SOON).until(() -> {
+            running.standbys(Duration.ZERO, 0);
+            return observer.single(
+                            "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync' AND state = 'streaming'")
+                    .equals("1");
+        });
+    }
+
+    @AfterEach
+    void stopPrimary() throws IOException {
+        running.close();
+        postgres.close();
+        observer.close();
+        clients.shutdownNow();
+    }
+
+    private synchronized void append(LogEntry entry) {
+        undecided.add(LogEntryCodec.encode(entry));
+        setMajority(hasMajority);
+    }
+
+    private synchronized void setMajority(boolean exists) {
+        hasMajority = exists;
+        if (hasMajority) {
+            progress.add(progress.decided().index(), undecided);
+            undecided.clear();
+            running.decided(progress.decided());
+        }
+    }
+
+    /** Starts a statement of a client, and returns when its commit waits for the node. */
+    private CompletableFuture<Void> waitingCommit(String sql) {
+        var done = new CompletableFuture<Void>();
+        clients.execute(() -> {
+            try (var client =
+                    PostgresSession.open(primary.socketAddress(), Names.SUPERUSER, "postgres", Map.of(), SOON)) {
+                client.execute(sql);
+                done.complete(null);
+            } catch (IOException e) {
+                done.completeExceptionally(e);
+            }
+        });
+        await().atMost(SOON).until(() -> waiting().equals("1"));
+        return done;
+    }
+
+    private String waiting() throws IOException {
+        return observer.single("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+    }
+
+    private String rows() throws IOException {
+        return observer.single("SELECT count(*) FROM t");
+    }
+
+    /** Returns when the primary has processed all earlier acknowledgements: it handles the reports in their order. */
+    private void awaitReportsProcessed(Duration lag) throws IOException {
+        String xmin = observer.single("SELECT pg_snapshot_xmin(pg_current_snapshot())");
+        running.standbys(lag, Long.parseLong(xmin));
+        await().atMost(SOON)
+                .until(() -> observer.single("SELECT coalesce(xmin::text, '') FROM pg_replication_slots")
+                        .equals(xmin));
+    }
+
+    @Test
+    void commitWaitsInvisibleUntilItsWalIsDecided() throws Exception {
+        setMajority(false);
+        CompletableFuture<Void> commit = waitingCommit("INSERT INTO t VALUES (1)");
+        awaitReportsProcessed(Duration.ZERO);
+        assertThat(waiting()).isEqualTo("1");
+        assertThat(rows()).isEqualTo("0");
+
+        setMajority(true);
+
+        assertThat(commit).succeedsWithin(SOON);
+        assertThat(rows()).isEqualTo("1");
+    }
+
+    @Test
+    void endOfAnotherLeadersEpochAcknowledgesNothing() throws Exception {
+        setMajority(false);
+        CompletableFuture<Void> commit = waitingCommit("INSERT INTO t VALUES (1)");
+        long far = progress.decided().point().end() + Lsn.SEGMENT_BYTES;
+
+        running.decided(new WalProgress.Stage(1_000, new LogPoint(1_000, EPOCH + 1, null, List.of(), far, 0), far));
+
+        awaitReportsProcessed(Duration.ZERO);
+        assertThat(waiting()).isEqualTo("1");
+        assertThat(commit).isNotDone();
+    }
+
+    @Test
+    void cancelledCommitHoldsAllAnswersUntilABarrier() throws Exception {
+        setMajority(false);
+        CompletableFuture<Void> commit = waitingCommit("SET client_min_messages = error; INSERT INTO t VALUES (1)");
+        assertThat(primary.mayAnswer()).isTrue();
+
+        observer.execute("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
+        assertThat(commit).succeedsWithin(SOON);
+
+        assertThat(rows()).as("visible, although it is not decided").isEqualTo("1");
+        assertThat(primary.mayAnswer()).isFalse();
+        CompletableFuture<Void> barrier = primary.barrier().toCompletableFuture();
+        awaitReportsProcessed(Duration.ZERO);
+        assertThat(barrier).isNotDone();
+        setMajority(true);
+        assertThat(barrier).succeedsWithin(SOON);
+        assertThat(primary.mayAnswer()).isTrue();
+    }
+
+    @Test
+    void errorOfAClientHoldsNoAnswer() {
+        setMajority(false);
+
+        assertThatThrownBy(() -> observer.execute("SELECT 1/0")).isInstanceOf(PostgresError.class);
+
+        assertThat(primary.mayAnswer()).isTrue();
+    }
+
+    @Test
+    void laggingStandbysDelayCommitsAndCopy() throws Exception {
+        Duration lag = Duration.ofSeconds(5);
+        running.standbys(lag, 0);
+        CompletableFuture<Void> commit = waitingCommit("INSERT INTO t VALUES (1)");
+        running.barrier().get(SOON.toSeconds(), TimeUnit.SECONDS);
+        CompletableFuture<Void> capacity = primary.awaitCapacity().toCompletableFuture();
+        awaitReportsProcessed(lag);
+        assertThat(waiting()).isEqualTo("1");
+        assertThat(capacity).isNotDone();
+
+        running.standbys(Duration.ZERO, 0);
+
+        assertThat(commit).succeedsWithin(SOON);
+        assertThat(capacity).succeedsWithin(SOON);
+    }
+
+    @Test
+    void decidedCommitCountsAsVisibleOnlyWhenItsSessionHasEndedIt() throws Exception {
+        Duration lag = Duration.ofSeconds(5);
+        running.standbys(lag, 0);
+        var _ = waitingCommit("INSERT INTO t VALUES (1)");
+        running.barrier().get(SOON.toSeconds(), TimeUnit.SECONDS);
+
+        CompletableFuture<Void> visible = running.awaitVisible().toCompletableFuture();
+        awaitReportsProcessed(lag);
+        assertThat(visible).isNotDone();
+
+        running.standbys(Duration.ZERO, 0);
+        assertThat(visible).succeedsWithin(SOON);
+        assertThat(rows()).isEqualTo("1");
+    }
+
+    @Test
+    void undecidedWalInMemoryIsBounded() throws Exception {
+        setMajority(false);
+
+        observer.execute("SELECT pg_logical_emit_message(false, 'test', repeat('x', 20000000), true)");
+
+        await().atMost(SOON).until(() -> undecidedBytes() > 4 << 20);
+        assertThat(primary.awaitCapacity().toCompletableFuture()).isNotDone();
+        awaitReportsProcessed(Duration.ZERO);
+        assertThat(undecidedBytes()).isLessThan(5 << 20);
+        setMajority(true);
+        assertThat(running.barrier()).as("a record larger than the bound").succeedsWithin(SOON);
+    }
+
+    private synchronized int undecidedBytes() {
+        return undecided.stream().mapToInt(Entry::sizeBytes).sum();
+    }
+
+    @Test
+    void endOfTheTermFailsAllWaits() {
+        setMajority(false);
+        CompletableFuture<Void> barrier = primary.barrier().toCompletableFuture();
+
+        running.endTerm();
+
+        assertThat(barrier).failsWithin(SOON).withThrowableThat().isInstanceOf(ExecutionException.class);
+        assertThat(primary.barrier().toCompletableFuture()).isCompletedExceptionally();
+        assertThat(primary.mayAnswer()).isFalse();
+    }
+
+    @Test
+    void transactionIdsAreComparedAcrossTheirWraparound() {
+        Predicate<Integer> hasEnded = CommitVisibility.hasEnded("4294967290:4294967301:4294967290,4294967299");
+
+        assertThat(Stream.of(-7, -6, -1, 3, 4, 5).filter(hasEnded)).containsExactly(-7, -1, 4);
+    }
+}

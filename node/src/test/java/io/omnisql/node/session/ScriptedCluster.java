@@ -1,0 +1,259 @@
+package io.omnisql.node.session;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+
+import io.omnisql.node.cluster.PlainPostgres;
+import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.Standby;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.node.replication.reads.ReadGrant;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.testing.FreePorts;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetSocket;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The front ends of a leader (node 1) and a follower (node 2) on one real PostgreSQL. The test plays the part of the replication, so it
+ * can hold the cluster in states that real nodes pass through too quickly.
+ */
+final class ScriptedCluster implements AutoCloseable {
+    static final int CLIENTS_MAX = 12;
+
+    /** What the leader answers to {@link Primary#mayAnswer}. */
+    volatile boolean mayAnswer = true;
+
+    volatile CompletableFuture<Void> barrier = completedFuture(null);
+    volatile CompletableFuture<Void> capacity = completedFuture(null);
+    /** The grant for linearizable reads at the leader. */
+    volatile CompletableFuture<ReadGrant> confirmation = completedFuture(new ReadGrant.Local(1));
+
+    /** The outcome of all watched writes. */
+    volatile CompletableFuture<WatchedWrite.Outcome> outcome = completedFuture(new WatchedWrite.Outcome.RolledBack());
+
+    private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
+    private final NetClient peers = vertx.createNetClient();
+    private final UnixDomainSocketAddress socket;
+    private final List<Node> nodes;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicInteger terms = new AtomicInteger();
+    private volatile @Nullable Primary primary;
+    private volatile @Nullable Term known;
+
+    ScriptedCluster(PlainPostgres postgres, @Nullable Encryption encryption) throws SQLException {
+        try (Connection superuser = postgres.connectAsSuperuser("postgres")) {
+            String folder = TestCluster.query(superuser, "SHOW unix_socket_directories").getFirst();
+            socket = UnixDomainSocketAddress.of(folder + "/.s.PGSQL." + postgres.port());
+        }
+        nodes = List.of(new Node(1, encryption), new Node(2, encryption));
+        beginTerm();
+    }
+
+    /** A PostgreSQL that has the node's own role. */
+    static PlainPostgres startPostgres() throws IOException, SQLException {
+        var postgres = new PlainPostgres();
+        try (Connection superuser = postgres.connectAsSuperuser("postgres")) {
+            TestCluster.execute(superuser, "CREATE ROLE " + Names.SUPERUSER + " SUPERUSER LOGIN");
+        }
+        return postgres;
+    }
+
+    int port(int node) {
+        return nodes.get(node - 1).port;
+    }
+
+    PgServer server(int node) {
+        return nodes.get(node - 1).server;
+    }
+
+    Primary primary() {
+        return Objects.requireNonNull(primary);
+    }
+
+    WireClient open(int node, String... settings) throws IOException {
+        return WireClient.open(port(node), TestCluster.ROLE, TestCluster.DATABASE, settings);
+    }
+
+    /** A JDBC connection to the leader. Parameters have the form {@code name=value}. */
+    Connection jdbc(String... parameters) throws SQLException {
+        String url = "jdbc:postgresql://127.0.0.1:" + port(1) + "/" + TestCluster.DATABASE + "?" + String.join("&", parameters);
+        return DriverManager.getConnection(url, TestCluster.ROLE, TestCluster.PASSWORD);
+    }
+
+    /** Ends the term. Both nodes know that there is no leader. */
+    void endTerm() {
+        primary = null;
+        known = null;
+        listeners.forEach(Runnable::run);
+    }
+
+    /** Ends the term, and begins another one that both nodes know. */
+    void beginTerm() {
+        beginTermUnnoticed();
+        announceTerm();
+    }
+
+    /** Ends the term, and begins another one. The follower still names the earlier term. */
+    void beginTermUnnoticed() {
+        primary = new ScriptedPrimary(new Term(new NodeId(1), terms.incrementAndGet()));
+        listeners.forEach(Runnable::run);
+    }
+
+    void announceTerm() {
+        known = primary().term();
+        listeners.forEach(Runnable::run);
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(node -> node.server.stop(Duration.ZERO));
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+
+    private final class ScriptedPrimary implements Primary {
+        private final Term term;
+
+        ScriptedPrimary(Term term) {
+            this.term = term;
+        }
+
+        @Override
+        public Term term() {
+            return term;
+        }
+
+        @Override
+        public UnixDomainSocketAddress socketAddress() {
+            return socket;
+        }
+
+        @Override
+        public boolean mayAnswer() {
+            return mayAnswer && equals(primary);
+        }
+
+        @Override
+        public CompletionStage<Void> barrier() {
+            return equals(primary) ? barrier : CompletableFuture.failedFuture(new IOException("The term has ended"));
+        }
+
+        @Override
+        public CompletionStage<Void> awaitCapacity() {
+            return capacity;
+        }
+    }
+
+    private final class Node implements Replication {
+        private final int id;
+        private final int port = FreePorts.next();
+        private final int peerPort;
+        private final PgServer server;
+        private final Standby standby = () -> socket;
+
+        Node(int id, @Nullable Encryption encryption) {
+            this.id = id;
+            var settings = new PgServer.Settings("127.0.0.1", port, ReadLevel.LEADER, Duration.ofSeconds(20), CLIENTS_MAX, 4);
+            server = new PgServer(vertx, settings, encryption, this);
+            server.start(List.of(vertx.getOrCreateContext())).toCompletableFuture().join();
+            peerPort = vertx.createNetServer()
+                    .connectHandler(server::acceptRelayed)
+                    .listen(0, "127.0.0.1")
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join()
+                    .actualPort();
+        }
+
+        @Override
+        public NodeId self() {
+            return new NodeId(id);
+        }
+
+        @Override
+        public boolean isReadReplica() {
+            return false;
+        }
+
+        @Override
+        public @Nullable Term term() {
+            return known;
+        }
+
+        @Override
+        public @Nullable Primary primary() {
+            return id == 1 ? primary : null;
+        }
+
+        @Override
+        public @Nullable Standby standby() {
+            return id == 1 ? null : standby;
+        }
+
+        @Override
+        public void onChange(Runnable listener) {
+            listeners.add(listener);
+        }
+
+        @Override
+        public Future<NetSocket> connect(NodeId peer) {
+            return peers.connect(nodes.get((int) peer.value() - 1).peerPort, "127.0.0.1");
+        }
+
+        @Override
+        public CompletionStage<ReadGrant> awaitRead(ReadRequest request) {
+            return id == 1 && request.level() == ReadLevel.LINEARIZABLE ? confirmation : completedFuture(new ReadGrant.Local(1));
+        }
+
+        @Override
+        public long appliedIndex() {
+            return 1;
+        }
+
+        @Override
+        public WatchedWrite watch(Term term) {
+            return new WatchedWrite() {
+                @Override
+                public String id() {
+                    return "0".repeat(ID_CHARS);
+                }
+
+                @Override
+                public CompletionStage<Outcome> outcome() {
+                    return outcome;
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+
+        @Override
+        public Optional<SqlError> unavailability() {
+            return Optional.empty();
+        }
+    }
+}

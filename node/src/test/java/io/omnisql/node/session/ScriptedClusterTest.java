@@ -1,0 +1,482 @@
+package io.omnisql.node.session;
+
+import static io.omnisql.node.session.WireClient.EXECUTE;
+import static io.omnisql.node.session.WireClient.SYNC;
+import static io.omnisql.node.session.WireClient.bind;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.omnisql.node.cluster.PlainPostgres;
+import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.node.postgres.protocol.FrontendMessage.CopyData;
+import io.omnisql.node.postgres.protocol.FrontendMessage.CopyDone;
+import io.omnisql.node.postgres.protocol.FrontendMessage.Parse;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.node.replication.reads.ReadGrant;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What sessions do in each state of the cluster. */
+@Timeout(60)
+class ScriptedClusterTest {
+    private static final int LEADER = 1;
+    private static final int FOLLOWER = 2;
+    private static final Duration MOMENT = Duration.ofMillis(150);
+
+    @AutoClose
+    static PlainPostgres postgres;
+
+    @AutoClose
+    static ScriptedCluster cluster;
+
+    /** Bypasses the nodes. Statements wait for it by asking for advisory lock 1. */
+    @AutoClose
+    static Connection direct;
+
+    private final List<WireClient> clients = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws IOException, SQLException {
+        postgres = ScriptedCluster.startPostgres();
+        cluster = new ScriptedCluster(postgres, null);
+        direct = postgres.connect();
+        TestCluster.execute(direct, """
+                CREATE TABLE t (id int);
+                CREATE SEQUENCE s;
+                CREATE TABLE gated (id int);
+                CREATE FUNCTION gate() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_xact_lock_shared(1); RETURN NULL; END';
+                CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON gated INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION gate();
+                CREATE FUNCTION slow_write() RETURNS int LANGUAGE sql AS 'SELECT pg_advisory_xact_lock_shared(1); INSERT INTO t VALUES (1) RETURNING id';
+                CREATE VIEW writing AS SELECT slow_write();
+                CREATE VIEW slow AS SELECT 1 AS one FROM pg_advisory_xact_lock_shared(1);
+                CREATE FUNCTION enter(text) RETURNS text LANGUAGE sql AS $$SELECT set_config('app.tenant', $1, false)$$;
+                CREATE FUNCTION take_lock() RETURNS void LANGUAGE sql AS 'SELECT pg_advisory_lock(2)';
+                CREATE ROLE visitor; GRANT visitor TO app""");
+    }
+
+    @BeforeEach
+    void reset() throws SQLException {
+        cluster.mayAnswer = true;
+        cluster.barrier = CompletableFuture.completedFuture(null);
+        cluster.confirmation = CompletableFuture.completedFuture(new ReadGrant.Local(1));
+        cluster.outcome = CompletableFuture.completedFuture(new WatchedWrite.Outcome.RolledBack());
+        cluster.beginTerm();
+        TestCluster.execute(direct, "SELECT pg_advisory_unlock_all()", "TRUNCATE t, gated");
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (WireClient client : clients) {
+            client.close();
+        }
+        await().pollInterval(Duration.ofMillis(5)).until(() -> cluster.server(LEADER).sessions() + cluster.server(FOLLOWER).sessions() == 0);
+    }
+
+    private WireClient open(int node, String... settings) throws IOException {
+        WireClient client = cluster.open(node, settings);
+        clients.add(client);
+        return client;
+    }
+
+    private static String direct(String sql) throws SQLException {
+        return String.join(",", TestCluster.query(direct, sql));
+    }
+
+    /** Sends a statement, and waits until it waits for the lock. */
+    private static void startBlocked(WireClient client, String sql) throws SQLException {
+        direct("SELECT pg_advisory_lock(1)");
+        client.start(sql);
+        await().pollInterval(Duration.ofMillis(5)).until(() -> !direct("SELECT pid FROM pg_locks WHERE NOT granted").isEmpty());
+    }
+
+    /** Like a failover: the term ends, what has been running is gone, and another term begins. */
+    private static void failOver() throws SQLException {
+        cluster.endTerm();
+        direct("SELECT pg_terminate_backend(pid, 5000) FROM pg_locks WHERE NOT granted");
+        direct("SELECT pg_advisory_unlock_all()");
+        cluster.beginTerm();
+    }
+
+    @Nested
+    class UndecidedWal {
+        @ParameterizedTest
+        @ValueSource(ints = {LEADER, FOLLOWER})
+        void answersWaitForABarrierAfterACommitWasCutShort(int node) throws IOException {
+            WireClient client = open(node);
+            cluster.barrier = new CompletableFuture<>();
+            assertThat(client.value("SELECT 1")).isEqualTo("1");
+            cluster.mayAnswer = false;
+
+            client.start("SELECT 2");
+
+            assertThat(client.isSilentFor(MOMENT)).isTrue();
+            cluster.barrier.complete(null);
+            assertThat(client.answer()).contains("D[2]");
+        }
+
+        @ParameterizedTest
+        @ValueSource(
+                strings = {
+                    "SELECT 1 -> SELECT nextval('s')",
+                    "BEGIN -> SELECT pg_catalog.setval('s', 5)",
+                    "PREPARE p AS SELECT nextval('s') -> EXECUTE p",
+                    "SET synchronous_commit = off -> INSERT INTO t VALUES (1)",
+                    "SELECT set_config('synchronous_commit', 'local', false) -> SELECT slow_write()",
+                    "BEGIN; SET LOCAL synchronous_commit = off; INSERT INTO t VALUES (1) -> COMMIT",
+                    "SELECT 1 -> SET LOCAL synchronous_commit = off; INSERT INTO t VALUES (1)"
+                })
+        void statementsThatPostgresDoesNotMakeWaitGetABarrier(String steps) throws IOException {
+            String[] sql = steps.split(" -> ", 2);
+            WireClient client = open(FOLLOWER);
+            client.run(sql[0]);
+            cluster.barrier = new CompletableFuture<>();
+
+            client.start(sql[1]);
+
+            assertThat(client.isSilentFor(MOMENT)).isTrue();
+            cluster.barrier.complete(null);
+            assertThat(client.answer()).contains("C[").doesNotContain("E[");
+        }
+
+        @Test
+        void otherStatementsNeedNoBarrier() throws IOException {
+            WireClient client = open(FOLLOWER, "omnisql.timeout=1s");
+            cluster.barrier = new CompletableFuture<>();
+
+            client.run("INSERT INTO t VALUES (nextval('s'))", "BEGIN", "DELETE FROM t", "COMMIT", "SELECT 'nextval('");
+
+            assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("0");
+        }
+
+        @Test
+        void commitWithoutAMajorityEndsWithAnUnknownOutcome() throws Exception {
+            WireClient client = open(FOLLOWER, "omnisql.timeout=100ms");
+            cluster.barrier = new CompletableFuture<>();
+
+            startBlocked(client, "INSERT INTO gated VALUES (1)");
+
+            assertThat(client.answer()).startsWith("E[40003").endsWith("Z[I]");
+            assertThat(client.value("SELECT 1")).isEqualTo("1");
+            direct("SELECT pg_advisory_unlock_all()");
+        }
+
+        @Test
+        void slowStatementIsNotLimitedByTheTimeout() throws IOException {
+            WireClient client = open(FOLLOWER, "omnisql.timeout=100ms");
+
+            assertThat(client.query("INSERT INTO t SELECT 1 FROM pg_sleep(1.3)")).isEqualTo("C[INSERT 0 1] Z[I]");
+        }
+
+        @Test
+        void linearizableReadInAWritingBlockNeedsAConfirmedLeader() throws IOException {
+            WireClient client = open(FOLLOWER, "omnisql.read_level=linearizable");
+            client.run("BEGIN", "INSERT INTO t VALUES (1)", "TABLE t");
+            cluster.confirmation = CompletableFuture.completedFuture(new ReadGrant.Refused(SqlError.of("57P03", "no majority")));
+
+            assertThat(client.query("TABLE t")).startsWith("E[40001").endsWith("Z[E]");
+        }
+
+        @Test
+        void copyWaitsForCapacity() throws IOException {
+            WireClient client = open(FOLLOWER);
+            cluster.capacity = new CompletableFuture<>();
+            client.start("COPY t FROM STDIN");
+            assertThat(client.answerUpTo("G")).isEqualTo("G");
+            client.send(new CopyData("1\n".getBytes(UTF_8)));
+            assertThat(client.isSilentFor(MOMENT)).isTrue();
+
+            client.send(new CopyData("2\n".getBytes(UTF_8)), new CopyDone());
+
+            assertThat(client.isSilentFor(MOMENT)).isTrue();
+            cluster.capacity.complete(null);
+            assertThat(client.answer()).isEqualTo("C[COPY 2] Z[I]");
+        }
+    }
+
+    @Nested
+    class Handover {
+        @Test
+        void waitsForOpenTransactionsAndHoldsNewOnes() throws IOException {
+            WireClient open = open(FOLLOWER);
+            WireClient later = open(LEADER);
+            open.run("BEGIN", "INSERT INTO t VALUES (1)");
+
+            CompletableFuture<Void> quiet = cluster.server(LEADER).hold(cluster.primary()).toCompletableFuture();
+            later.start("SELECT count(*) FROM t");
+
+            assertThat(later.isSilentFor(MOMENT)).isTrue();
+            assertThat(quiet).isNotDone();
+            open.run("INSERT INTO t VALUES (2)", "COMMIT");
+            assertThat(quiet).succeedsWithin(Duration.ofSeconds(20));
+            cluster.server(LEADER).release(cluster.primary());
+            assertThat(later.answer()).contains("D[2]");
+        }
+
+        @ParameterizedTest
+        @ValueSource(ints = {LEADER, FOLLOWER})
+        void heldRequestContinuesInTheNextTerm(int node) throws IOException {
+            WireClient client = open(node);
+            assertThat(cluster.server(LEADER).hold(cluster.primary())).succeedsWithin(Duration.ofSeconds(20));
+            client.start("DO 'BEGIN INSERT INTO t VALUES (1); END'");
+            assertThat(client.isSilentFor(MOMENT)).isTrue();
+
+            cluster.beginTerm();
+
+            assertThat(client.answer()).isEqualTo("C[DO] Z[I]");
+            assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("1");
+        }
+    }
+
+    @Nested
+    class Failover {
+        @Test
+        void idleSessionKeepsItsSettingsAndPreparedStatements() throws Exception {
+            WireClient client = open(FOLLOWER);
+            client.run("SET work_mem = '7MB'; SET TIME ZONE 'Asia/Tokyo'; SET app.note = 'größer'", "SELECT enter('4')");
+            client.run("BEGIN; SET app.undone = 'x'; SET work_mem = '9MB'; ROLLBACK", "PREPARE by_sql(int) AS SELECT $1 + 1");
+            client.prepared("SELECT set_config($1, $2, false)", "app.bound", "yes");
+            client.run("SET ROLE visitor");
+            client.exchange(new Parse("named", "SELECT $1::int + 2", List.of()), new Parse("", "SELECT 'unnamed'", List.of()), SYNC);
+
+            failOver();
+
+            assertThat(client.exchange(bind(""), EXECUTE, bind("named", "1"), EXECUTE, SYNC))
+                    .isEqualTo("2 D[unnamed] C[SELECT 1] 2 D[3] C[SELECT 1] Z[I]");
+            assertThat(client.value("EXECUTE by_sql(1)")).isEqualTo("2");
+            assertThat(client.value("""
+                    SELECT string_agg(current_setting(name), ' ')
+                    FROM unnest('{work_mem,TimeZone,app.note,app.tenant,app.bound,app.undone,role}'::text[]) name"""))
+                    .isEqualTo("7MB Asia/Tokyo größer 4 yes  visitor");
+            assertThat(client.value("SELECT count(*) FROM pg_prepared_statements")).isEqualTo("2");
+        }
+
+        @ParameterizedTest
+        @ValueSource(
+                strings = {
+                    "CREATE TEMP TABLE scratch ()",
+                    "LISTEN news",
+                    "SELECT pg_advisory_lock(2)",
+                    "SELECT take_lock()",
+                    "BEGIN; SELECT pg_advisory_lock(2)",
+                    "DECLARE held CURSOR WITH HOLD FOR SELECT 1"
+                })
+        void sessionWithStateOnTheLeaderEnds(String sql) throws Exception {
+            WireClient client = open(FOLLOWER);
+            client.run(sql);
+
+            failOver();
+
+            assertThat(client.answer()).startsWith("E[57P01").endsWith("closed");
+        }
+
+        @Test
+        void sessionSurvivesAfterItHasGivenUpItsState() throws Exception {
+            WireClient client = open(FOLLOWER);
+            client.run("CREATE TEMP TABLE scratch ()", "LISTEN news", "SELECT pg_advisory_lock(2)", "SELECT pg_advisory_xact_lock(3)");
+            client.run("DROP TABLE scratch", "UNLISTEN *", "SELECT pg_advisory_unlock(2)");
+
+            failOver();
+
+            assertThat(client.value("SELECT 1")).isEqualTo("1");
+        }
+
+        @Test
+        void openBlockFailsUntilItIsRolledBack() throws Exception {
+            WireClient client = open(FOLLOWER);
+            client.run("BEGIN", "INSERT INTO t VALUES (1)", "SET work_mem = '9MB'");
+
+            failOver();
+
+            assertThat(client.prepared("INSERT INTO t VALUES (2)")).startsWith("E[40001").endsWith("Z[E]");
+            assertThat(client.query("SELECT 1")).startsWith("E[25P02").endsWith("Z[E]");
+            assertThat(client.prepared("ROLLBACK")).isEqualTo("1 2 n C[ROLLBACK] Z[I]");
+            assertThat(client.value("SELECT count(*), current_setting('work_mem') FROM t")).isEqualTo("0|4MB");
+        }
+
+        @Test
+        void commitOfALostBlockFailsAndRollbackSucceeds() throws Exception {
+            WireClient committing = open(FOLLOWER);
+            WireClient rollingBack = open(FOLLOWER);
+            committing.run("BEGIN", "INSERT INTO t VALUES (1)");
+            rollingBack.run("BEGIN", "INSERT INTO t VALUES (2)");
+
+            cluster.endTerm();
+
+            assertThat(committing.query("COMMIT")).startsWith("E[40001").endsWith("Z[I]");
+            assertThat(rollingBack.query("ROLLBACK")).isEqualTo("C[ROLLBACK] Z[I]");
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"BEGIN; INSERT INTO gated VALUES (1); COMMIT", "DO 'BEGIN INSERT INTO gated VALUES (1); END'", "SELECT slow_write()", "TABLE writing"})
+        void requestThatMayHaveCommittedIsNotRepeated(String sql) throws Exception {
+            WireClient client = open(FOLLOWER);
+            startBlocked(client, sql);
+
+            failOver();
+
+            assertThat(client.answer()).startsWith("E[40003").endsWith("Z[I]");
+            assertThat(client.value("SELECT (SELECT count(*) FROM t) + count(*) FROM gated")).isEqualTo("0");
+            client.run("INSERT INTO t VALUES (1)");
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"TABLE slow", "BEGIN; TABLE slow", "INSERT INTO t TABLE slow RETURNING id", "INSERT INTO gated VALUES (1) RETURNING id"})
+        void requestWithoutEffectIsRepeated(String sql) throws Exception {
+            WireClient client = open(FOLLOWER);
+            startBlocked(client, sql);
+
+            failOver();
+
+            assertThat(client.answer()).containsOnlyOnce("D[1]").doesNotContain("E[");
+        }
+
+        @Test
+        void writeWhoseOutcomeTheLogDoesNotTellIsNotRepeated() throws Exception {
+            WireClient client = open(FOLLOWER);
+            cluster.outcome = CompletableFuture.completedFuture(new WatchedWrite.Outcome.Unknown());
+            startBlocked(client, "INSERT INTO gated VALUES (1)");
+
+            failOver();
+
+            assertThat(client.answer()).startsWith("E[40003");
+            assertThat(direct("TABLE gated")).isEmpty();
+        }
+
+        @Test
+        void writeWithAKeyIsRepeated() throws Exception {
+            WireClient client = open(FOLLOWER, "omnisql.idempotency_key=failover");
+            startBlocked(client, "INSERT INTO gated VALUES (1)");
+
+            failOver();
+
+            assertThat(client.answer()).isEqualTo("C[INSERT 0 1] Z[I]");
+            assertThat(direct("TABLE gated")).isEqualTo("1");
+        }
+
+        @Test
+        void copyThatStillTakesDataIsRolledBack() throws Exception {
+            WireClient client = open(FOLLOWER);
+            client.start("COPY t FROM STDIN");
+            assertThat(client.answerUpTo("G")).isEqualTo("G");
+
+            failOver();
+
+            assertThat(client.answer()).startsWith("E[40001").endsWith("Z[I]");
+            client.send(new CopyData("1\n".getBytes(UTF_8)), new CopyDone());
+            assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("0");
+        }
+
+        @Test
+        void leaderRefusesTheSessionsOfAnotherTerm() throws IOException {
+            WireClient client = open(FOLLOWER);
+            cluster.beginTermUnnoticed();
+
+            client.start("INSERT INTO t VALUES (1)");
+
+            assertThat(client.isSilentFor(MOMENT.multipliedBy(2))).isTrue();
+            cluster.announceTerm();
+            assertThat(client.answer()).isEqualTo("C[INSERT 0 1] Z[I]");
+        }
+
+        @Test
+        void withoutALeaderRequestsTimeOutButClientsCanLogInAndReadLocally() throws IOException {
+            cluster.endTerm();
+            WireClient client = open(FOLLOWER, "omnisql.timeout=200ms");
+
+            assertThat(client.query("INSERT INTO t VALUES (1)")).startsWith("E[57P03").endsWith("Z[I]");
+            assertThat(client.prepared("TABLE t")).startsWith("E[57P03").endsWith("Z[I]");
+            client.run("SET omnisql.read_level = local");
+            assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("0");
+        }
+
+        @Test
+        void requestThatWaitsForALeaderCanBeCancelled() throws IOException {
+            WireClient client = open(FOLLOWER);
+            cluster.endTerm();
+            client.start("TABLE t");
+            assertThat(client.isSilentFor(MOMENT)).isTrue();
+
+            WireClient.cancel(cluster.port(FOLLOWER), client.key());
+
+            assertThat(client.answer()).startsWith("E[57014");
+        }
+    }
+
+    @Nested
+    class Limits {
+        @Test
+        void clientsBeyondTheLimitAreRefused() throws IOException {
+            for (int i = 0; i < ScriptedCluster.CLIENTS_MAX; i++) {
+                open(FOLLOWER);
+            }
+
+            assertThatThrownBy(() -> open(FOLLOWER)).hasMessageStartingWith("53300");
+        }
+
+        @Test
+        void silentConnectionsDisplaceEachOtherAndNotClients() throws IOException {
+            WireClient client = open(LEADER);
+            for (int i = 0; i < 8; i++) {
+                clients.add(new WireClient(cluster.port(LEADER)));
+            }
+
+            assertThat(clients.get(1).answer()).startsWith("E[53300");
+            assertThat(client.value("SELECT 1")).isEqualTo("1");
+            assertThat(open(LEADER).value("SELECT 1")).isEqualTo("1");
+        }
+
+        @Test
+        void drainEndsSessionsAfterTheirTransactionButNotThoseOfOtherNodes() throws IOException {
+            WireClient idle = open(LEADER);
+            WireClient inBlock = open(LEADER);
+            WireClient relayed = open(FOLLOWER);
+            inBlock.run("BEGIN");
+
+            cluster.server(LEADER).drain(true);
+
+            try {
+                assertThat(idle.answer()).startsWith("E[57P01").endsWith("closed");
+                assertThatThrownBy(() -> open(LEADER)).hasMessageStartingWith("57P03");
+                inBlock.run("INSERT INTO t VALUES (1)", "COMMIT");
+                assertThat(inBlock.answer()).startsWith("E[57P01");
+                assertThat(relayed.value("TABLE t")).isEqualTo("1");
+            } finally {
+                cluster.server(LEADER).drain(false);
+            }
+        }
+
+        @Test
+        void writeContinuesAndQueryEndsAfterADisconnect() throws Exception {
+            WireClient writer = open(FOLLOWER);
+            WireClient reader = open(FOLLOWER);
+            startBlocked(writer, "INSERT INTO t TABLE slow");
+            reader.start("TABLE slow");
+            String waiting = "SELECT count(*) FROM pg_locks WHERE NOT granted";
+            await().until(() -> direct(waiting).equals("2"));
+
+            writer.close();
+            reader.close();
+
+            await().until(() -> direct(waiting).equals("1"));
+            direct("SELECT pg_advisory_unlock_all()");
+            await().until(() -> direct("TABLE t").equals("1"));
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.omnisql.node.session.routing;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.omnisql.node.postgres.protocol.FrontendMessage.Bind;
+import io.omnisql.node.postgres.protocol.FrontendMessage.Execute;
+import io.omnisql.node.postgres.protocol.ProtocolViolation;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.session.sql.Dialect;
+import io.omnisql.node.session.sql.Statement;
+import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.node.session.wire.Messages;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RequestReaderTest {
+    private static final int BUDGET_BYTES = 1 << 20;
+    private static final ClientSettings DEFAULTS = ClientSettings.defaults(ReadLevel.LEADER, Duration.ofSeconds(1));
+
+    private final MemoryBudget requests = new MemoryBudget(BUDGET_BYTES);
+    private final PreparedStatements prepared = new PreparedStatements(new MemoryBudget(BUDGET_BYTES));
+    private final RequestReader reader = new RequestReader(prepared, requests, DEFAULTS);
+
+    private static List<Request> read(RequestReader reader, Buffer bytes) {
+        List<Request> parts = new ArrayList<>();
+        for (int at = 0; at < bytes.length(); at += 60_000) {
+            reader.add(bytes.getBuffer(at, Math.min(bytes.length(), at + 60_000)));
+            for (Request part = reader.next(Dialect.STANDARD); part != null; part = reader.next(Dialect.STANDARD)) {
+                parts.add(part);
+            }
+        }
+        return parts;
+    }
+
+    private static Buffer run(String statement) {
+        return Messages.encode(new Bind("", statement, List.of(), List.of(), List.of())).appendBuffer(Messages.encode(new Execute("", 0)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PBESQF, PBES Q F", "PBE, ''", "PBEHS, PBEHS", "PDH, PDH", "ddcS, ddc S", "PBEdcSX, PBE dc S X", "dd, dd"})
+    void requestEndsWhereTheClientMayWaitForAnAnswer(String types, String expected) {
+        Buffer bytes = Buffer.buffer();
+        types.chars().forEach(type -> bytes.appendBuffer(Messages.message((char) type, Buffer.buffer(new byte[4]))));
+
+        assertThat(read(reader, bytes).stream()
+                        .map(part -> part.messages().stream().map(message -> "" + message.type()).collect(joining()))
+                        .collect(joining(" ")))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void executeRunsTheStatementThatWasPreparedInThisOrAnEarlierRequest() {
+        Buffer first = Messages.parse("w", "DELETE FROM t", List.of()).appendBuffer(run("w")).appendBuffer(Messages.SYNC);
+        Request defining = read(reader, first).getFirst();
+        prepared.set("w", defining.messages().getFirst().prepared());
+        reader.requestEnded(true);
+
+        Request later = read(reader, run("w").appendBuffer(run("other")).appendBuffer(Messages.query("EXECUTE w"))).getFirst();
+
+        assertThat(defining.executed()).extracting(Statement::kind).containsExactly(Kind.WRITE);
+        assertThat(later.executed()).extracting(Statement::kind).containsExactly(Kind.WRITE, Kind.OTHER, Kind.WRITE);
+        assertThat(later.executed().getFirst()).isSameAs(defining.executed().getFirst());
+    }
+
+    @Test
+    void largeRequestIsKeptWhileTheBudgetLastsAndStreamedOtherwise() {
+        Buffer large = Messages.query("SELECT '" + "x".repeat(BUDGET_BYTES) + "'");
+        var other = new RequestReader(prepared, requests, DEFAULTS);
+        assertThat(read(reader, large.getBuffer(0, 100))).isEmpty();
+
+        List<Request> streamed = read(other, large);
+        List<Request> kept = read(reader, large.getBuffer(100, large.length()));
+
+        assertThat(streamed).hasSizeGreaterThan(10).noneMatch(Request::isComplete);
+        assertThat(streamed.getFirst().executed()).containsExactly(Statement.UNKNOWN);
+        assertThat(kept).singleElement().matches(Request::isComplete);
+        assertThat(read(other, large)).as("the memory is free again").hasSize(1);
+    }
+
+    @Test
+    void largeCopyDataBecomesSeveralWholeMessages() {
+        Buffer data = Buffer.buffer("0123456789".repeat(50_000));
+
+        Buffer joined = Buffer.buffer();
+        for (Request part : read(reader, Messages.message('d', data))) {
+            Buffer message = part.last().bytes();
+            assertThat(message.getInt(1)).isEqualTo(message.length() - 1);
+            joined.appendBuffer(Messages.body(message));
+        }
+
+        assertThat(joined).isEqualTo(data);
+    }
+
+    @Test
+    void unknownMessageIsRefusedByItsHeader() {
+        assertThatThrownBy(() -> read(reader, Buffer.buffer("#").appendInt(1_000))).isInstanceOf(ProtocolViolation.class);
+    }
+
+    @Test
+    void preparedStatementsOfASessionAreLimitedAndCanBeTakenBack() {
+        Buffer parse = Messages.parse("s", "SELECT '" + "x".repeat(BUDGET_BYTES / 4) + "'", List.of());
+        Prepared large = requireNonNull(read(reader, parse.appendBuffer(Messages.SYNC)).getFirst().messages().getFirst().prepared());
+
+        prepared.set("s", large);
+        assertThat(prepared.hasRoom()).isFalse();
+        prepared.rollBack();
+
+        assertThat(prepared.hasRoom()).isTrue();
+        assertThat(prepared.all()).isEmpty();
+    }
+}

@@ -1,0 +1,46 @@
+#!/usr/bin/env bash
+# Checks the format and style of all shell, Python, Go and Java files. A linter that is not installed is skipped with a message.
+# Usage: scripts/lint.sh
+set -euo pipefail
+
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+# shellcheck source=scripts/jdk.sh
+. "$root/scripts/jdk.sh"
+cd "$root"
+
+status=0
+
+# has PROGRAM ADVICE: only on a developer's machine may a linter be missing.
+has() {
+  command -v "$1" >/dev/null && return
+  echo "SKIPPED: $1 is not installed ($2)" >&2
+  [ "${CI:-}" != true ] || status=1
+  return 1
+}
+
+# sources PATTERN: prints the paths of the files with such a name, without build results and data.
+sources() {
+  find . \( -name .git -o -name target -o -name node_modules -o -name .terraform -o -path ./data \) -prune -o -type f -name "$1" -print
+}
+
+# The scripts of the images have no file name extension.
+shell_scripts() {
+  sources '*.sh'
+  grep -rlE '^#!/(usr/bin/env bash|bin/sh)' .ci images --exclude='*.sh'
+}
+
+if has shellcheck 'Debian: shellcheck'; then
+  shell_scripts | xargs -d '\n' shellcheck -x || status=1
+fi
+if has ruff 'pip install ruff'; then
+  sources '*.py' | xargs -d '\n' ruff check --quiet --no-cache || status=1
+fi
+if has gofmt 'Debian: golang-go'; then
+  differences=$(sources '*.go' | xargs -d '\n' gofmt -d) || status=1
+  [ -z "$differences" ] || { echo "$differences" && status=1; }
+fi
+find_jdk25
+mvn -B -q -T 2 --fail-at-end spotless:check checkstyle:check || status=1
+
+[ "$status" = 0 ] || echo "lint.sh: see the findings above. mvn spotless:apply formats the Java files." >&2
+exit "$status"
