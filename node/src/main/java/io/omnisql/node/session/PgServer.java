@@ -200,6 +200,11 @@ public final class PgServer implements SqlServer {
     }
 
     @Override
+    public CompletionStage<ScramVerifier> localVerifier(String role) {
+        return guards.verifiers().findLocally(role);
+    }
+
+    @Override
     public void setListener(RequestListener listener) {
         shared.setListener(listener);
     }

@@ -38,6 +38,9 @@ public interface SqlServer extends LocalSessions, ClientSessions {
      */
     CompletionStage<ScramVerifier> verifier(String role);
 
+    /** The same from what this node knows now, without asking the leader. A recent change of the role may be missing. */
+    CompletionStage<ScramVerifier> localVerifier(String role);
+
     /** Reports requests to this listener from now on. */
     void setListener(RequestListener listener);
 

@@ -78,6 +78,13 @@ public final class LoginVerifiers implements AutoCloseable {
         return lookup.found;
     }
 
+    /** The same from what this node knows now. It checks LOGIN. */
+    public CompletionStage<ScramVerifier> findLocally(String role) {
+        var lookup = new Lookup(role, true, System.nanoTime(), new CompletableFuture<>());
+        thread.execute(() -> attempt(lookup));
+        return lookup.found;
+    }
+
     @Override
     public void close() {
         thread.shutdownNow();
