@@ -7,9 +7,12 @@ import io.omnisql.node.cluster.membership.ClusterBootstrap;
 import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.membership.ClusterUid;
 import io.omnisql.node.cluster.membership.IdentityFile;
+import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;
+import io.omnisql.node.replication.decided.LogEntry;
+import io.omnisql.node.replication.decided.LogEntryCodec;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.ConfigurationState;
@@ -50,11 +53,18 @@ class QuorumLossRecoveryTest {
     Path folder;
 
     private static Entry.Command command(int number) {
-        return new Entry.Command(new byte[] {(byte) number});
+        return LogEntryCodec.encode(new LogEntry.Epoch(number, new NodeId(3)));
+    }
+
+    private static ClusterMembership first() {
+        List<Member> members = PLAN.members().entrySet().stream()
+                .map(member -> new Member(member.getKey(), new UUID(0, member.getKey()), member.getValue(), 0))
+                .toList();
+        return new ClusterMembership(1, 4, members, 2, 2);
     }
 
     private static ClusterMembership next() {
-        ClusterMembership first = PLAN.firstConfiguration();
+        ClusterMembership first = first();
         return new ClusterMembership(2, 4, first.members(), 2, 2);
     }
 
@@ -83,7 +93,8 @@ class QuorumLossRecoveryTest {
 
     private void makeSurvivor() throws Exception {
         ConfigurationState first =
-                ConfigurationState.initial(PLAN.firstConfiguration().configuration());
+                ConfigurationState.initial(first().configuration());
+        IdentityFile.open(folder).join(CLUSTER, 2, first());
         Ballot ballot = new Ballot(1, 4, 0, 3);
         write(List.of(
                 new LogWrite.SetConfigurationState(first),
@@ -91,8 +102,18 @@ class QuorumLossRecoveryTest {
                 new LogWrite.SetAcceptedRound(ballot),
                 new LogWrite.AppendEntries(0, ENTRIES),
                 new LogWrite.SetDecidedIndex(2)));
-        IdentityFile.open(
-                folder); // The folder is older than identity files, so that the settings determine the member.
+        
+    }
+
+    @Test
+    void survivorWithoutUsableDataIsRefused() throws Exception {
+        makeSurvivor();
+        Files.writeString(folder.resolve("base.json"), """
+                {"point": {"slot": 0, "epoch": 0, "term": null, "end": 200, "lastRecord": 100,
+                 "timelines": [{"id": 1, "start": 100, "creator": "00000000-0000-0000-0000-000000000001", "systemId": 1}]}}""");
+
+        assertThatThrownBy(() -> new QuorumLossRecovery(SETTINGS, folder).recover(CLUSTER.toString())).hasMessageContaining("no usable data");
+        assertThat(IdentityFile.open(folder).get().clusterUid()).isEqualTo(CLUSTER);
     }
 
     @Test
@@ -120,7 +141,7 @@ class QuorumLossRecoveryTest {
         })) {
             var core = new OmniPaxos(
                     new NodeId(2),
-                    ConfigurationState.initial(PLAN.firstConfiguration().configuration()),
+                    ConfigurationState.initial(first().configuration()),
                     Settings.defaults(),
                     log.recovered());
             assertThat(isOnlyLeader(core)).isTrue();
