@@ -42,7 +42,7 @@ public final class TestPostgres implements AutoCloseable {
 
     /** Another server on the same folder, as after a restart of the node. */
     static PostgresServer open(Path folder, Map<String, String> parameters) throws IOException {
-        var settings = new PostgresServer.Settings(folder, PostgresServer.defaultSocketFolder(folder), 20, parameters);
+        var settings = new PostgresServer.Settings(folder, PostgresServer.defaultSocketFolder(folder), 100, parameters);
         return PostgresServer.embedded(settings, PostgresBinaries.unpackedIn(PostgresBinaries.defaultCache()));
     }
 

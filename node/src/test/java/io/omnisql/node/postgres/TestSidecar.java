@@ -83,7 +83,7 @@ public final class TestSidecar implements AutoCloseable {
     /** The node's end of this container. */
     PostgresServer server() throws IOException {
         return PostgresServer.sidecar(
-                new PostgresServer.Settings(dataFolder(), socketFolder(), 20, Map.of()), controlFolder());
+                new PostgresServer.Settings(dataFolder(), socketFolder(), 100, Map.of()), controlFolder());
     }
 
     /** Returns the output of the entrypoint. */
