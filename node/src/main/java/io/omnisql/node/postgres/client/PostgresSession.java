@@ -1,50 +1,77 @@
 package io.omnisql.node.postgres.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.omnisql.node.postgres.protocol.BackendDecoder;
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.BackendMessage.BackendKeyData;
+import io.omnisql.node.postgres.protocol.BackendMessage.DataRow;
+import io.omnisql.node.postgres.protocol.BackendMessage.ErrorResponse;
+import io.omnisql.node.postgres.protocol.ErrorFields;
+import io.omnisql.node.postgres.protocol.FrontendEncoder;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.WireWriter;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session with PostgreSQL for one thread at a time. Messages are collected in {@link #out}. {@link #next} sends them while it waits for
- * answers, so a long pipeline never blocks because of unread answers. Any thread may call {@link #close}; a waiting {@link #next} then
+ * A blocking session of the node with its PostgreSQL, for one thread at a time. Any thread may call {@link #close}; a waiting call then
  * fails.
  */
 public final class PostgresSession implements AutoCloseable {
-    private static final byte[] UNNAMED = {};
-    private static final int[] INFERRED = {};
-    private static final String SUPERUSER = "is_superuser";
-    private static final String ON = "on";
+    private static final int HEADER_BYTES = 5;
+    private static final int BUFFER_BYTES = 64 << 10;
+    private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
-    private final SocketAddress address;
     private final SocketChannel channel;
     private final Selector selector;
     private final SelectionKey key;
-    private final FrontendBuffer out = new FrontendBuffer();
-    private final BackendBuffer in = new BackendBuffer();
-    private long deadlineNanos;
-    private boolean hasDeadline;
+    private ByteBuffer in = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
+    private @Nullable Long deadlineNanos;
     private int pid;
-    private int secret;
-    private boolean isSuperuser;
 
-    private PostgresSession(SocketAddress address, SocketChannel channel, Selector selector) throws IOException {
-        this.address = address;
+    /** A message of PostgreSQL. Its body is valid until the next call of the session. */
+    public record Reply(char type, ByteBuffer body) {
+        private BackendMessage decode() {
+            return BackendDecoder.UTF_8.decode((byte) type, body);
+        }
+
+        /** The columns of a DataRow as text. */
+        public @Nullable String[] row() {
+            List<byte @Nullable []> values = ((DataRow) decode()).values();
+            var row = new @Nullable String[values.size()];
+            for (int i = 0; i < row.length; i++) {
+                byte[] value = values.get(i);
+                row[i] = value == null ? null : new String(value, StandardCharsets.UTF_8);
+            }
+            return row;
+        }
+
+        /** An ErrorResponse as an exception. */
+        public PostgresError error() {
+            ErrorFields fields = ((ErrorResponse) decode()).fields();
+            return new PostgresError(fields.sqlState(), fields.message());
+        }
+    }
+
+    private PostgresSession(SocketChannel channel) throws IOException {
         this.channel = channel;
-        this.selector = selector;
-        channel.configureBlocking(false);
-        this.key = channel.register(selector, SelectionKey.OP_READ);
+        this.selector = Selector.open();
+        this.key = channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
     }
 
     /**
@@ -53,25 +80,35 @@ public final class PostgresSession implements AutoCloseable {
      * @param options settings for the session; they override the defaults of the role and the database
      * @throws PostgresError when PostgreSQL refuses the session (57P03 during its startup)
      */
-    public static PostgresSession open(
-            SocketAddress address, String user, String database, Map<String, String> options, Duration timeout)
-            throws IOException {
-        PostgresSession session = connect(address);
+    public static PostgresSession open(SocketAddress address, String user, String database, Map<String, String> options, Duration timeout) throws IOException {
+        var parameters = new LinkedHashMap<String, String>(options);
+        parameters.put("user", user);
+        parameters.put("database", database);
+        // The node's texts depend on these two, so a default of the role must not change them.
+        parameters.put("client_encoding", "UTF8");
+        parameters.put("standard_conforming_strings", "on");
+        var session = new PostgresSession(SocketChannel.open(address));
         try {
             session.deadline(timeout);
-            var parameters = new LinkedHashMap<String, String>(options);
-            parameters.put("user", user);
-            parameters.put("database", database);
-            // The node's texts depend on these two, so a default of the role must not change them.
-            parameters.put("client_encoding", "UTF8");
-            parameters.put("standard_conforming_strings", "on");
-            session.out.startup(parameters);
+            session.send(new FrontendMessage.StartupMessage(3, 0, parameters));
             session.awaitStart();
             session.deadline(null);
             return session;
         } catch (IOException | RuntimeException e) {
-            session.abort();
+            session.close();
             throw e;
+        }
+    }
+
+    private void awaitStart() throws IOException {
+        for (Reply reply = next(); reply.type != 'Z'; reply = next()) {
+            if (reply.type == 'E') {
+                throw reply.error();
+            } else if (reply.type == 'K') {
+                pid = ((BackendKeyData) reply.decode()).processId();
+            } else if (reply.type == 'R' && reply.body.getInt(0) != 0) {
+                throw new IOException("PostgreSQL asks for a password on its private socket, expected trust");
+            }
         }
     }
 
@@ -80,235 +117,146 @@ public final class PostgresSession implements AutoCloseable {
         return pid;
     }
 
-    /** Whether PostgreSQL reported superuser rights when the session started. */
-    public boolean isSuperuser() {
-        return isSuperuser;
-    }
-
-    /** The buffer for messages to PostgreSQL. */
-    public FrontendBuffer out() {
-        return out;
-    }
-
-    /** The buffer with the current message from PostgreSQL, after {@link #next}. */
-    public BackendBuffer in() {
-        return in;
-    }
-
-    /**
-     * Sets a deadline, counted from now. After it, {@link #next} fails with an {@link IOException} instead of waiting. Null removes the
-     * deadline.
-     */
+    /** Sets a deadline, counted from now. After it, calls fail with an {@link IOException} instead of waiting. Null removes it. */
     public void deadline(@Nullable Duration timeout) {
-        hasDeadline = timeout != null;
-        deadlineNanos = timeout == null ? 0 : System.nanoTime() + timeout.toNanos();
-    }
-
-    /** Sends the collected messages, waits for one complete message and returns its type. */
-    public char next() throws IOException {
-        while (!in.advance()) {
-            boolean asks = out.size() > 0;
-            boolean isWriting = write();
-            boolean hasJustAsked = asks && !isWriting; // The answer cannot have arrived yet.
-            if (!hasJustAsked && read() > 0) {
-                continue;
-            }
-            key.interestOps(isWriting ? SelectionKey.OP_READ | SelectionKey.OP_WRITE : SelectionKey.OP_READ);
-            select();
-        }
-        return in.type();
+        deadlineNanos = timeout == null ? null : System.nanoTime() + timeout.toNanos();
     }
 
     /** Executes one statement with text parameters and returns its rows as text. */
     public List<@Nullable String[]> rows(String sql, @Nullable String... values) throws IOException {
-        out.parse(UNNAMED, sql, INFERRED).bindText(UNNAMED, values).execute().sync();
+        List<byte @Nullable []> parameters = new ArrayList<>();
+        for (String value : values) {
+            parameters.add(value == null ? null : value.getBytes(StandardCharsets.UTF_8));
+        }
+        send(
+                new FrontendMessage.Parse("", sql, List.of()),
+                new FrontendMessage.Bind("", "", List.of(), parameters, List.of()),
+                new FrontendMessage.Execute("", 0),
+                new FrontendMessage.Sync());
         return drain();
     }
 
     /** Executes statements without parameters, or a replication command, as one simple query. Returns the rows as text. */
     @CanIgnoreReturnValue
     public List<@Nullable String[]> execute(String sql) throws IOException {
-        out.query(sql);
+        query(sql);
         return drain();
     }
 
     /** Executes a query and returns the first column of its only row. Fails if there is another number of rows or the value is NULL. */
     public String single(String sql, @Nullable String... values) throws IOException {
         List<@Nullable String[]> rows = rows(sql, values);
-        if (rows.size() != 1 || rows.getFirst()[0] == null) {
+        String value = rows.size() == 1 ? rows.getFirst()[0] : null;
+        if (value == null) {
             throw new IOException("Expected one value, got " + rows.size() + " rows from: " + sql);
         }
-        return rows.getFirst()[0];
-    }
-
-    /**
-     * Executes START_REPLICATION and transfers the connection to the result. Afterwards, this session can only be closed. It must have
-     * been opened with the option {@code replication}.
-     * @throws PostgresError when PostgreSQL refuses the command
-     */
-    public ReplicationConnection startReplication(String command) throws IOException {
-        out.query(command);
-        while (true) {
-            switch (next()) {
-                case 'W' -> {
-                    key.interestOps(SelectionKey.OP_READ);
-                    return new ReplicationConnection(channel, selector, in.rest());
-                }
-                case 'E' -> throw in.error();
-                default -> {
-                    // Notices are not needed here.
-                }
-            }
-        }
-    }
-
-    /**
-     * Cancels the statement that this session is executing. Any thread may call this. Returns after PostgreSQL has signalled the session;
-     * an idle session ignores the signal.
-     */
-    public void cancel() throws IOException {
-        try (PostgresSession other = connect(address)) {
-            other.out.cancelRequest(pid, secret);
-            other.deadline(Duration.ofSeconds(5));
-            char unexpected = other.next();
-            throw new IOException("PostgreSQL answered a request to cancel with '" + unexpected + "'");
-        } catch (EOFException done) {
-            // PostgreSQL closes the connection without an answer after it has sent the signal.
-        }
-    }
-
-    /** Whether the connection is open, as far as this side knows. PostgreSQL may have ended it since the last message. */
-    public boolean isOpen() {
-        return channel.isOpen();
-    }
-
-    @Override
-    public void close() {
-        if (channel.isOpen()) {
-            try {
-                new FrontendBuffer().terminate().writeTo(channel);
-            } catch (IOException e) {
-                // The connection is broken, so a Terminate message is not possible.
-                abort();
-                return;
-            }
-        }
-        abort();
-    }
-
-    private static PostgresSession connect(SocketAddress address) throws IOException {
-        SocketChannel channel = SocketChannel.open(address);
-        try {
-            return new PostgresSession(address, channel, Selector.open());
-        } catch (IOException e) {
-            channel.close();
-            throw e;
-        }
-    }
-
-    private void awaitStart() throws IOException {
-        while (true) {
-            switch (next()) {
-                case 'Z' -> {
-                    return;
-                }
-                case 'E' -> throw in.error();
-                case 'K' -> {
-                    pid = in.intAt(0);
-                    secret = in.intAt(4);
-                }
-                case 'R' -> {
-                    if (in.intAt(0) != 0) {
-                        throw new IOException("PostgreSQL requires authentication method " + in.intAt(0)
-                                + " on its private socket, expected trust");
-                    }
-                }
-                case 'S' ->
-                    isSuperuser |= SUPERUSER.equals(in.stringAt(0)) && ON.equals(in.stringAt(SUPERUSER.length() + 1));
-                default -> {
-                    // NoticeResponse is not needed.
-                }
-            }
-        }
+        return value;
     }
 
     private List<@Nullable String[]> drain() throws IOException {
-        var rows = new ArrayList<@Nullable String[]>();
+        List<@Nullable String[]> rows = new ArrayList<>();
         PostgresError error = null;
-        while (true) {
-            switch (next()) {
-                case 'Z' -> {
-                    if (error != null) {
-                        throw error;
-                    }
-                    return rows;
-                }
-                case 'D' -> rows.add(in.textRow());
-                case 'E' -> error = in.error();
-                case 'G' -> out.copyFail("COPY is not used here");
-                default -> {
-                    // Completions and notices are not needed.
-                }
+        for (Reply reply = next(); reply.type != 'Z'; reply = next()) {
+            switch (reply.type) {
+                case 'D' -> rows.add(reply.row());
+                case 'E' -> error = reply.error();
+                case 'G' -> send(new FrontendMessage.CopyFail("COPY is not used here"));
+                default -> {} // Completions and notices are not needed.
             }
         }
+        if (error != null) {
+            throw error;
+        }
+        return rows;
     }
 
-    /** Sends collected messages without blocking. Returns whether some bytes are left. */
-    private boolean write() throws IOException {
-        if (out.size() == 0) {
-            return false;
+    /**
+     * Executes START_REPLICATION and transfers the connection to the result. Afterwards, this session can only be closed.
+     *
+     * @throws PostgresError when PostgreSQL refuses the command; the session can then be used again
+     */
+    public ReplicationConnection startReplication(String command) throws IOException {
+        query(command);
+        for (Reply reply = next(); reply.type != 'W'; reply = next()) {
+            if (reply.type == 'E') {
+                PostgresError error = reply.error();
+                var _ = drain();
+                throw error;
+            }
         }
-        try {
-            out.writeTo(channel);
-        } catch (IOException e) {
-            abort(); // PostgreSQL has ended the session.
-            throw e;
-        }
-        return out.size() > 0;
+        deadline(null);
+        return new ReplicationConnection(this, channel);
     }
 
-    private int read() throws IOException {
-        ByteBuffer space = in.toFill();
-        int count;
+    /** Sends a simple query. The caller reads the answer with {@link #next}. */
+    public void query(String sql) throws IOException {
+        send(new FrontendMessage.Query(sql));
+    }
+
+    private void send(FrontendMessage... messages) throws IOException {
+        var out = new WireWriter();
+        for (FrontendMessage message : messages) {
+            FrontendEncoder.encode(message, out);
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(out.toByteArray());
+        for (channel.write(bytes); bytes.hasRemaining(); channel.write(bytes)) {
+            await(SelectionKey.OP_WRITE);
+        }
+    }
+
+    /** Waits for the next message. */
+    public Reply next() throws IOException {
+        require(HEADER_BYTES);
+        char type = (char) in.get();
+        int length = in.getInt() - Integer.BYTES;
+        if (length < 0 || length > MESSAGE_BYTES_MAX) {
+            throw new IOException("PostgreSQL sent a message of " + length + " bytes");
+        }
+        require(length);
+        in.position(in.position() + length);
+        return new Reply(type, in.slice(in.position() - length, length));
+    }
+
+    private void require(int count) throws IOException {
+        if (in.remaining() >= count) {
+            return;
+        }
+        in = count > in.capacity() ? ByteBuffer.allocate(2 * count).put(in) : in.compact();
         try {
-            count = channel.read(space);
-        } catch (IOException e) {
-            abort();
-            throw e;
+            while (in.position() < count) {
+                await(SelectionKey.OP_READ);
+                if (channel.read(in) < 0) {
+                    throw new EOFException("PostgreSQL closed the session");
+                }
+            }
         } finally {
-            in.filled();
+            in.flip();
         }
-        if (count < 0) {
-            abort();
-            throw new EOFException("PostgreSQL closed the session");
-        }
-        return count;
     }
 
-    private void select() throws IOException {
-        long millis = hasDeadline ? Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000) : 0;
-        try {
-            selector.select(millis);
-            selector.selectedKeys().clear();
-        } catch (ClosedSelectorException closed) {
-            throw new IOException("The session was closed", closed);
-        }
-        if (!channel.isOpen() || Thread.interrupted()) {
-            abort();
-            throw new IOException("The session was closed");
-        }
-        if (hasDeadline && System.nanoTime() - deadlineNanos >= 0) {
+    private void await(int operation) throws IOException {
+        long leftNanos = deadlineNanos == null ? Long.MAX_VALUE : deadlineNanos - System.nanoTime();
+        if (leftNanos <= 0) {
             throw new IOException("PostgreSQL did not answer in time");
         }
+        try {
+            key.interestOps(operation);
+            selector.select(ready -> {}, deadlineNanos == null ? 0 : Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos)));
+        } catch (IllegalStateException closed) { // The selector is closed, or its key is cancelled.
+            throw new IOException("The session was closed", closed);
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("Interrupted while waiting for PostgreSQL");
+        }
     }
 
-    private void abort() {
-        try (selector;
-                channel) {
-            selector.wakeup();
+    /** PostgreSQL rolls an open transaction back when it sees the end of the connection. */
+    @Override
+    public void close() {
+        try (channel) {
+            selector.close();
         } catch (IOException e) {
-            // Nothing more can be done: the selector and the channel are closed as far as possible.
-            Thread.onSpinWait();
+            Logger.getLogger(PostgresSession.class).debugf("A session did not close cleanly: cause=%s", e);
         }
     }
 }

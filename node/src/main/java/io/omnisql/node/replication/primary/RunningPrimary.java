@@ -234,7 +234,7 @@ public final class RunningPrimary implements AutoCloseable {
         releaseCapacity();
     }
 
-    private void closeStream() throws IOException {
+    private void closeStream() {
         WalStream current = stream;
         stream = null;
         if (current != null) {
@@ -243,7 +243,7 @@ public final class RunningPrimary implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         endTerm();
         closeStream();
     }

@@ -77,7 +77,7 @@ final class WalStream implements AutoCloseable {
                 if (!e.sqlState().equals(OBJECT_IN_USE)) {
                     throw e;
                 }
-                char _ = session.next(); // ReadyForQuery.
+                
                 LockSupport.parkNanos(SLOT_POLL.toNanos());
             }
         }
@@ -162,7 +162,7 @@ final class WalStream implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         isClosed = true;
         connection.close();
     }

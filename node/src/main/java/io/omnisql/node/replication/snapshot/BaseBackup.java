@@ -1,12 +1,11 @@
 package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.client.BackendBuffer;
-import io.omnisql.node.postgres.client.PostgresError;
 import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.replication.wal.Lsn;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +23,14 @@ final class BaseBackup {
     /** The backup starts with a checkpoint, which may take minutes. */
     private static final Duration SILENCE_MAX = Duration.ofMinutes(5);
 
-    private static final int PARTS_PER_DEADLINE = 64;
+    
 
     private final PostgresSession session;
     private final OutputStream tar;
     private int archives;
-    private boolean isComplete;
+    
     private @Nullable String lastPosition;
-    private @Nullable PostgresError error;
+    
 
     private BaseBackup(PostgresSession session, OutputStream tar) {
         this.session = session;
@@ -59,48 +58,27 @@ final class BaseBackup {
     }
 
     private void run(int rateKib) throws IOException {
-        session.out()
-                .query(
-                        "BASE_BACKUP (LABEL 'omnisql snapshot', CHECKPOINT 'fast', WAL true, WAIT false, MANIFEST 'no', MAX_RATE "
-                                + rateKib + ")");
-        int parts = 0;
-        char type;
-        do {
-            if (parts % PARTS_PER_DEADLINE == 0) {
-                session.deadline(SILENCE_MAX);
+        session.query("BASE_BACKUP (LABEL 'omnisql snapshot', CHECKPOINT 'fast', WAL true, WAIT false, MANIFEST 'no', MAX_RATE " + rateKib + ")");
+        for (PostgresSession.Reply reply = session.next(); reply.type() != 'Z'; reply = session.next()) {
+            session.deadline(SILENCE_MAX);
+            switch (reply.type()) {
+                case 'd' -> takeData(reply.body());
+                case 'D' -> lastPosition = reply.row()[0]; // The last row is the end of the backup.
+                case 'E' -> throw reply.error();
+                default -> {} // Descriptions and completions are not needed.
             }
-            parts++;
-            type = session.next();
-            take(type, session.in());
-        } while (type != 'Z');
-        if (error != null) {
-            throw error;
         }
-        if (!isComplete || archives != 1) {
-            throw new IOException("PostgreSQL's backup ended early, or has tablespaces: archives=" + archives);
+        if (archives != 1) {
+            throw new IOException("PostgreSQL's data have tablespaces, which a snapshot cannot hold");
         }
     }
 
-    private void take(char type, BackendBuffer message) throws IOException {
-        switch (type) {
-            case 'd' -> takeData(message);
-            case 'c' -> isComplete = true;
-            case 'D' -> lastPosition = message.textRow()[0]; // The last row is the end of the backup.
-            case 'E' -> error = message.error();
-            default -> {
-                // Descriptions and completions are not needed.
-            }
-        }
-    }
-
-    private void takeData(BackendBuffer message) throws IOException {
-        int start = message.bodyStart();
-        switch ((char) message.array()[start]) {
+    @SuppressWarnings("ByteBufferBackingArray") // The body is a slice of the session's array.
+    private void takeData(ByteBuffer body) throws IOException {
+        switch (body.get()) {
             case 'n' -> archives++;
-            case 'd' -> tar.write(message.array(), start + 1, message.messageEnd() - start - 1);
-            default -> {
-                // A progress report, which is not used.
-            }
+            case 'd' -> tar.write(body.array(), body.arrayOffset() + body.position(), body.remaining());
+            default -> {} // A progress report.
         }
     }
 }
