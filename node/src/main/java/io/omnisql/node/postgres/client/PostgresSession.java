@@ -80,7 +80,9 @@ public final class PostgresSession implements AutoCloseable {
      * @param options settings for the session; they override the defaults of the role and the database
      * @throws PostgresError when PostgreSQL refuses the session (57P03 during its startup)
      */
-    public static PostgresSession open(SocketAddress address, String user, String database, Map<String, String> options, Duration timeout) throws IOException {
+    public static PostgresSession open(
+            SocketAddress address, String user, String database, Map<String, String> options, Duration timeout)
+            throws IOException {
         var parameters = new LinkedHashMap<String, String>(options);
         parameters.put("user", user);
         parameters.put("database", database);
@@ -241,7 +243,8 @@ public final class PostgresSession implements AutoCloseable {
         }
         try {
             key.interestOps(operation);
-            selector.select(ready -> {}, deadlineNanos == null ? 0 : Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos)));
+            selector.select(
+                    ready -> {}, deadlineNanos == null ? 0 : Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos)));
         } catch (IllegalStateException closed) { // The selector is closed, or its key is cancelled.
             throw new IOException("The session was closed", closed);
         }

@@ -13,7 +13,8 @@ public final class ReplicationConnection implements AutoCloseable {
 
     private final PostgresSession session;
     private final SocketChannel channel;
-    private final ByteBuffer out = ByteBuffer.allocateDirect(HEADER_BYTES + STATUS_BYTES).limit(0); // Guarded by this.
+    private final ByteBuffer out =
+            ByteBuffer.allocateDirect(HEADER_BYTES + STATUS_BYTES).limit(0); // Guarded by this.
 
     /** @param channel of the session; it is non-blocking */
     ReplicationConnection(PostgresSession session, SocketChannel channel) {
@@ -44,14 +45,23 @@ public final class ReplicationConnection implements AutoCloseable {
     public synchronized void acknowledge(long position) throws IOException {
         if (begin('r', STATUS_BYTES)) {
             // PostgreSQL only displays the time; no answer is requested.
-            channel.write(out.putLong(position).putLong(position).putLong(position).putLong(0).put((byte) 0).flip());
+            channel.write(out.putLong(position)
+                    .putLong(position)
+                    .putLong(position)
+                    .putLong(0)
+                    .put((byte) 0)
+                    .flip());
         }
     }
 
     /** Asks the primary to keep rows that this 64-bit transaction id can see; 0 ends that. Dropped like an acknowledgement. */
     public synchronized void keepRowsFrom(long xmin) throws IOException {
         if (begin('h', FEEDBACK_BYTES)) {
-            channel.write(out.putLong(0).putInt((int) xmin).putInt((int) (xmin >>> Integer.SIZE)).putLong(0).flip());
+            channel.write(out.putLong(0)
+                    .putInt((int) xmin)
+                    .putInt((int) (xmin >>> Integer.SIZE))
+                    .putLong(0)
+                    .flip());
         }
     }
 

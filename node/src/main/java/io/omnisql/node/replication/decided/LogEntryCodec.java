@@ -15,6 +15,12 @@ public final class LogEntryCodec {
     private static final byte TIMELINE = 2;
     private static final byte WAL = 3;
     private static final byte OPEN = 4;
+
+    /** WAL of zeros only, stored as its length. A segment switch, as at the end of a base backup, pads with up to 16 MiB of them. */
+    private static final byte PADDING = 5;
+
+    private static final byte[] ZEROS = new byte[128 << 10];
+
     private static final int HEADER_BYTES = 2 + Long.BYTES;
     private static final int TIMELINE_BYTES = Integer.BYTES + 4 * Long.BYTES;
 
@@ -36,6 +42,12 @@ public final class LogEntryCodec {
                         .putLong(timeline.creator().getMostSignificantBits())
                         .putLong(timeline.creator().getLeastSignificantBits())
                         .putLong(timeline.systemId());
+            case LogEntry.Wal wal
+            when isPadding(wal.bytes()) ->
+                begin(PADDING, entry, 2 * Long.BYTES + Integer.BYTES)
+                        .putLong(wal.start())
+                        .putLong(wal.clockMillis())
+                        .putInt(wal.bytes().remaining());
             case LogEntry.Wal wal ->
                 begin(WAL, entry, 2 * Long.BYTES + wal.bytes().remaining())
                         .putLong(wal.start())
@@ -43,6 +55,10 @@ public final class LogEntryCodec {
                         .put(wal.bytes().duplicate());
         };
         return new Entry.Command(array(out));
+    }
+
+    private static boolean isPadding(ByteBuffer bytes) {
+        return bytes.remaining() <= ZEROS.length && bytes.equals(ByteBuffer.wrap(ZEROS, 0, bytes.remaining()));
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // The buffer was allocated with the exact size.
@@ -75,6 +91,12 @@ public final class LogEntryCodec {
                         epoch,
                         new Timeline(in.getInt(), in.getLong(), new UUID(in.getLong(), in.getLong()), in.getLong()));
             case WAL -> new LogEntry.Wal(epoch, in.getLong(), in.getLong(), in.slice());
+            case PADDING ->
+                new LogEntry.Wal(
+                        epoch,
+                        in.getLong(),
+                        in.getLong(),
+                        ByteBuffer.wrap(ZEROS, 0, in.getInt()).slice());
             default -> throw new IllegalStateException("A log entry is of a newer release: kind=" + kind);
         };
     }

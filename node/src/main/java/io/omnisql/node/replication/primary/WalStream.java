@@ -77,7 +77,7 @@ final class WalStream implements AutoCloseable {
                 if (!e.sqlState().equals(OBJECT_IN_USE)) {
                     throw e;
                 }
-                
+
                 LockSupport.parkNanos(SLOT_POLL.toNanos());
             }
         }

@@ -23,14 +23,11 @@ final class BaseBackup {
     /** The backup starts with a checkpoint, which may take minutes. */
     private static final Duration SILENCE_MAX = Duration.ofMinutes(5);
 
-    
-
     private final PostgresSession session;
     private final OutputStream tar;
     private int archives;
-    
+
     private @Nullable String lastPosition;
-    
 
     private BaseBackup(PostgresSession session, OutputStream tar) {
         this.session = session;
@@ -58,7 +55,9 @@ final class BaseBackup {
     }
 
     private void run(int rateKib) throws IOException {
-        session.query("BASE_BACKUP (LABEL 'omnisql snapshot', CHECKPOINT 'fast', WAL true, WAIT false, MANIFEST 'no', MAX_RATE " + rateKib + ")");
+        session.query(
+                "BASE_BACKUP (LABEL 'omnisql snapshot', CHECKPOINT 'fast', WAL true, WAIT false, MANIFEST 'no', MAX_RATE "
+                        + rateKib + ")");
         for (PostgresSession.Reply reply = session.next(); reply.type() != 'Z'; reply = session.next()) {
             session.deadline(SILENCE_MAX);
             switch (reply.type()) {
