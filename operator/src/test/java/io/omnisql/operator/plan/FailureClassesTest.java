@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Failures that occurred in other operators, see docs/failure-classes.md. */
+/** Failures that occurred in other operators. */
 class FailureClassesTest {
     private static OmniSqlClusterStatus status(ClusterView view, OmniSqlClusterStatus before, Instant now) {
         return StatusPlan.of(
