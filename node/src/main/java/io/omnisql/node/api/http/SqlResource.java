@@ -111,8 +111,8 @@ public class SqlResource {
             @HeaderParam("Idempotency-Key")
                     @Parameter(
                             description =
-                                    "Identifies a write. If the client repeats the write with the same key, at any node, it is executed only "
-                                            + "once and returns its first result. A key is valid for a day. Reads ignore it.",
+                                    "Identifies a write. If the client repeats the write with the same key, at any node, it is "
+                                            + "executed only once and returns its first result. A key is valid for a day. Reads ignore it.",
                             schema = @Schema(type = SchemaType.STRING, maxLength = RequestReader.KEY_CHARACTERS_MAX))
                     @Nullable
                     String idempotencyKey,

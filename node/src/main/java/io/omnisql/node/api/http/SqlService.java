@@ -35,7 +35,7 @@ final class SqlService {
     /** Executes all statements of the request as one transaction. */
     ResponseBody execute(Login login, SqlCall call) throws RequestRefused {
         long deadline = System.nanoTime() + call.timeout().toNanos();
-        StatementPlan plan = StatementPlan.of(call.statements());
+        StatementPlan plan = StatementPlan.of(call.statements(), call.idempotencyKey() != null);
         ReadLevel level = Optional.ofNullable(call.level()).or(plan::asked).orElse(defaultLevel);
         try (var lease = pool.acquire(new ClientPool.Key(login, startup(login, call, level)), deadline);
                 var claim = memory.claim()) {

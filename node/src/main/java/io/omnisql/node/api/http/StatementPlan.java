@@ -1,7 +1,8 @@
 package io.omnisql.node.api.http;
 
+import java.nio.charset.StandardCharsets;
+import io.omnisql.node.session.sql.Classifier;
 import io.omnisql.node.api.client.Statement;
-import io.omnisql.node.api.http.StatementSplitter.Part;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.replication.reads.ReadLevel;
@@ -30,8 +31,32 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
     /** Some of these, such as CREATE DATABASE, commit at once if they begin a pipeline. PostgreSQL refuses those in any other place. */
     private static final Set<String> MAY_COMMIT = Set.of("create", "alter", "drop");
 
-    /** Splits texts with several statements, and refuses statements that need a session. */
-    static StatementPlan of(List<Statement> given) throws RequestRefused {
+    /**
+     * One statement of a text.
+     *
+     * @param comments the comments and white space before it
+     * @param head its first tokens, with words in lower case
+     */
+    private record Part(String comments, String sql, List<String> head) {
+        static Part of(byte[] text, Classifier.Span span) {
+            return new Part(
+                    new String(text, span.commentsStart(), span.start() - span.commentsStart(), StandardCharsets.UTF_8),
+                    new String(text, span.start(), span.end() - span.start(), StandardCharsets.UTF_8),
+                    span.head());
+        }
+
+        String verb() {
+            return head.getFirst();
+        }
+    }
+
+    /**
+     * Splits texts with several statements, and refuses statements that need a session.
+     *
+     * @param hasKey whether the request has an idempotency key. The session then puts a block around it, and would ignore the key if the
+     *     pipeline had one
+     */
+    static StatementPlan of(List<Statement> given, boolean hasKey) throws RequestRefused {
         List<Statement> statements = new ArrayList<>();
         List<String> verbs = new ArrayList<>();
         Optional<ReadLevel> asked = Optional.empty();
@@ -40,11 +65,11 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
                 check(part);
                 asked = strictest(asked, part);
                 statements.add(new Statement(withoutHints(part), statement.parameters()));
-                verbs.add(part.token(0));
+                verbs.add(part.verb());
             }
         }
         int offset = 1;
-        if (verbs.stream().anyMatch(NEED_A_BLOCK::contains)) {
+        if (!hasKey && verbs.stream().anyMatch(NEED_A_BLOCK::contains)) {
             statements.addFirst(Statement.of("BEGIN"));
             statements.addLast(Statement.of("COMMIT"));
         } else if (verbs.size() > 1 && MAY_COMMIT.contains(verbs.getFirst())) {
@@ -66,7 +91,8 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
     }
 
     private static List<Part> split(Statement statement, int countMax) throws RequestRefused {
-        List<Part> parts = StatementSplitter.split(statement.sql(), countMax + 1);
+        byte[] text = statement.sql().getBytes(StandardCharsets.UTF_8);
+        List<Part> parts = Classifier.split(text, countMax + 1).stream().map(span -> Part.of(text, span)).toList();
         if (parts.isEmpty()) {
             throw new RequestRefused(SqlError.of(SqlState.SYNTAX_ERROR, "a statement is empty"));
         }
@@ -83,9 +109,9 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
     }
 
     private static Optional<ReadLevel> strictest(Optional<ReadLevel> asked, Part part) throws RequestRefused {
-        int mark = part.text().indexOf(HINT_MARK);
-        Matcher hint = LEVEL_HINT.matcher(part.text());
-        if (mark < 0 || mark > part.start() || !hint.region(mark, part.start()).find()) {
+        int mark = part.comments.indexOf(HINT_MARK);
+        Matcher hint = LEVEL_HINT.matcher(part.comments);
+        if (mark < 0 || !hint.find(mark)) {
             return asked;
         }
         String name = hint.group(1);
@@ -96,21 +122,18 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
 
     /** A request has one read level, so the session must not follow the comments too. The positions in errors stay the same. */
     private static String withoutHints(Part part) {
-        String comments = part.text().substring(0, part.start());
-        return comments.contains(HINT_MARK)
-                ? comments.replace(HINT_MARK, "omnisql ") + part.text().substring(part.start())
-                : part.text();
+        return part.comments.replace(HINT_MARK, "omnisql ") + part.sql;
     }
 
     /** PostgreSQL accepts only one statement in each message of a pipeline, so the first word decides what kind it is. */
     private static void check(Part part) throws RequestRefused {
-        if (Set.of("set", "reset", "show").contains(part.token(0))
+        if (Set.of("set", "reset", "show").contains(part.verb())
                 && part.head().contains("omnisql")) {
             throw unsupported(
                     "settings of OmniSQL are not given by statements over HTTP",
                     "Use read_level, max_staleness, not_before, timeout and idempotency_key of the request.");
         }
-        switch (part.token(0)) {
+        switch (part.verb()) {
             case "begin", "start", "commit", "end", "rollback", "abort", "savepoint", "release" ->
                 throw unsupported(
                         "a request cannot begin or end a transaction",

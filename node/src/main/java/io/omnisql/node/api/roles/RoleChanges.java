@@ -36,7 +36,7 @@ public record RoleChanges(SqlServer server, String firstRole) {
      *
      * @throws IOException if the cluster does not answer in time
      */
-    public Reply apply(RoleRequest wanted) throws IOException, InterruptedException {
+    public Reply apply(RoleRequest wanted) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try {
             List<String> statements = RoleStatements.of(wanted, stored(wanted.name(), deadline));
@@ -56,7 +56,7 @@ public record RoleChanges(SqlServer server, String firstRole) {
      *
      * @throws IOException if the cluster does not answer in time
      */
-    public Reply apply(SchemaRequest wanted, String database) throws IOException, InterruptedException {
+    public Reply apply(SchemaRequest wanted, String database) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try (var session = AdminSession.open(server, firstRole, database, deadline)) {
             List<String> statements = SchemaStatements.of(wanted, session, firstRole);

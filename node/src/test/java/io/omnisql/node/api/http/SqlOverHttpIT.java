@@ -275,6 +275,17 @@ class SqlOverHttpIT {
     }
 
     @Test
+    void keyCoversLocksAndBlocksOfCode() throws IOException, InterruptedException {
+        String insert = "{\"sql\": \"LOCK t; DO $$BEGIN INSERT INTO t SELECT count(*) FROM t; %s END$$\"}";
+
+        assertThat(failure(insert.formatted("COMMIT;"), "Idempotency-Key", "code")).isEqualTo("400 not_done 2D000 1");
+        done(insert.formatted(""), "Idempotency-Key", "code");
+        done(insert.formatted(""), "Idempotency-Key", "code");
+
+        assertThat(rows(COUNT)).isEqualTo("[[1]]");
+    }
+
+    @Test
     void failedWriteDoesNotUseUpItsKey() throws IOException, InterruptedException {
         String insert = "{\"sql\": \"INSERT INTO t VALUES (1 / $1::int)\", \"parameters\": [%d]}";
 

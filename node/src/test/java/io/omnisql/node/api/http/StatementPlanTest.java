@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StatementPlanTest {
     private static StatementPlan plan(String... texts) throws RequestRefused {
-        return StatementPlan.of(Arrays.stream(texts).map(Statement::of).toList());
+        return StatementPlan.of(Arrays.stream(texts).map(Statement::of).toList(), false);
     }
 
     @Test
@@ -25,11 +25,32 @@ class StatementPlanTest {
                 .containsExactly("SELECT ';';", "SELECT 2;");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT ';', 'it''s;', \"a;\"\"b\";",
+                "SELECT '\\';",
+                "SELECT E'\\';', e'a''\\';';",
+                "SELECT E'a'\n'\\';';",
+                "SELECT $$;$$, $x$ $$; $x$, $1;",
+                "SELECT 1 AS a$b$;",
+                "SELECT /* ; /* ; */ ; */ 1 -- ;\n;",
+                "CREATE RULE r AS ON INSERT TO t DO (NOTIFY a; NOTIFY b);",
+                "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; SELECT 2; END;",
+                "CREATE OR REPLACE PROCEDURE p() BEGIN ATOMIC END;",
+                "SELECT begin atomic FROM t;"
+            })
+    void endsAStatementOnlyAtItsOwnSemicolon(String first) throws RequestRefused {
+        StatementPlan plan = plan(first + " TABLE näxt");
+
+        assertThat(plan.requested(plan.pipeline())).extracting(Statement::sql).containsExactly(first, " TABLE näxt");
+    }
+
     @Test
     void refusesSeveralStatementsThatShareParameters() {
         var both = Statement.of("SELECT $1; SELECT $1", "a");
 
-        assertThatThrownBy(() -> StatementPlan.of(List.of(both)))
+        assertThatThrownBy(() -> StatementPlan.of(List.of(both), false))
                 .isInstanceOf(RequestRefused.class)
                 .hasMessageContaining("one statement");
     }
