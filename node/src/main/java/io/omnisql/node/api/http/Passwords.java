@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -35,7 +34,8 @@ final class Passwords {
     private static final long TURN_SECONDS = 5;
     private static final Duration LOOKUP_MAX = Duration.ofSeconds(10);
 
-    private final Function<String, CompletionStage<ScramVerifier>> verifiers;
+    private final Verifiers local;
+    private final Verifiers current;
     private final PasswordAttempts attempts;
     private final SecretKeySpec secret;
     /** Bounds the processor time that unauthenticated clients can use. */
@@ -43,14 +43,23 @@ final class Passwords {
 
     private final LinkedHashSet<ByteBuffer> remembered = new LinkedHashSet<>();
 
-    /** @param verifiers returns the current verifier of a role, or one that matches no password */
-    Passwords(
-            Function<String, CompletionStage<ScramVerifier>> verifiers,
-            PasswordAttempts attempts,
-            SecureRandom random) {
+    /** Returns the verifier of a role, or one that matches no password. */
+    @FunctionalInterface
+    interface Verifiers {
+        CompletionStage<ScramVerifier> of(String role);
+    }
+
+    /**
+     * Remembers no password yet.
+     *
+     * @param local what this node has replayed. It confirms remembered passwords, so that a local read needs no other node
+     * @param current includes every acknowledged change, so that a new password works at once on every node
+     */
+    Passwords(Verifiers local, Verifiers current, PasswordAttempts attempts, SecureRandom random) {
         byte[] bytes = new byte[SECRET_BYTES];
         random.nextBytes(bytes);
-        this.verifiers = verifiers;
+        this.local = local;
+        this.current = current;
         this.attempts = attempts;
         this.secret = new SecretKeySpec(bytes, "HmacSHA256");
     }
@@ -60,11 +69,9 @@ final class Passwords {
      * takes processor time.
      */
     Optional<Login> login(BasicCredentials credentials, ClientNetwork client) throws RequestRefused {
-        ScramVerifier verifier = verifier(credentials.role());
-        var login = new Login(credentials.role(), verifier.text());
-        ByteBuffer hash = hash(login.role(), login.verifier(), credentials.password());
-        if (isRemembered(hash)) {
-            return Optional.of(login);
+        var known = new Login(credentials.role(), verifier(local, credentials.role()).text());
+        if (isRemembered(hash(known.role(), known.verifier(), credentials.password()))) {
+            return Optional.of(known);
         }
         if (!attempts.admit(client, credentials.role()).isZero()) {
             throw new RequestRefused(SqlError.withHint(
@@ -72,18 +79,20 @@ final class Passwords {
                     "too many wrong passwords for this role came from this address",
                     "Try again in some seconds, with the right password."));
         }
+        ScramVerifier verifier = verifier(current, credentials.role());
+        var login = new Login(credentials.role(), verifier.text());
         if (!matches(verifier, credentials.password()) || login.role().equals(Names.SUPERUSER)) {
             attempts.failed(client, credentials.role());
             return Optional.empty();
         }
         attempts.succeeded(client, credentials.role());
-        remember(hash);
+        remember(hash(login.role(), login.verifier(), credentials.password()));
         return Optional.of(login);
     }
 
-    private ScramVerifier verifier(String role) throws RequestRefused {
+    private static ScramVerifier verifier(Verifiers verifiers, String role) throws RequestRefused {
         try {
-            return verifiers.apply(role).toCompletableFuture().get(LOOKUP_MAX.toNanos(), TimeUnit.NANOSECONDS);
+            return verifiers.of(role).toCompletableFuture().get(LOOKUP_MAX.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new RequestRefused(SqlError.withHint(
                     SqlState.CANNOT_CONNECT_NOW,

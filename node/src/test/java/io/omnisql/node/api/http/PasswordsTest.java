@@ -1,5 +1,7 @@
 package io.omnisql.node.api.http;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletionStage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,11 +24,11 @@ class PasswordsTest {
     private static final ClientNetwork CLIENT = ClientNetwork.of("192.0.2.1");
 
     private final Map<String, ScramVerifier> verifiers = new HashMap<>();
-    private final Passwords passwords = new Passwords(
-            role -> CompletableFuture.completedFuture(
-                    verifiers.getOrDefault(role, ScramVerifier.mock(new byte[1], role))),
-            new PasswordAttempts(),
-            new SecureRandom());
+    private final Passwords passwords = new Passwords(this::stored, this::stored, new PasswordAttempts(), new SecureRandom());
+
+    private CompletionStage<ScramVerifier> stored(String role) {
+        return CompletableFuture.completedFuture(verifiers.getOrDefault(role, ScramVerifier.mock(new byte[1], role)));
+    }
 
     private static ScramVerifier verifier(String password) {
         return ScramVerifier.of(password, new byte[16]);
@@ -48,6 +50,22 @@ class PasswordsTest {
     }
 
     @Test
+    void asksTheClusterOnlyAboutAPasswordThatItDoesNotKnow() throws RequestRefused {
+        var questions = new AtomicInteger();
+        Passwords.Verifiers current = _ -> {
+            questions.incrementAndGet();
+            return CompletableFuture.completedFuture(verifier("new"));
+        };
+        var follower = new Passwords(this::stored, current, new PasswordAttempts(), new SecureRandom());
+
+        assertThat(follower.login(new BasicCredentials("somebody", "new"), CLIENT)).as("before the replay").isPresent();
+        verifiers.put("somebody", verifier("new"));
+        assertThat(follower.login(new BasicCredentials("somebody", "new"), CLIENT)).isPresent();
+
+        assertThat(questions).hasValue(1);
+    }
+
+    @Test
     void cachesPasswordsPerRole() throws RequestRefused {
         verifiers.put("a", verifier("secret-a"));
         verifiers.put("b", verifier("secret-b"));
@@ -66,10 +84,8 @@ class PasswordsTest {
 
     @Test
     void reportsAnUnavailableDatabase() {
-        var broken = new Passwords(
-                role -> CompletableFuture.failedFuture(new IOException("no answer")),
-                new PasswordAttempts(),
-                new SecureRandom());
+        Passwords.Verifiers failing = _ -> CompletableFuture.failedFuture(new IOException("no answer"));
+        var broken = new Passwords(failing, failing, new PasswordAttempts(), new SecureRandom());
 
         assertThatThrownBy(() -> broken.login(new BasicCredentials("a", "b"), CLIENT))
                 .isInstanceOf(RequestRefused.class);
