@@ -211,7 +211,7 @@ class RolesIT {
         assertThat(change(cluster, 2, dropped))
                 .startsWith("409")
                 .contains("some objects depend on it")
-                .contains("owner of table kept");
+                .contains("owner of table public.kept");
 
         try (Connection app = cluster.connect(1, "leader");
                 Statement statement = app.createStatement()) {
