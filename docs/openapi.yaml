@@ -32,8 +32,7 @@ components:
           format: int64
           examples:
           - 23
-          description: PostgreSQL's object id of the type. Above 16383 it can differ
-            between nodes.
+          description: PostgreSQL's object id of the type.
     Configuration:
       type: object
       properties:
@@ -53,25 +52,26 @@ components:
           format: int32
     Digest:
       type: object
+      description: "Unused: nodes are physical copies and compare no results."
       properties:
         slot:
           type:
           - integer
           - "null"
           format: int64
-          description: "Slot of the newest checkpoint, or null if there is none."
+          description: Always null.
         value:
           type:
           - string
           - "null"
-          description: 16 hexadecimal digits.
+          description: Always null.
         comparedSlots:
           type: integer
           format: int64
-          description: Slot up to which results were compared with those of a peer.
+          description: The applied index.
     Divergence:
       type: object
-      description: This node and a peer have different results for the same log entries.
+      description: "Unused: nodes are physical copies, so the list is always empty."
       properties:
         peer:
           type: integer
@@ -111,8 +111,7 @@ components:
             \ failed."
     ErrorResponse:
       type: object
-      description: "The request failed. None of its statements had an effect, unless\
-        \ the outcome is unknown."
+      description: The request failed. The outcome says whether it had an effect.
       properties:
         outcome:
           $ref: "#/components/schemas/Outcome"
@@ -186,7 +185,8 @@ components:
         appliedIndex:
           type: integer
           format: int64
-          description: Number of log entries that this node's PostgreSQL has executed.
+          description: Number of log entries whose WAL this node's PostgreSQL has
+            applied.
         roundStartIndex:
           type: integer
           format: int64
@@ -224,6 +224,8 @@ components:
         uptimeSeconds:
           type: integer
           format: int64
+        replication:
+          $ref: "#/components/schemas/Replication"
     Notice:
       type: object
       properties:
@@ -274,8 +276,8 @@ components:
           - running
           - retrying
           - stopped
-          description: "State of the applier; retrying: PostgreSQL fails, and the\
-            \ node's log contains the cause."
+          description: "Whether decided WAL reaches PostgreSQL; retrying: see replication.problem;\
+            \ stopped: the node is rejoining."
         durableAppliedIndex:
           type: integer
           format: int64
@@ -285,17 +287,52 @@ components:
           - integer
           - "null"
           format: int64
-          description: "Slot of the command that has been executing for more than\
-            \ a second, or null."
+          description: "Always null: a slow write does not hold up the log."
         slowSeconds:
           type: integer
           format: int64
-          description: Its duration.
+          description: Always 0.
         sqlPortOpen:
           type: boolean
         sqlConnections:
           type: integer
           format: int32
+    Replication:
+      type: object
+      description: "This node's PostgreSQL and the decided WAL. Positions are LSNs,\
+        \ in bytes."
+      properties:
+        activity:
+          type: string
+          enum:
+          - starting
+          - standby
+          - promoting
+          - primary
+          - rejoining
+          description: "What PostgreSQL does; rejoining: its data are being rewound\
+            \ or replaced by a snapshot."
+        canLead:
+          type: boolean
+          description: Whether this node's data allow it to run the primary.
+        problem:
+          type:
+          - string
+          - "null"
+          description: "Why this node cannot do its job, or null if it can."
+        timeline:
+          type: integer
+          format: int32
+          description: The last timeline of the decided WAL; 0 in a new cluster.
+        decidedPosition:
+          type: integer
+          format: int64
+          description: The end of the decided WAL.
+        appliedPosition:
+          type: integer
+          format: int64
+          description: The position up to which this node's PostgreSQL has applied
+            the decided WAL.
     Result:
       type: object
       description: Result of one statement.
@@ -304,7 +341,7 @@ components:
           type: string
           examples:
           - INSERT 0 1
-          description: Command tag of PostgreSQL. Empty for an empty statement.
+          description: Command tag of PostgreSQL.
         columns:
           type: array
           items:
@@ -405,6 +442,11 @@ components:
           type: string
           maxLength: 255
           description: The same as the header Idempotency-Key.
+        database:
+          type: string
+          examples:
+          - omnisql
+          description: "The database in which the statements run. If missing: omnisql."
     SqlResponse:
       type: object
       description: "All statements succeeded. Writes are decided, and applied at the\
@@ -421,8 +463,8 @@ components:
           type: integer
           format: int64
           description: Applied index of the answering node. Send it as not_before
-            to any node to see at least this state. Missing if another node executed
-            the read.
+            to any node to see at least this state. Missing if the node could not
+            determine it.
     Statement:
       type: object
       required:
@@ -477,17 +519,16 @@ paths:
   /v1/sql:
     post:
       summary: Executes statements as one transaction
-      description: "If any statement writes, all of them become one atomic entry of\
-        \ the cluster's log. If all of them read, they run in one READ ONLY transaction\
-        \ at the read level."
+      description: "If any statement writes, the transaction runs on the leader, and\
+        \ the response follows when its commit is decided. If all of them read, they\
+        \ run at the read level."
       operationId: executeSql
       tags:
       - SQL
       parameters:
       - description: "Identifies a write. If the client repeats the write with the\
           \ same key, at any node, it is executed only once and returns its first\
-          \ result. A key is valid for a day and five million log entries. Reads ignore\
-          \ it."
+          \ result. A key is valid for a day. Reads ignore it."
         schema:
           type: string
           maxLength: 255
@@ -538,7 +579,8 @@ paths:
               schema:
                 $ref: "#/components/schemas/ErrorResponse"
         "413":
-          description: Request or result is too large (class 54).
+          description: Request or result is too large (class 54). The outcome is done
+            if the transaction had already committed.
           content:
             application/json:
               schema:
@@ -557,8 +599,8 @@ paths:
               schema:
                 $ref: "#/components/schemas/ErrorResponse"
         "504":
-          description: "A read did not end in time (57014), or the outcome of a write\
-            \ is unknown (40003)."
+          description: "The request did not end in time and had no effect (57014),\
+            \ or the outcome of a write is unknown (40003)."
           content:
             application/json:
               schema:
@@ -568,7 +610,7 @@ paths:
   /v1/status:
     get:
       summary: Returns the state of this node
-      description: "Role, leader, log indexes, peers and different results. The request\
+      description: "Role, leader, log indexes, peers and WAL positions. The request\
         \ never waits for PostgreSQL or other nodes."
       operationId: status
       tags:

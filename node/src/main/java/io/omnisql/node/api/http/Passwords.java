@@ -69,7 +69,8 @@ final class Passwords {
      * takes processor time.
      */
     Optional<Login> login(BasicCredentials credentials, ClientNetwork client) throws RequestRefused {
-        var known = new Login(credentials.role(), verifier(local, credentials.role()).text());
+        var known = new Login(
+                credentials.role(), verifier(local, credentials.role()).text());
         if (isRemembered(hash(known.role(), known.verifier(), credentials.password()))) {
             return Optional.of(known);
         }

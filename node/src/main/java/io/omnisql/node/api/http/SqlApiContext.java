@@ -52,7 +52,11 @@ public class SqlApiContext {
         pool = clients;
         open = new Open(
                 new SqlService(clients, memory, parts.defaultReadLevel, parts.timeout),
-                new Passwords(parts.server::localVerifier, parts.server::verifier, parts.server.passwordAttempts(), new SecureRandom()),
+                new Passwords(
+                        parts.server::localVerifier,
+                        parts.server::verifier,
+                        parts.server.passwordAttempts(),
+                        new SecureRandom()),
                 new RequestBodies(parts.bodiesBytesMax, BODY_BYTES_MAX, BODY_READ_MAX),
                 new RequestReader(parts.timeout),
                 new Semaphore(parts.requestsMax));

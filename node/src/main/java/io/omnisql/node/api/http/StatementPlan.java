@@ -1,11 +1,11 @@
 package io.omnisql.node.api.http;
 
-import java.nio.charset.StandardCharsets;
-import io.omnisql.node.session.sql.Classifier;
 import io.omnisql.node.api.client.Statement;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.session.sql.Classifier;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -92,7 +92,9 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
 
     private static List<Part> split(Statement statement, int countMax) throws RequestRefused {
         byte[] text = statement.sql().getBytes(StandardCharsets.UTF_8);
-        List<Part> parts = Classifier.split(text, countMax + 1).stream().map(span -> Part.of(text, span)).toList();
+        List<Part> parts = Classifier.split(text, countMax + 1).stream()
+                .map(span -> Part.of(text, span))
+                .toList();
         if (parts.isEmpty()) {
             throw new RequestRefused(SqlError.of(SqlState.SYNTAX_ERROR, "a statement is empty"));
         }
@@ -127,8 +129,7 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
 
     /** PostgreSQL accepts only one statement in each message of a pipeline, so the first word decides what kind it is. */
     private static void check(Part part) throws RequestRefused {
-        if (Set.of("set", "reset", "show").contains(part.verb())
-                && part.head().contains("omnisql")) {
+        if (Set.of("set", "reset", "show").contains(part.verb()) && part.head().contains("omnisql")) {
             throw unsupported(
                     "settings of OmniSQL are not given by statements over HTTP",
                     "Use read_level, max_staleness, not_before, timeout and idempotency_key of the request.");

@@ -1,7 +1,5 @@
 package io.omnisql.node.api.http;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.CompletionStage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +15,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,8 @@ class PasswordsTest {
     private static final ClientNetwork CLIENT = ClientNetwork.of("192.0.2.1");
 
     private final Map<String, ScramVerifier> verifiers = new HashMap<>();
-    private final Passwords passwords = new Passwords(this::stored, this::stored, new PasswordAttempts(), new SecureRandom());
+    private final Passwords passwords =
+            new Passwords(this::stored, this::stored, new PasswordAttempts(), new SecureRandom());
 
     private CompletionStage<ScramVerifier> stored(String role) {
         return CompletableFuture.completedFuture(verifiers.getOrDefault(role, ScramVerifier.mock(new byte[1], role)));
@@ -58,9 +59,12 @@ class PasswordsTest {
         };
         var follower = new Passwords(this::stored, current, new PasswordAttempts(), new SecureRandom());
 
-        assertThat(follower.login(new BasicCredentials("somebody", "new"), CLIENT)).as("before the replay").isPresent();
+        assertThat(follower.login(new BasicCredentials("somebody", "new"), CLIENT))
+                .as("before the replay")
+                .isPresent();
         verifiers.put("somebody", verifier("new"));
-        assertThat(follower.login(new BasicCredentials("somebody", "new"), CLIENT)).isPresent();
+        assertThat(follower.login(new BasicCredentials("somebody", "new"), CLIENT))
+                .isPresent();
 
         assertThat(questions).hasValue(1);
     }

@@ -278,7 +278,8 @@ class SqlOverHttpIT {
     void keyCoversLocksAndBlocksOfCode() throws IOException, InterruptedException {
         String insert = "{\"sql\": \"LOCK t; DO $$BEGIN INSERT INTO t SELECT count(*) FROM t; %s END$$\"}";
 
-        assertThat(failure(insert.formatted("COMMIT;"), "Idempotency-Key", "code")).isEqualTo("400 not_done 2D000 1");
+        assertThat(failure(insert.formatted("COMMIT;"), "Idempotency-Key", "code"))
+                .isEqualTo("400 not_done 2D000 1");
         done(insert.formatted(""), "Idempotency-Key", "code");
         done(insert.formatted(""), "Idempotency-Key", "code");
 
