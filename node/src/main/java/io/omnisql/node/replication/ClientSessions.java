@@ -9,7 +9,4 @@ public interface ClientSessions {
      * when the term ends have not reached PostgreSQL, so they continue on the next primary.
      */
     CompletionStage<Void> hold(Primary primary);
-
-    /** Lets transactions start again, because the handover was given up. */
-    void release(Primary primary);
 }

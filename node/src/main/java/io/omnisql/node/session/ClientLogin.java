@@ -167,11 +167,13 @@ final class ClientLogin implements Link.Listener {
         if (request.secretKey().length != Integer.BYTES) {
             throw new ProtocolViolation("invalid length of cancel request");
         }
-        var key = new CancelKey(request.processId(), ByteBuffer.wrap(request.secretKey()).getInt());
+        var key = new CancelKey(
+                request.processId(), ByteBuffer.wrap(request.secretKey()).getInt());
         NodeId issuer = SessionRegistry.issuer(key);
-        Future<Void> handled = issuer == null || issuer.equals(shared.replication().self())
-                ? shared.registry().cancel(key)
-                : Sockets.sendOnly(shared.servers().connect(issuer), new Control.CancelSession(key).encode());
+        Future<Void> handled =
+                issuer == null || issuer.equals(shared.replication().self())
+                        ? shared.registry().cancel(key)
+                        : Sockets.sendOnly(shared.servers().connect(issuer), new Control.CancelSession(key).encode());
         var _ = handled.onComplete(ignored -> loop.runOnContext(here -> close()));
     }
 
@@ -186,7 +188,8 @@ final class ClientLogin implements Link.Listener {
                     SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
                     "role \"" + startup.role() + "\" is OmniSQL's own and cannot log in from outside");
         }
-        SqlError refusal = shared.replication().unavailability().orElse(shared.registry().isDraining() ? Errors.DRAINING : null);
+        SqlError refusal =
+                shared.replication().unavailability().orElse(shared.registry().isDraining() ? Errors.DRAINING : null);
         if (refusal != null || shared.registry().isFull()) {
             throw new SqlFailure(refusal != null ? refusal : Errors.TOO_MANY_CLIENTS);
         }
@@ -225,7 +228,8 @@ final class ClientLogin implements Link.Listener {
             }
             case Login.Verdict.Wrong() -> {
                 guards.attempts.failed(network, role);
-                refuse(SqlError.of(SqlState.INVALID_PASSWORD, "password authentication failed for user \"" + role + "\""));
+                refuse(SqlError.of(
+                        SqlState.INVALID_PASSWORD, "password authentication failed for user \"" + role + "\""));
             }
             case Login.Verdict.Proven(Buffer answer) -> {
                 guards.attempts.succeeded(network, role);
@@ -243,7 +247,8 @@ final class ClientLogin implements Link.Listener {
     private void proceedTo(Step next) {
         step = next;
         loop.owner().cancelTimer(timer);
-        timer = Stages.schedule(loop, next instanceof Working ? NODE_WORK_MAX : CLIENT_SILENCE_MAX, () -> refuse(Errors.LOGIN_TIMEOUT));
+        timer = Stages.schedule(
+                loop, next instanceof Working ? NODE_WORK_MAX : CLIENT_SILENCE_MAX, () -> refuse(Errors.LOGIN_TIMEOUT));
     }
 
     private void refuse(SqlError error) {

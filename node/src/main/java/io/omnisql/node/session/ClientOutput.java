@@ -1,9 +1,8 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.postgres.protocol.BackendMessage.ParameterStatus;
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.wire.Frames;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Messages;
@@ -69,15 +68,19 @@ final class ClientOutput {
         }
     }
 
-    /** Adds a ParameterStatus. */
-    void report(Buffer message, boolean isChange) {
+    /** Adds a ParameterStatus, unless the client knows the value. */
+    void report(Buffer message) {
         String name = Messages.text(message, Frames.HEADER_BYTES);
         if (name.equals(IN_HOT_STANDBY)) {
-            add(Messages.answer(new ParameterStatus(name, onOff(replication.isReadReplica()))));
-        } else {
-            state.reported(name, Messages.text(message, Frames.HEADER_BYTES + name.length() + 1), isChange);
+            add(Messages.parameterStatus(name, onOff(replication.isReadReplica())));
+        } else if (state.reported(name, Messages.text(message, Frames.HEADER_BYTES + name.length() + 1))) {
             add(message);
         }
+    }
+
+    /** Tells the client that the settings of a lost transaction no longer hold. */
+    void revertReports() {
+        state.revertReports().forEach((name, value) -> add(Messages.parameterStatus(name, value)));
     }
 
     /** Adds the row of a SHOW. */
@@ -101,7 +104,7 @@ final class ClientOutput {
         isHolding &= out.size() <= HELD_BYTES_MAX;
         if (!isHolding && out.size() > 0) {
             hasDelivered = true;
-            state.statements().confirm();
+            state.confirm();
             out.flush(client);
         }
     }

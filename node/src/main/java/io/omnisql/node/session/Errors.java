@@ -6,19 +6,23 @@ import io.omnisql.node.postgres.protocol.SqlState;
 /** The errors with which the node itself ends a request, a login or a session. */
 final class Errors {
     private static final String TRY_AGAIN = "Try again, or connect to another node.";
-    private static final String CHECK_OUTCOME = "Check whether it took effect before you repeat it, or use an idempotency key.";
+    private static final String CHECK_OUTCOME =
+            "Check whether it took effect before you repeat it, or use an idempotency key.";
 
     static final SqlError CANCELED = SqlError.of(SqlState.QUERY_CANCELED, "canceling statement due to user request");
-    static final SqlError NO_LEADER =
-            SqlError.withHint(SqlState.CANNOT_CONNECT_NOW, "no leader with a majority was available in time; nothing was done", TRY_AGAIN);
-    static final SqlError NO_POSTGRES =
-            SqlError.withHint(SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not take connections now", TRY_AGAIN);
+    static final SqlError NO_LEADER = SqlError.withHint(
+            SqlState.CANNOT_CONNECT_NOW,
+            "no leader with a majority was available in time; nothing was done",
+            TRY_AGAIN);
+    static final SqlError NO_POSTGRES = SqlError.withHint(
+            SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not take connections now", TRY_AGAIN);
     static final SqlError ROLLED_BACK = SqlError.withHint(
             SqlState.SERIALIZATION_FAILURE,
             "the transaction was rolled back, because the server that ran it was lost",
             "Repeat the transaction.");
     static final SqlError IN_FAILED_BLOCK = SqlError.of(
-            SqlState.IN_FAILED_SQL_TRANSACTION, "current transaction is aborted, commands ignored until end of transaction block");
+            SqlState.IN_FAILED_SQL_TRANSACTION,
+            "current transaction is aborted, commands ignored until end of transaction block");
     static final SqlError UNKNOWN_OUTCOME = SqlError.withHint(
             SqlState.STATEMENT_COMPLETION_UNKNOWN,
             "the outcome of the transaction is unknown, because the leader or its majority was lost",
@@ -32,21 +36,29 @@ final class Errors {
             "prepared statements use all memory that this node allows for them",
             "Close the statements that the session no longer needs.");
 
-    static final SqlError TOO_MANY_CLIENTS = SqlError.of(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
+    static final SqlError TOO_MANY_CLIENTS =
+            SqlError.of(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
     static final SqlError DISPLACED = SqlError.withHint(
-            SqlState.TOO_MANY_CONNECTIONS, "too many connections to this node are waiting for authentication", TRY_AGAIN);
+            SqlState.TOO_MANY_CONNECTIONS,
+            "too many connections to this node are waiting for authentication",
+            TRY_AGAIN);
     static final SqlError LOGIN_TIMEOUT =
             SqlError.of(SqlState.INVALID_AUTHORIZATION_SPECIFICATION, "canceling authentication due to timeout");
     static final SqlError NOT_ENCRYPTED = SqlError.withHint(
             SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
             "this node takes encrypted connections only",
             "Connect with sslmode=require or, better, verify-full.");
-    static final SqlError DRAINING = SqlError.withHint(SqlState.CANNOT_CONNECT_NOW, "this node is being drained", "Connect to another node.");
-    static final SqlError STOPPING = SqlError.withHint(SqlState.CANNOT_CONNECT_NOW, "this node is stopping", "Connect to another node.");
+    static final SqlError DRAINING =
+            SqlError.withHint(SqlState.CANNOT_CONNECT_NOW, "this node is being drained", "Connect to another node.");
+    static final SqlError STOPPING =
+            SqlError.withHint(SqlState.CANNOT_CONNECT_NOW, "this node is stopping", "Connect to another node.");
 
-    static final SqlError STOPPED = SqlError.of(SqlState.ADMIN_SHUTDOWN, "terminating connection: this node is stopping");
+    static final SqlError STOPPED =
+            SqlError.of(SqlState.ADMIN_SHUTDOWN, "terminating connection: this node is stopping");
     static final SqlError DRAINED = SqlError.withHint(
-            SqlState.ADMIN_SHUTDOWN, "terminating connection: this node is being drained", "Connect again, to another node.");
+            SqlState.ADMIN_SHUTDOWN,
+            "terminating connection: this node is being drained",
+            "Connect again, to another node.");
     static final SqlError STATE_LOST = SqlError.withHint(
             SqlState.ADMIN_SHUTDOWN,
             "terminating connection: the leader was lost, and with it the temporary tables, locks, cursors or subscriptions of this session",
@@ -56,7 +68,9 @@ final class Errors {
             "terminating connection: the settings of this session cannot be restored on another server",
             "Connect again.");
     static final SqlError INTERNAL = SqlError.withHint(
-            SqlState.INTERNAL_ERROR, "terminating connection: internal error of this node", "The node's log has the cause.");
+            SqlState.INTERNAL_ERROR,
+            "terminating connection: internal error of this node",
+            "The node's log has the cause.");
 
     private Errors() {}
 }

@@ -1,6 +1,8 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.routing.Effects;
 import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.Prepared;
@@ -8,8 +10,6 @@ import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.node.session.sql.Statement.Kind;
-import io.omnisql.node.session.backend.SessionState;
-import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.wire.Frames;
 import io.omnisql.node.session.wire.Messages;
 import io.omnisql.node.session.wire.Outbox;
@@ -111,7 +111,9 @@ final class Exchange {
 
     /** Whether the client waits for ReadyForQuery after an error, instead of sending a Sync. */
     boolean isReadyDue() {
-        return status != 0 || input == Input.SYNC_DEFERRED || (!expected.isEmpty() && expected.getLast().endsRequest());
+        return status != 0
+                || input == Input.SYNC_DEFERRED
+                || (!expected.isEmpty() && expected.getLast().endsRequest());
     }
 
     /** Whether the node still has all messages, and the client has seen no answer. */
@@ -175,7 +177,7 @@ final class Exchange {
             case 'Z' -> ready(frame.firstByte());
             case 'D' -> row(frame);
             case 'N' -> output.notice(frame, hasCompletion);
-            case 'S' -> output.report(frame.bytes(), true);
+            case 'S' -> output.report(frame.bytes());
             default -> {
                 track(frame);
                 output.pass(frame);

@@ -10,6 +10,13 @@ import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.node.session.RequestListener.ReadPlace;
 import io.omnisql.node.session.RequestListener.WriteOutcome;
+import io.omnisql.node.session.backend.KeyedWrite;
+import io.omnisql.node.session.backend.Script;
+import io.omnisql.node.session.backend.Server;
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.Target;
+import io.omnisql.node.session.backend.Target.Loss;
+import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.leader.Control.Demand;
 import io.omnisql.node.session.routing.ClientSettings;
@@ -22,13 +29,6 @@ import io.omnisql.node.session.routing.Router;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.sql.Statement.Kind;
 import io.omnisql.node.session.sql.Statement.Trait;
-import io.omnisql.node.session.backend.KeyedWrite;
-import io.omnisql.node.session.backend.Script;
-import io.omnisql.node.session.backend.Server;
-import io.omnisql.node.session.backend.SessionState;
-import io.omnisql.node.session.backend.Target;
-import io.omnisql.node.session.backend.Target.Loss;
-import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.wire.Frames;
 import io.omnisql.node.session.wire.Messages;
 import io.omnisql.node.session.wire.Outbox;
@@ -121,7 +121,10 @@ final class Execution {
             giveUp(Errors.CANCELED);
         } else if (transaction instanceof Transaction.Lost(boolean isReported) && !endsLostBlock(isReported)) {
             boolean isExplained = isReported && !effects.has(Kind.SUBTRANSACTION);
-            fail(isExplained ? Errors.IN_FAILED_BLOCK : Errors.ROLLED_BACK, firstKind() != Kind.COMMIT || effects.endsInBlock(), isReadyDue());
+            fail(
+                    isExplained ? Errors.IN_FAILED_BLOCK : Errors.ROLLED_BACK,
+                    firstKind() != Kind.COMMIT || effects.endsInBlock(),
+                    isReadyDue());
         } else if (!state.statements().hasRoom() && request.definesStatement()) {
             refuse(Errors.TOO_MANY_STATEMENTS);
         } else {
@@ -135,11 +138,15 @@ final class Execution {
 
     /** PostgreSQL answers the COMMIT of a failed block with ROLLBACK, which a client that has seen no error takes for success. */
     private boolean endsLostBlock(boolean isReported) {
-        return firstKind() == Kind.ROLLBACK || (isReported && (firstKind() == Kind.COMMIT || request.mentioned().isEmpty()));
+        return firstKind() == Kind.ROLLBACK
+                || (isReported
+                        && (firstKind() == Kind.COMMIT || request.mentioned().isEmpty()));
     }
 
     private Route route(Request part) {
-        Site block = step instanceof Running running ? running.route.site() : transaction instanceof Transaction.Block open ? open.target().site() : null;
+        Site block = step instanceof Running running
+                ? running.route.site()
+                : transaction instanceof Transaction.Block open ? open.target().site() : null;
         return Router.route(part, state.view(block), session.shared().servers().view(excluded));
     }
 
@@ -152,7 +159,8 @@ final class Execution {
             return;
         }
         excluded.removeIf(site -> site == Site.LEADER || !isRefusedByStandby);
-        Future<Boolean> over = Stages.within(session.loop(), RETRY_INTERVAL, Promise.<Boolean>promise().future(), true);
+        Future<Boolean> over = Stages.within(
+                session.loop(), RETRY_INTERVAL, Promise.<Boolean>promise().future(), true);
         await(new Waiting(over, true), over, ignored -> dispatch());
     }
 
@@ -183,7 +191,8 @@ final class Execution {
         }
         if (effects.has(Kind.SHOW) && part.showsAppliedIndex()) {
             // The node that hands out a token tries to show the write itself. The token is valid in any case.
-            return awaitRead(new ReadRequest(ReadLevel.LOCAL, state.writtenIndex(), Duration.ZERO, deadline)).map(granted);
+            return awaitRead(new ReadRequest(ReadLevel.LOCAL, state.writtenIndex(), Duration.ZERO, deadline))
+                    .map(granted);
         }
         return Future.succeededFuture(granted);
     }
@@ -215,7 +224,8 @@ final class Execution {
         call(state.copyTo(target, mustBeReadOnly(), limit), copied -> {
             if (copied.succeeded()) {
                 proceed(target, () -> begin(run, target));
-            } else if (copied.cause() instanceof SqlFailure && (run.site() == Site.LEADER || replication.isReadReplica())) {
+            } else if (copied.cause() instanceof SqlFailure
+                    && (run.site() == Site.LEADER || replication.isReadReplica())) {
                 session.end(Errors.SETTINGS_LOST);
             } else {
                 avoid(run.site());
@@ -226,7 +236,8 @@ final class Execution {
     private void opened(Route.Run run, AsyncResult<Targets.Opened> opened) {
         if (opened.succeeded()) {
             prepare(run);
-        } else if (opened.cause() instanceof SqlFailure refused && (run.site() == Site.LEADER || replication.isReadReplica())) {
+        } else if (opened.cause() instanceof SqlFailure refused
+                && (run.site() == Site.LEADER || replication.isReadReplica())) {
             giveUp(refused.error());
         } else {
             avoid(run.site());
@@ -254,17 +265,20 @@ final class Execution {
         if (transaction instanceof Transaction.Lost) {
             // A failed block takes the place of the lost one, so that PostgreSQL gives its usual answers.
             call(target.call(new Script().add("BEGIN").fail().end(), 1, limit), failed -> {
+                output.revertReports();
                 transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
                 dispatch();
             });
         } else if (doubt == Doubt.QUERY_WROTE) {
-            call(SessionState.callsVolatileFunction(target, request.executed(), limit), isVolatile -> proceed(target, () -> {
-                if (isVolatile.failed() || isVolatile.result()) {
-                    refuse(Errors.UNKNOWN_OUTCOME);
-                } else {
-                    send(run, target);
-                }
-            }));
+            call(
+                    SessionState.callsVolatileFunction(target, request.executed(), limit),
+                    isVolatile -> proceed(target, () -> {
+                        if (isVolatile.failed() || isVolatile.result()) {
+                            refuse(Errors.UNKNOWN_OUTCOME);
+                        } else {
+                            send(run, target);
+                        }
+                    }));
         } else if (run.delivery() == Delivery.KEYED) {
             runKeyed(run, target);
         } else {
@@ -274,7 +288,10 @@ final class Execution {
 
     /** A query that is repeated must not write a second time. Sequences may skip values. */
     private boolean mustBeReadOnly() {
-        return doubt == Doubt.QUERY_WROTE && !effects.has(Trait.SEQUENCE) && !effects.has(Kind.BEGIN) && !effects.changesSession();
+        return doubt == Doubt.QUERY_WROTE
+                && !effects.has(Trait.SEQUENCE)
+                && !effects.has(Kind.BEGIN)
+                && !effects.changesSession();
     }
 
     // ---- while it runs
@@ -295,7 +312,8 @@ final class Execution {
     private void send(Exchange exchange, Route.Run run, Request part) {
         exchange.announce(part);
         var toTarget = new Outbox();
-        if (run.site() == Site.LEADER && (exchange.hasOnePart() || !part.executed().isEmpty())) {
+        if (run.site() == Site.LEADER
+                && (exchange.hasOnePart() || !part.executed().isEmpty())) {
             toTarget.add(start(run, exchange.effects()).encode());
         }
         exchange.pass(part, toTarget);
@@ -342,7 +360,8 @@ final class Execution {
             exchange.target().lose(Loss.STALLED);
             return;
         }
-        Future<ReadGrant> grant = part.mentioned().isEmpty() ? Future.succeededFuture(new ReadGrant.Local(0)) : grant(run, part);
+        Future<ReadGrant> grant =
+                part.mentioned().isEmpty() ? Future.succeededFuture(new ReadGrant.Local(0)) : grant(run, part);
         await(new Running(exchange, running.route, grant), grant, granted -> {
             if (granted.result() instanceof ReadGrant.Local) {
                 send(exchange, run, part);
@@ -405,7 +424,11 @@ final class Execution {
 
     private void answered(Exchange exchange, long appliedIndex) {
         Target target = exchange.target();
-        if (exchange.isRefusedByStandby() && exchange.canBeRepeated() && !isInBlock() && !replication.isReadReplica() && !isCancelled) {
+        if (exchange.isRefusedByStandby()
+                && exchange.canBeRepeated()
+                && !isInBlock()
+                && !replication.isReadReplica()
+                && !isCancelled) {
             if (exchange.status() != 'I') {
                 target.close(true);
             }
@@ -414,7 +437,9 @@ final class Execution {
             avoid(Site.STANDBY);
             return;
         }
-        if (mustBeReadOnly() && exchange.hasFailedWith(SqlState.READ_ONLY_SQL_TRANSACTION) && exchange.canBeRepeated()) {
+        if (mustBeReadOnly()
+                && exchange.hasFailedWith(SqlState.READ_ONLY_SQL_TRANSACTION)
+                && exchange.canBeRepeated()) {
             discard();
             refuse(Errors.UNKNOWN_OUTCOME);
             return;
@@ -424,14 +449,22 @@ final class Execution {
         }
         // A request to cancel must not hit a later statement.
         boolean isIdle = exchange.status() == 'I' && target.loss() == null;
-        call(cancelling.compose(ignored -> isIdle ? state.transactionEnded(target) : Future.succeededFuture(List.<SqlError>of())),
+        call(
+                cancelling.compose(ignored ->
+                        isIdle ? state.transactionEnded(target) : Future.succeededFuture(List.<SqlError>of())),
                 surveyed -> surveyed(exchange, surveyed));
     }
 
     private void surveyed(Exchange exchange, AsyncResult<List<SqlError>> survey) {
         Target target = exchange.target();
-        boolean isStateLost = survey.failed() && state.hasExplicitChanges() && (target.loss() != null || target.site() == Site.STANDBY);
-        if (isStateLost && target.loss() != null && exchange.canBeRepeated() && !exchange.effects().mayCommit() && !isInBlock()) {
+        boolean isStateLost = survey.failed()
+                && state.hasExplicitChanges()
+                && (target.loss() != null || target.site() == Site.STANDBY);
+        if (isStateLost
+                && target.loss() != null
+                && exchange.canBeRepeated()
+                && !exchange.effects().mayCommit()
+                && !isInBlock()) {
             interrupted(exchange, Objects.requireNonNull(target.loss()));
             return;
         }
@@ -461,7 +494,8 @@ final class Execution {
 
     private void interrupted(Exchange exchange, Loss loss) {
         Loss known = exchange.isWithinOnlyCopy() ? new Loss(true, loss.isStalled(), null) : loss;
-        switch (Recovery.of(exchange.target().site(), known, exchange.effects(), watch != null, exchange.canBeRepeated())) {
+        switch (Recovery.of(
+                exchange.target().site(), known, exchange.effects(), watch != null, exchange.canBeRepeated())) {
             case Recovery.Repeat(boolean mayHaveWritten) -> {
                 doubt = mayHaveWritten ? Doubt.QUERY_WROTE : doubt;
                 discard();
@@ -474,13 +508,16 @@ final class Execution {
 
     private void askLog(Exchange exchange) {
         Duration timeout = ((Running) step).route.settings().timeout();
-        Future<WatchedWrite.Outcome> logged = Stages.onLoop(session.loop(), Objects.requireNonNull(watch).outcome());
-        Future<WatchedWrite.Outcome> outcome = Stages.within(session.loop(), timeout, logged, new WatchedWrite.Outcome.Unknown());
+        Future<WatchedWrite.Outcome> logged =
+                Stages.onLoop(session.loop(), Objects.requireNonNull(watch).outcome());
+        Future<WatchedWrite.Outcome> outcome =
+                Stages.within(session.loop(), timeout, logged, new WatchedWrite.Outcome.Unknown());
         call(outcome, known -> {
             boolean canBeRepeated = exchange.canBeRepeated();
             switch (known.result()) {
                 case WatchedWrite.Outcome.Committed committed -> committed(exchange, committed);
-                case WatchedWrite.Outcome.RolledBack() when canBeRepeated -> {
+                case WatchedWrite.Outcome.RolledBack()
+                when canBeRepeated -> {
                     discard();
                     repeat();
                 }
@@ -526,7 +563,7 @@ final class Execution {
         if (!output.hasDelivered()) {
             output.discard();
         } else {
-            state.statements().confirm();
+            state.confirm();
         }
         state.rollBack();
         if (output.isWithinMessage()) {
@@ -537,7 +574,10 @@ final class Execution {
     }
 
     private void giveUp(SqlError error) {
-        refuse(doubt == Doubt.KEY_COMMITTED || (doubt == Doubt.QUERY_WROTE && effects.callsRoutines()) ? Errors.UNKNOWN_OUTCOME : error);
+        refuse(
+                doubt == Doubt.KEY_COMMITTED || (doubt == Doubt.QUERY_WROTE && effects.callsRoutines())
+                        ? Errors.UNKNOWN_OUTCOME
+                        : error);
     }
 
     /** Answers with an error although no PostgreSQL has got the request. Like any error, it aborts an open block. */
@@ -545,7 +585,10 @@ final class Execution {
         if (transaction instanceof Transaction.Block(Target target, char _)) {
             call(target.call(new Script().fail().end(), 1, CALL_MIN), failed -> {
                 output.add(Messages.error(error));
-                end(failed.succeeded() ? new Transaction.Block(target, 'E') : new Transaction.Lost(true), isReadyDue(), true);
+                end(
+                        failed.succeeded() ? new Transaction.Block(target, 'E') : new Transaction.Lost(true),
+                        isReadyDue(),
+                        true);
             });
         } else {
             usesKey |= effects.mayCommit() && !isInBlock();
@@ -555,9 +598,13 @@ final class Execution {
 
     private void fail(SqlError error, boolean isBlockOpen, boolean isReadyDue) {
         if (effects.mayCommit()) {
-            reportWrite(error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN) ? WriteOutcome.UNKNOWN : WriteOutcome.NOT_DONE);
+            reportWrite(
+                    error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN)
+                            ? WriteOutcome.UNKNOWN
+                            : WriteOutcome.NOT_DONE);
         }
         output.add(Messages.error(error));
+        output.revertReports();
         end(isBlockOpen ? new Transaction.Lost(true) : Transaction.NONE, isReadyDue, true);
     }
 
@@ -581,7 +628,8 @@ final class Execution {
         if (step instanceof Waiting) {
             dispatch();
         } else if (target != null) {
-            Future<Boolean> handled = Stages.within(session.loop(), CALL_MIN, target.cancel().map(true), false);
+            Future<Boolean> handled =
+                    Stages.within(session.loop(), CALL_MIN, target.cancel().map(true), false);
             cancelling = Future.join(cancelling, handled);
         }
     }
@@ -663,7 +711,9 @@ final class Execution {
     }
 
     private @Nullable Kind firstKind() {
-        return request.mentioned().isEmpty() ? null : request.mentioned().getFirst().kind();
+        return request.mentioned().isEmpty()
+                ? null
+                : request.mentioned().getFirst().kind();
     }
 
     private Duration timeLeft(ClientSettings settings) {
@@ -676,7 +726,9 @@ final class Execution {
 
     private void reportRead(ClientSettings settings, ReadPlace place) {
         if (effects.has(Kind.READ) && !effects.mayCommit()) {
-            session.shared().listener().readRouted(settings.readLevel(), place, Duration.ofNanos(System.nanoTime() - arrivalNanos));
+            session.shared()
+                    .listener()
+                    .readRouted(settings.readLevel(), place, Duration.ofNanos(System.nanoTime() - arrivalNanos));
         }
     }
 

@@ -9,12 +9,12 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.session.admission.PasswordAttempts;
 import io.omnisql.node.session.admission.UnauthenticatedConnections;
+import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.node.session.leader.Relay;
 import io.omnisql.node.session.login.LoginVerifiers;
 import io.omnisql.node.session.login.Startup;
 import io.omnisql.node.session.routing.ClientSettings;
-import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Sockets;
 import io.omnisql.node.session.wire.Stages;
@@ -118,7 +118,8 @@ public final class PgServer implements SqlServer {
         NetServer server = vertx.createNetServer(options()).connectHandler(this::accept);
         listeners.add(server);
         Promise<NetServer> bound = Promise.promise();
-        loop.runOnContext(ignored -> server.listen(settings.port(), settings.host()).onComplete(bound));
+        loop.runOnContext(
+                ignored -> server.listen(settings.port(), settings.host()).onComplete(bound));
         return bound.future().mapEmpty();
     }
 
@@ -149,7 +150,11 @@ public final class PgServer implements SqlServer {
     public void acceptRelayed(NetSocket socket) {
         Context loop = vertx.getOrCreateContext();
         var peer = new SocketLink(socket);
-        peer.listen(new Relay(loop, peer, primary, key -> Stages.onLoop(loop, registry.cancel(key).toCompletionStage())));
+        peer.listen(new Relay(
+                loop,
+                peer,
+                primary,
+                key -> Stages.onLoop(loop, registry.cancel(key).toCompletionStage())));
     }
 
     @Override
@@ -157,7 +162,9 @@ public final class PgServer implements SqlServer {
         List<Context> known = loops;
         SqlError refusal = registry.isStopping()
                 ? Errors.STOPPING
-                : known.isEmpty() ? Errors.NO_POSTGRES : shared.replication().unavailability().orElse(null);
+                : known.isEmpty()
+                        ? Errors.NO_POSTGRES
+                        : shared.replication().unavailability().orElse(null);
         try {
             if (refusal != null) {
                 throw new SqlFailure(refusal);
@@ -165,7 +172,8 @@ public final class PgServer implements SqlServer {
             Context loop = known.get(Math.floorMod(nextLoop.getAndIncrement(), known.size()));
             return new LocalClient(shared, loop, Startup.of(startup, shared.defaults()), receiver).open();
         } catch (SqlFailure e) {
-            return CompletableFuture.failedFuture(new PostgresError(e.error().sqlState(), e.error().message()));
+            return CompletableFuture.failedFuture(
+                    new PostgresError(e.error().sqlState(), e.error().message()));
         }
     }
 
@@ -212,11 +220,6 @@ public final class PgServer implements SqlServer {
     @Override
     public CompletionStage<Void> hold(Primary held) {
         return primary.hold(held);
-    }
-
-    @Override
-    public void release(Primary held) {
-        primary.release(held);
     }
 
     @Override

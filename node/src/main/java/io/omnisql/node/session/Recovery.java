@@ -1,9 +1,9 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.session.backend.Target.Loss;
 import io.omnisql.node.session.routing.Effects;
 import io.omnisql.node.session.routing.Site;
-import io.omnisql.node.session.backend.Target.Loss;
 
 /** What happens with a request whose target was lost before the end of its answer. */
 sealed interface Recovery {

@@ -6,6 +6,9 @@ import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.Target;
+import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.leader.CancelKey;
 import io.omnisql.node.session.login.Startup;
 import io.omnisql.node.session.routing.Message;
@@ -14,9 +17,6 @@ import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.RequestReader;
 import io.omnisql.node.session.routing.Router.ClusterView;
 import io.omnisql.node.session.routing.Site;
-import io.omnisql.node.session.backend.SessionState;
-import io.omnisql.node.session.backend.Target;
-import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.wire.Frames;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Messages;
@@ -133,18 +133,20 @@ final class Session implements Link.Listener, Target.Owner {
         if (site == null && System.nanoTime() - deadlineNanos > 0) {
             end(Errors.NO_POSTGRES);
         } else if (site == null) {
-            long _ = Stages.schedule(loop, RETRY_INTERVAL, () -> handle(() -> open(deadlineNanos, EnumSet.noneOf(Site.class))));
+            long _ = Stages.schedule(
+                    loop, RETRY_INTERVAL, () -> handle(() -> open(deadlineNanos, EnumSet.noneOf(Site.class))));
         } else {
-            var _ = targets.open(site, OPENING_MAX).onComplete(opened -> handle(() -> {
-                if (opened.succeeded()) {
-                    greet(opened.result());
-                } else if (opened.cause() instanceof SqlFailure refused) {
-                    end(refused.error());
-                } else {
-                    unreachable.add(site);
-                    open(deadlineNanos, unreachable);
-                }
-            }));
+            var _ = targets.open(site, OPENING_MAX)
+                    .onComplete(opened -> handle(() -> {
+                        if (opened.succeeded()) {
+                            greet(opened.result());
+                        } else if (opened.cause() instanceof SqlFailure refused) {
+                            end(refused.error());
+                        } else {
+                            unreachable.add(site);
+                            open(deadlineNanos, unreachable);
+                        }
+                    }));
         }
     }
 
@@ -154,7 +156,7 @@ final class Session implements Link.Listener, Target.Owner {
         output.add(Messages.answer(new AuthenticationOk()));
         for (Buffer message : SessionState.reports(first)) {
             if (message.getByte(0) == 'S') {
-                output.report(message, false);
+                output.report(message);
             } else {
                 output.add(message);
             }
@@ -212,7 +214,9 @@ final class Session implements Link.Listener, Target.Owner {
             close();
         } else if (between != null && shared.registry().isStopping()) {
             end(Errors.STOPPED);
-        } else if (between instanceof Transaction.None && !isLocal && shared.registry().isDraining()) {
+        } else if (between instanceof Transaction.None
+                && !isLocal
+                && shared.registry().isDraining()) {
             end(Errors.DRAINED);
         }
         return current instanceof Closed;
@@ -231,7 +235,8 @@ final class Session implements Link.Listener, Target.Owner {
             close();
         } else if (current instanceof Busy busy) {
             busy.execution.resume(request);
-        } else if (current instanceof Skipping(Transaction transaction) && request.last().type() == 'S') {
+        } else if (current instanceof Skipping(Transaction transaction)
+                && request.last().type() == 'S') {
             becomeReady(transaction, true);
         } else if (current instanceof Ready(Transaction transaction) && !request.hasOnly(IGNORED)) {
             start(request, transaction);
@@ -260,7 +265,7 @@ final class Session implements Link.Listener, Target.Owner {
         if (!(current instanceof Busy busy)) {
             return;
         }
-        state.statements().confirm();
+        state.confirm();
         boolean hasClientsSync = isReadyDue && !busy.isSyncOwn;
         if (hasFailed && !hasClientsSync) {
             current = new Skipping(transaction);
@@ -312,7 +317,8 @@ final class Session implements Link.Listener, Target.Owner {
         boolean mayKnowOfLock = !(current instanceof Busy busy) || busy.execution.hasShownEffects();
         if (fatal != null && endsSession(target, Messages.sqlState(fatal))) {
             end(fatal);
-        } else if (target.site() == Site.LEADER && (state.isTiedToLeader() || (mayKnowOfLock && state.mayHaveNewLock()))) {
+        } else if (target.site() == Site.LEADER
+                && (state.isTiedToLeader() || (mayKnowOfLock && state.mayHaveNewLock()))) {
             end(Errors.STATE_LOST);
         } else {
             state.lost(target);

@@ -1,9 +1,9 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.MemoryBudget;
-import io.omnisql.node.session.backend.Servers;
 
 /** What all sessions of a node share. Thread-safe. */
 final class Shared {

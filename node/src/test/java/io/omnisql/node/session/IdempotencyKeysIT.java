@@ -3,7 +3,7 @@ package io.omnisql.node.session;
 import static io.omnisql.node.session.WireClient.EXECUTE;
 import static io.omnisql.node.session.WireClient.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.omnisql.node.cluster.Program;
 import io.omnisql.node.cluster.SharedCluster;
@@ -39,7 +39,10 @@ class IdempotencyKeysIT {
         first = WireClient.open(CLUSTER, CLUSTER.follower());
         second = WireClient.open(CLUSTER, CLUSTER.leader());
         setKey = "SET omnisql.idempotency_key = '" + test.getDisplayName() + "'";
-        first.run("DROP TABLE IF EXISTS t", "CREATE TABLE t (id serial PRIMARY KEY, v text UNIQUE DEFERRABLE INITIALLY DEFERRED)", setKey);
+        first.run(
+                "DROP TABLE IF EXISTS t",
+                "CREATE TABLE t (id serial PRIMARY KEY, v text UNIQUE DEFERRABLE INITIALLY DEFERRED)",
+                setKey);
         second.run(setKey);
     }
 
@@ -60,7 +63,8 @@ class IdempotencyKeysIT {
         var binary = new Bind("", "kept", List.of(), List.of(), List.of(1));
         assertThat(second.exchange(new Parse("kept", INSERT, List.of()), binary, EXECUTE, SYNC))
                 .isEqualTo("1 2 D[\0\0\0\1] C[INSERT 0 1] Z[I]");
-        assertThat(second.value("SELECT count(*), (SELECT string_agg(name, ',') FROM pg_prepared_statements) FROM t")).isEqualTo("1|kept");
+        assertThat(second.value("SELECT count(*), (SELECT string_agg(name, ',') FROM pg_prepared_statements) FROM t"))
+                .isEqualTo("1|kept");
     }
 
     @Test
@@ -69,7 +73,8 @@ class IdempotencyKeysIT {
         var parse = new Parse("", "INSERT INTO t (v) VALUES ($1) RETURNING id", List.of());
 
         for (WireClient client : List.of(first, second)) {
-            assertThat(client.exchange(parse, WireClient.bind("", "a"), EXECUTE, WireClient.bind("", "b"), EXECUTE, SYNC))
+            assertThat(client.exchange(
+                            parse, WireClient.bind("", "a"), EXECUTE, WireClient.bind("", "b"), EXECUTE, SYNC))
                     .isEqualTo("1 2 D[1] C[INSERT 0 1] 2 D[2] C[INSERT 0 1] Z[I]");
         }
 
@@ -102,9 +107,12 @@ class IdempotencyKeysIT {
 
     @Test
     void failedWriteDoesNotUseUpItsKey() {
-        assertThat(first.query("INSERT INTO t (v) VALUES ('a'), ('a')")).startsWith("E[23505").endsWith("Z[I]");
+        assertThat(first.query("INSERT INTO t (v) VALUES ('a'), ('a')"))
+                .startsWith("E[23505")
+                .endsWith("Z[I]");
         first.run(setKey);
-        assertThat(first.query("INSERT INTO t (v) SELECT n FROM generate_series(1, 50) n RETURNING repeat('x', 100000)"))
+        assertThat(first.query(
+                        "INSERT INTO t (v) SELECT n FROM generate_series(1, 50) n RETURNING repeat('x', 100000)"))
                 .contains("E[54000");
 
         assertThat(second.query(INSERT)).contains("C[INSERT 0 1]");
@@ -126,28 +134,37 @@ class IdempotencyKeysIT {
 
     @Test
     void expiredKeyIsDeletedAndWritesAgain() throws SQLException {
-        first.run("INSERT INTO t DEFAULT VALUES", "SET omnisql.idempotency_key = 'other'", "INSERT INTO t DEFAULT VALUES");
+        first.run(
+                "INSERT INTO t DEFAULT VALUES",
+                "SET omnisql.idempotency_key = 'other'",
+                "INSERT INTO t DEFAULT VALUES");
         try (Connection superuser = CLUSTER.leader().connectToPostgres(CLUSTER.database())) {
-            TestCluster.execute(superuser, "UPDATE pg_omnisql.idempotency_keys SET expires = expires - interval '24 hours'");
+            TestCluster.execute(
+                    superuser, "UPDATE pg_omnisql.idempotency_keys SET expires = expires - interval '24 hours'");
 
             second.run("INSERT INTO t DEFAULT VALUES");
 
             assertThat(second.value("SELECT count(*) FROM t")).isEqualTo("3");
-            assertThat(TestCluster.query(superuser, "SELECT count(*) FROM pg_omnisql.idempotency_keys")).containsExactly("1");
+            assertThat(TestCluster.query(superuser, "SELECT count(*) FROM pg_omnisql.idempotency_keys"))
+                    .containsExactly("1");
         }
     }
 
     @Test
     void roleThatMayOnlyInsertHasItsOwnKeysWhichTheOwnerCannotTouch() throws IOException {
         String role = CLUSTER.role() + "_writer";
-        first.run("INSERT INTO t VALUES (1)", "CREATE ROLE " + role + " LOGIN PASSWORD '" + CLUSTER.password() + "'", "GRANT INSERT ON t TO " + role);
+        first.run(
+                "INSERT INTO t VALUES (1)",
+                "CREATE ROLE " + role + " LOGIN PASSWORD '" + CLUSTER.password() + "'",
+                "GRANT INSERT ON t TO " + role);
 
         try (WireClient writer = WireClient.open(CLUSTER.follower().sqlPort(), role, CLUSTER.database())) {
             writer.run(setKey, "INSERT INTO t VALUES (2)", setKey, "INSERT INTO t VALUES (2)");
         }
 
         assertThat(first.value("SELECT count(*) FROM t")).isEqualTo("2");
-        assertThat(first.value("SELECT count(*) FROM pg_omnisql.idempotency_keys")).isEqualTo("0");
+        assertThat(first.value("SELECT count(*) FROM pg_omnisql.idempotency_keys"))
+                .isEqualTo("0");
         for (String sql : List.of(
                 "INSERT INTO pg_omnisql.idempotency_keys VALUES (1, '', now(), '')",
                 "TRUNCATE pg_omnisql.idempotency_keys",
@@ -172,7 +189,8 @@ class IdempotencyKeysIT {
                     ALTER DATABASE %1$s SET role = %2$s;
                     ALTER DATABASE %1$s SET default_transaction_read_only = on;
                     SET search_path = public, pg_catalog""".formatted(database, CLUSTER.role()), "INSERT INTO t VALUES (1)");
-            String ownerOfStore = "SELECT string_agg(nspowner::regrole::text, ',') FROM pg_namespace WHERE nspname ~ 'omnisql'";
+            String ownerOfStore =
+                    "SELECT string_agg(nspowner::regrole::text, ',') FROM pg_namespace WHERE nspname ~ 'omnisql'";
             assertThat(owner.value(ownerOfStore)).isEqualTo("null");
 
             owner.run(setKey, "INSERT INTO t VALUES (2)", setKey, "INSERT INTO t VALUES (2)");
@@ -184,10 +202,13 @@ class IdempotencyKeysIT {
 
     @Test
     void ownerCanStillDumpTheDatabase(@TempDir Path folder) {
-        assumeTrue(Program.isInstalled("pg_dump"), "SKIPPED: pg_dump is not installed");
+        String programs = System.getenv().getOrDefault("OMNISQL_TEST_POSTGRES_PROGRAMS", "");
+        assumeFalse(
+                programs.isEmpty(), "SKIPPED: set OMNISQL_TEST_POSTGRES_PROGRAMS to the bin folder of a PostgreSQL 17");
         first.run(INSERT);
 
-        Program.Result dump = Program.run(folder, Duration.ofMinutes(1), "pg_dump", CLUSTER.uri(CLUSTER.follower()));
+        Program.Result dump =
+                Program.run(folder, Duration.ofMinutes(1), programs + "/pg_dump", CLUSTER.uri(CLUSTER.follower()));
 
         assertThat(dump.exitCode()).as(dump.output()).isZero();
         assertThat(dump.output()).contains("CREATE TABLE public.t").doesNotContain("pg_omnisql");

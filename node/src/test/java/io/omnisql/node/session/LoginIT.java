@@ -87,7 +87,8 @@ class LoginIT {
         "options=-c synchronous_standby_names=,   55P02"
     })
     void refusesStartupParameters(String parameter, String sqlState) {
-        assertThatThrownBy(() -> WireClient.open(port, CLUSTER.role(), CLUSTER.database(), parameter)).hasMessageStartingWith(sqlState);
+        assertThatThrownBy(() -> WireClient.open(port, CLUSTER.role(), CLUSTER.database(), parameter))
+                .hasMessageStartingWith(sqlState);
     }
 
     @Test
@@ -100,22 +101,40 @@ class LoginIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "n,,n=,r=", "p=tls-server-end-point,,n=,r=abc", "n,a=ana,n=,r=abc", "n,,m=x,n=,r=abc", "n,,n=,r=a\u0001c"})
+    @ValueSource(
+            strings = {
+                "",
+                "n,,n=,r=",
+                "p=tls-server-end-point,,n=,r=abc",
+                "n,a=ana,n=,r=abc",
+                "n,,m=x,n=,r=abc",
+                "n,,n=,r=a\u0001c"
+            })
     void malformedFirstMessageEndsTheConnection(String message) throws IOException {
         try (WireClient client = begun("login_ana")) {
-            assertThat(client.exchange(new SASLInitialResponse(MECHANISM, message.getBytes(UTF_8)))).matches("E\\[(08P01|0A000).* closed");
+            assertThat(client.exchange(new SASLInitialResponse(MECHANISM, message.getBytes(UTF_8))))
+                    .matches("E\\[(08P01|0A000).* closed");
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "c=biws,r=other,p=AAAA", "c=eSws,r=NONCE,p=AAAA", "c=biws,r=NONCE,p=!", "c=biws,r=NONCEx,p=AAAA"})
+    @ValueSource(
+            strings = {
+                "",
+                "c=biws,r=other,p=AAAA",
+                "c=eSws,r=NONCE,p=AAAA",
+                "c=biws,r=NONCE,p=!",
+                "c=biws,r=NONCEx,p=AAAA"
+            })
     void malformedProofEndsTheConnection(String message) throws IOException {
         try (WireClient client = begun("login_ana")) {
             client.send(new SASLInitialResponse(MECHANISM, new ScramClient("secret").first("")));
             String first = challenge(client);
             String nonce = first.substring(2, first.indexOf(','));
 
-            assertThat(client.exchange(new SASLResponse(message.replace("NONCE", nonce).getBytes(UTF_8)))).matches("E\\[08P01.* closed");
+            assertThat(client.exchange(
+                            new SASLResponse(message.replace("NONCE", nonce).getBytes(UTF_8))))
+                    .matches("E\\[08P01.* closed");
         }
     }
 

@@ -53,13 +53,17 @@ class LostAnswerIT {
 
                 String simpleAnswer = simple.answer();
                 assertThat(simpleAnswer)
-                        .isEqualTo("T D[%s] C[INSERT 0 1] T D[more] C[SELECT 1] Z[I]", simple.value("SELECT id FROM t WHERE v = 'simple'"));
+                        .isEqualTo(
+                                "T D[%s] C[INSERT 0 1] T D[more] C[SELECT 1] Z[I]",
+                                simple.value("SELECT id FROM t WHERE v = 'simple'"));
                 assertThat(pipeline.answer()).isEqualTo("1 2 D[one] C[INSERT 0 1] 2 D[two] C[INSERT 0 1] Z[I]");
-                assertThat(pipeline.exchange(bind("kept", "three"), EXECUTE, SYNC)).contains("D[three]");
+                assertThat(pipeline.exchange(bind("kept", "three"), EXECUTE, SYNC))
+                        .contains("D[three]");
                 assertThat(large.answer()).contains("E[40003 the write was committed");
                 assertThat(keyed.answer()).isEqualTo("T D[keyed] C[INSERT 0 1] Z[I]");
                 assertThat(undecided.answer()).isEqualTo("T D[undecided] C[INSERT 0 1] Z[I]");
-                assertThat(simple.value("SELECT string_agg(v, ' ' ORDER BY v) FROM t")).isEqualTo("keyed large one simple three two undecided");
+                assertThat(simple.value("SELECT string_agg(v, ' ' ORDER BY v) FROM t"))
+                        .isEqualTo("keyed large one simple three two undecided");
             }
         }
     }

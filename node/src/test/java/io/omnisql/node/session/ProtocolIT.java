@@ -65,13 +65,15 @@ class ProtocolIT {
     void copyWorksInBothProtocolsAndDirections() {
         client.start("COPY t FROM STDIN");
         assertThat(client.answerUpTo("G")).isEqualTo("G");
-        assertThat(client.exchange(data("1\ta\n2"), data("\tb\n"), new CopyDone())).isEqualTo("C[COPY 2] Z[I]");
+        assertThat(client.exchange(data("1\ta\n2"), data("\tb\n"), new CopyDone()))
+                .isEqualTo("C[COPY 2] Z[I]");
 
         client.send(new Parse("", "COPY t FROM STDIN", List.of()), bind(""), EXECUTE, SYNC);
         assertThat(client.answerUpTo("G")).isEqualTo("1 2 G");
         assertThat(client.exchange(data("3\tc\n"), SYNC, new CopyDone(), SYNC)).isEqualTo("C[COPY 1] Z[I]");
 
-        assertThat(client.exchange(bind(""), EXECUTE, data("4\td\n"), new CopyDone(), SYNC)).isEqualTo("2 G C[COPY 1] Z[I]");
+        assertThat(client.exchange(bind(""), EXECUTE, data("4\td\n"), new CopyDone(), SYNC))
+                .isEqualTo("2 G C[COPY 1] Z[I]");
         assertThat(client.query("COPY (SELECT count(*) FROM t) TO STDOUT")).isEqualTo("H d[4\n] c C[COPY 1] Z[I]");
     }
 
@@ -79,13 +81,18 @@ class ProtocolIT {
     void sessionContinuesAfterAFailedCopy() {
         client.start("COPY t FROM STDIN");
         client.answerUpTo("G");
-        assertThat(client.exchange(data("x\ta\n" + "1\ta\n".repeat(500_000)), data("1\ta\n"), new CopyDone())).startsWith("E[22P02");
+        assertThat(client.exchange(data("x\ta\n" + "1\ta\n".repeat(500_000)), data("1\ta\n"), new CopyDone()))
+                .startsWith("E[22P02");
 
         client.send(new Parse("", "COPY t FROM STDIN", List.of()), bind(""), EXECUTE, SYNC);
         client.answerUpTo("G");
-        assertThat(client.exchange(data("1\ta\n"), new CopyFail("no"), SYNC)).startsWith("E[57014").endsWith("Z[I]");
+        assertThat(client.exchange(data("1\ta\n"), new CopyFail("no"), SYNC))
+                .startsWith("E[57014")
+                .endsWith("Z[I]");
 
-        assertThat(client.prepared("COPY missing FROM STDIN")).startsWith("1 2 n E[42P01").endsWith("Z[I]");
+        assertThat(client.prepared("COPY missing FROM STDIN"))
+                .startsWith("1 2 n E[42P01")
+                .endsWith("Z[I]");
         assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("0");
     }
 
@@ -94,7 +101,8 @@ class ProtocolIT {
         String large = "x".repeat(25 << 20);
 
         assertThat(client.prepared("INSERT INTO t VALUES (1, $1)", large)).isEqualTo("1 2 n C[INSERT 0 1] Z[I]");
-        assertThat(client.query("SET app.x = 'set'; INSERT INTO t VALUES (2, '" + large + "')")).endsWith("C[INSERT 0 1] Z[I]");
+        assertThat(client.query("SET app.x = 'set'; INSERT INTO t VALUES (2, '" + large + "')"))
+                .endsWith("C[INSERT 0 1] Z[I]");
 
         assertThat(client.value("SELECT v FROM t WHERE id = 2").equals(large)).isTrue();
     }
@@ -104,11 +112,14 @@ class ProtocolIT {
         int rows = 60_000;
         client.start("SELECT generate_series(1, " + rows + "), repeat('x', 10000)");
 
-        CLUSTER.leader().awaitInPostgres("count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'ClientWrite'"
-                + " AND query ~ 'generate_series' AND clock_timestamp() > query_start + interval '1.5 s'");
+        CLUSTER.leader()
+                .awaitInPostgres("count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'ClientWrite'"
+                        + " AND query ~ 'generate_series' AND clock_timestamp() > query_start + interval '1.5 s'");
 
         int received = 0;
-        for (Buffer message = client.next(); Objects.requireNonNull(message).getByte(0) != 'Z'; message = client.next()) {
+        for (Buffer message = client.next();
+                Objects.requireNonNull(message).getByte(0) != 'Z';
+                message = client.next()) {
             received += message.getByte(0) == 'D' ? 1 : 0;
         }
         assertThat(received).isEqualTo(rows);
@@ -116,11 +127,14 @@ class ProtocolIT {
 
     @Test
     void flushReturnsAnswersBeforeTheTransactionEnds() {
-        client.send(new Parse("", "INSERT INTO t VALUES ($1)", List.of()), new Describe(Target.STATEMENT, ""), new Flush());
+        client.send(
+                new Parse("", "INSERT INTO t VALUES ($1)", List.of()), new Describe(Target.STATEMENT, ""), new Flush());
         assertThat(client.answerUpTo("n")).isEqualTo("1 t n");
         client.send(bind("", "1"), EXECUTE, new Flush());
         assertThat(client.answerUpTo("C")).isEqualTo("2 C[INSERT 0 1]");
-        assertThat(client.exchange(bind("", "no number"), EXECUTE, SYNC)).startsWith("E[22P02").endsWith("Z[I]");
+        assertThat(client.exchange(bind("", "no number"), EXECUTE, SYNC))
+                .startsWith("E[22P02")
+                .endsWith("Z[I]");
 
         client.send(new Parse("", "SELEC", List.of()), new Flush());
         assertThat(client.answerUpTo("E")).startsWith("E[42601");
@@ -131,7 +145,11 @@ class ProtocolIT {
 
     @Test
     void requestsNeedNotWaitForEachOther() {
-        client.send(new Query("INSERT INTO t VALUES (1)"), new Query("SET omnisql.read_level = local"), new Query("TABLE t"), SYNC);
+        client.send(
+                new Query("INSERT INTO t VALUES (1)"),
+                new Query("SET omnisql.read_level = local"),
+                new Query("TABLE t"),
+                SYNC);
 
         assertThat(List.of(client.answer(), client.answer(), client.answer(), client.answer()))
                 .containsExactly("C[INSERT 0 1] Z[I]", "C[SET] Z[I]", "T D[1|null] C[SELECT 1] Z[I]", "Z[I]");
@@ -157,7 +175,9 @@ class ProtocolIT {
         for (TestNode node : CLUSTER.cluster().running()) {
             client.start("SELECT pg_sleep(50)");
             server.awaitInPostgres("count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
-            WireClient.cancel(node.sqlPort(), new CancelKey(client.key().processId(), client.key().secret() ^ 1));
+            WireClient.cancel(
+                    node.sqlPort(),
+                    new CancelKey(client.key().processId(), client.key().secret() ^ 1));
             assertThat(client.isSilentFor(Duration.ofMillis(50))).isTrue();
 
             WireClient.cancel(node.sqlPort(), client.key());
@@ -168,7 +188,8 @@ class ProtocolIT {
 
     @Test
     void clientKnowsItsBackendAndEndsWithIt() throws IOException {
-        assertThat(client.value("SELECT pg_backend_pid()")).isEqualTo(Integer.toString(client.key().processId()));
+        assertThat(client.value("SELECT pg_backend_pid()"))
+                .isEqualTo(Integer.toString(client.key().processId()));
 
         try (WireClient other = WireClient.open(CLUSTER, CLUSTER.leader())) {
             other.run("SELECT pg_terminate_backend(" + client.key().processId() + ")");

@@ -75,7 +75,9 @@ class ReadLevelsIT {
         try (WireClient client = open(LOCAL)) {
             client.run("BEGIN READ ONLY");
 
-            assertThat(client.query("SELECT pg_advisory_xact_lock(1)")).startsWith("E[0A000").endsWith("Z[E]");
+            assertThat(client.query("SELECT pg_advisory_xact_lock(1)"))
+                    .startsWith("E[0A000")
+                    .endsWith("Z[E]");
             assertThat(client.query("COMMIT")).isEqualTo("C[ROLLBACK] Z[I]");
         }
     }
@@ -96,9 +98,11 @@ class ReadLevelsIT {
     void settingsThatAFunctionHasChangedAtTheStandbyReachTheLeader() throws IOException {
         try (WireClient client = open(LOCAL)) {
             for (String tenant : new String[] {"1", "1", "2"}) {
-                assertThat(client.value("SELECT enter('" + tenant + "'), pg_is_in_recovery()")).endsWith("t");
+                assertThat(client.value("SELECT enter('" + tenant + "'), pg_is_in_recovery()"))
+                        .endsWith("t");
 
-                assertThat(client.value("SELECT current_setting('app.tenant'), add()")).isEqualTo(tenant + "|f");
+                assertThat(client.value("SELECT current_setting('app.tenant'), add()"))
+                        .isEqualTo(tenant + "|f");
             }
         }
     }
@@ -128,11 +132,13 @@ class ReadLevelsIT {
             linearizable.run("BEGIN READ ONLY", "SET LOCAL omnisql.read_level = linearizable", count);
             try (var _ = CLUSTER.follower().pauseReplay()) {
                 writer.run("INSERT INTO t VALUES (42)");
-                withToken.start("SET omnisql.not_before = " + writer.value("SHOW omnisql.applied_index") + "; " + count);
+                withToken.start(
+                        "SET omnisql.not_before = " + writer.value("SHOW omnisql.applied_index") + "; " + count);
                 linearizable.start(count);
 
                 assertThat(local.value(count)).isEqualTo("0");
-                assertThat(local.value("/* omnisql: read_level=leader */ " + count)).isEqualTo("1");
+                assertThat(local.value("/* omnisql: read_level=leader */ " + count))
+                        .isEqualTo("1");
                 assertThat(withToken.isSilentFor(MOMENT)).isTrue();
                 assertThat(linearizable.isSilentFor(MOMENT)).isTrue();
             }
@@ -144,8 +150,15 @@ class ReadLevelsIT {
     @Test
     void settingsFollowTheRulesOfPostgres() throws IOException {
         try (WireClient client = open("omnisql.timeout=3s")) {
-            assertThat(client.value("/* omnisql: read_level=local */ " + AT_STANDBY)).isEqualTo("t");
-            client.run("BEGIN", "SET omnisql.read_level = local", "ROLLBACK", "BEGIN", "SET LOCAL omnisql.read_level = local", "COMMIT");
+            assertThat(client.value("/* omnisql: read_level=local */ " + AT_STANDBY))
+                    .isEqualTo("t");
+            client.run(
+                    "BEGIN",
+                    "SET omnisql.read_level = local",
+                    "ROLLBACK",
+                    "BEGIN",
+                    "SET LOCAL omnisql.read_level = local",
+                    "COMMIT");
             assertThat(client.value(AT_STANDBY)).isEqualTo("f");
             client.prepared("SELECT set_config('omnisql.read_level', $1, false)", "LOCAL");
             assertThat(client.value(AT_STANDBY)).isEqualTo("t");
@@ -155,7 +168,8 @@ class ReadLevelsIT {
 
             assertThat(client.value(AT_STANDBY)).isEqualTo("f");
             assertThat(client.prepared("SHOW omnisql.timeout")).contains("D[3000ms]");
-            assertThat(client.query("SHOW omnisql.*")).contains("D[omnisql.read_level|leader]", "D[omnisql.timeout|3s]");
+            assertThat(client.query("SHOW omnisql.*"))
+                    .contains("D[omnisql.read_level|leader]", "D[omnisql.timeout|3s]");
         }
     }
 
@@ -184,7 +198,8 @@ class ReadLevelsIT {
     @Test
     void invalidValueThatAFunctionSetsGivesAWarningAndIsNotUsed() throws IOException {
         try (WireClient client = open(LOCAL)) {
-            assertThat(client.query("SELECT set_config('omnisql.read_level', 'fresh', false)")).contains("N[22023");
+            assertThat(client.query("SELECT set_config('omnisql.read_level', 'fresh', false)"))
+                    .contains("N[22023");
             assertThat(client.value(AT_STANDBY)).isEqualTo("t");
         }
     }

@@ -52,7 +52,8 @@ class SameAsPostgresIT {
             "SELECT put($1)",
             "SELECT FROM nowhere",
             "");
-    private static final List<String> CONTROLS = List.of("BEGIN", "BEGIN", "COMMIT", "COMMIT", "ROLLBACK", "ROLLBACK", "SAVEPOINT s", "ROLLBACK TO s");
+    private static final List<String> CONTROLS =
+            List.of("BEGIN", "BEGIN", "COMMIT", "COMMIT", "ROLLBACK", "ROLLBACK", "SAVEPOINT s", "ROLLBACK TO s");
     private static final List<String> QUERIES = List.of(
             "SELECT 1",
             "DEALLOCATE ALL",
@@ -78,7 +79,13 @@ class SameAsPostgresIT {
     /** A port, and the read level for its sessions. */
     private record Server(int port, String level) {
         WireClient open() throws IOException {
-            return WireClient.open(port, CLUSTER.role(), CLUSTER.database(), "search_path=own", "TimeZone=UTC", "omnisql.read_level=" + level);
+            return WireClient.open(
+                    port,
+                    CLUSTER.role(),
+                    CLUSTER.database(),
+                    "search_path=own",
+                    "TimeZone=UTC",
+                    "omnisql.read_level=" + level);
         }
 
         /** Creates the objects anew. */
@@ -100,7 +107,8 @@ class SameAsPostgresIT {
         try (Connection superuser = plain.connectAsSuperuser("postgres")) {
             TestCluster.execute(
                     superuser,
-                    "CREATE ROLE %s LOGIN CREATEDB CREATEROLE PASSWORD '%s'".formatted(CLUSTER.role(), CLUSTER.password()),
+                    "CREATE ROLE %s LOGIN CREATEDB CREATEROLE PASSWORD '%s'"
+                            .formatted(CLUSTER.role(), CLUSTER.password()),
                     "CREATE DATABASE %s OWNER %s".formatted(CLUSTER.database(), CLUSTER.role()));
         }
         for (int port : List.of(plain.port(), leaderPort)) {
@@ -119,7 +127,8 @@ class SameAsPostgresIT {
     @ParameterizedTest(name = "{0}")
     @MethodSource("scripts")
     void scriptsGetTheSameAnswersInBothProtocols(List<String> script) throws IOException {
-        List<String> levels = script.getFirst().endsWith("(level leader)") ? List.of("leader") : List.of("leader", "linearizable");
+        List<String> levels =
+                script.getFirst().endsWith("(level leader)") ? List.of("leader") : List.of("leader", "linearizable");
         for (boolean isExtended : List.of(false, true)) {
             List<String> expected = run(script, new Server(plain.port(), "leader"), isExtended);
             for (String level : levels) {
@@ -137,7 +146,7 @@ class SameAsPostgresIT {
             for (String line : script.subList(1, script.size())) {
                 WireClient client = line.startsWith("a") ? a : b;
                 String sql = line.substring("a: ".length());
-                answers.add(line + " -> " + (isExtended ? client.exchange(pipeline(sql)) : client.query(sql)));
+                answers.add(line + " -> " + normal(isExtended ? client.exchange(pipeline(sql)) : client.query(sql)));
             }
             for (WireClient client : List.of(a, b)) {
                 client.run("ROLLBACK", "DISCARD ALL");
@@ -145,6 +154,11 @@ class SameAsPostgresIT {
             answers.add(b.query("TABLE own.t ORDER BY id"));
         }
         return answers;
+    }
+
+    /** A notice is asynchronous. The node lets it overtake the other messages of its own statement. */
+    private static String normal(String transcript) {
+        return transcript.replaceAll("(?<![^ ])((?:[123ntT] )++)((?:N\\[[^\\]]*+] )++)", "$2$1");
     }
 
     private static FrontendMessage[] pipeline(String sql) {
@@ -166,16 +180,23 @@ class SameAsPostgresIT {
     @MethodSource("seeds")
     void randomRequestsGetTheSameAnswers(long seed) throws IOException {
         var random = new Random(seed);
-        Server node = List.of(new Server(followerPort, "local"), new Server(followerPort, "leader"), new Server(leaderPort, "leader"))
+        Server node = List.of(
+                        new Server(followerPort, "local"),
+                        new Server(followerPort, "leader"),
+                        new Server(leaderPort, "leader"))
                 .get((int) (seed % 3));
         try (WireClient here = node.openWithTable();
                 WireClient there = new Server(plain.port(), "leader").openWithTable()) {
             List<String> history = new ArrayList<>();
             for (int i = 0; i < REQUESTS; i++) {
-                FrontendMessage[] request = i % 10 == 9 ? new FrontendMessage[] {new Query("COMMIT; TABLE t ORDER BY id")} : request(random);
-                String expected = there.exchange(request);
+                FrontendMessage[] request = i % 10 == 9
+                        ? new FrontendMessage[] {new Query("COMMIT; TABLE t ORDER BY id")}
+                        : request(random);
+                String expected = normal(there.exchange(request));
                 history.add(Arrays.toString(request) + " -> " + expected);
-                assertThat(here.exchange(request)).as("seed %d:%n%s", seed, String.join("\n", history)).isEqualTo(expected);
+                assertThat(normal(here.exchange(request)))
+                        .as("seed %d:%n%s", seed, String.join("\n", history))
+                        .isEqualTo(expected);
             }
         }
     }
@@ -198,8 +219,14 @@ class SameAsPostgresIT {
         String sql = pick(STATEMENTS, random);
         switch (random.nextInt(16)) {
             case 0 -> messages.add(new Parse(name, sql, List.of()));
-            case 1 -> messages.add(random.nextBoolean() ? new Close(Target.STATEMENT, name) : new Close(Target.PORTAL, portal));
-            case 2 -> messages.add(random.nextBoolean() ? new Describe(Target.STATEMENT, name) : new Describe(Target.PORTAL, portal));
+            case 1 ->
+                messages.add(
+                        random.nextBoolean() ? new Close(Target.STATEMENT, name) : new Close(Target.PORTAL, portal));
+            case 2 ->
+                messages.add(
+                        random.nextBoolean()
+                                ? new Describe(Target.STATEMENT, name)
+                                : new Describe(Target.PORTAL, portal));
             case 3 -> messages.add(random.nextBoolean() ? new Execute(portal, 0) : new Flush());
             case 4 -> messages.addAll(WireClient.extended(pick(CONTROLS, random)));
             case 5, 6, 7 -> execute(messages, portal, name, 1 + random.nextInt(2), random);
@@ -210,9 +237,13 @@ class SameAsPostgresIT {
         }
     }
 
-    private static void execute(List<FrontendMessage> messages, String portal, String statement, int parameters, Random random) {
-        String[] values = random.ints(parameters, 0, 12).mapToObj(n -> n == 0 ? "no number" : "" + n).toArray(String[]::new);
-        messages.add(new Bind(portal, statement, List.of(), WireClient.bind("", values).parameters(), List.of()));
+    private static void execute(
+            List<FrontendMessage> messages, String portal, String statement, int parameters, Random random) {
+        String[] values = random.ints(parameters, 0, 12)
+                .mapToObj(n -> n == 0 ? "no number" : "" + n)
+                .toArray(String[]::new);
+        messages.add(new Bind(
+                portal, statement, List.of(), WireClient.bind("", values).parameters(), List.of()));
         if (random.nextBoolean()) {
             messages.add(new Describe(Target.PORTAL, portal));
         }

@@ -2,7 +2,6 @@ package io.omnisql.node.session;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-
 import io.omnisql.node.cluster.PlainPostgres;
 import io.omnisql.node.cluster.TestCluster;
 import io.omnisql.node.postgres.Names;
@@ -66,7 +65,8 @@ final class ScriptedCluster implements AutoCloseable {
 
     ScriptedCluster(PlainPostgres postgres, @Nullable Encryption encryption) throws SQLException {
         try (Connection superuser = postgres.connectAsSuperuser("postgres")) {
-            String folder = TestCluster.query(superuser, "SHOW unix_socket_directories").getFirst();
+            String folder =
+                    TestCluster.query(superuser, "SHOW unix_socket_directories").getFirst();
             socket = UnixDomainSocketAddress.of(folder + "/.s.PGSQL." + postgres.port());
         }
         nodes = List.of(new Node(1, encryption), new Node(2, encryption));
@@ -100,7 +100,8 @@ final class ScriptedCluster implements AutoCloseable {
 
     /** A JDBC connection to the leader. Parameters have the form {@code name=value}. */
     Connection jdbc(String... parameters) throws SQLException {
-        String url = "jdbc:postgresql://127.0.0.1:" + port(1) + "/" + TestCluster.DATABASE + "?" + String.join("&", parameters);
+        String url = "jdbc:postgresql://127.0.0.1:" + port(1) + "/" + TestCluster.DATABASE + "?"
+                + String.join("&", parameters);
         return DriverManager.getConnection(url, TestCluster.ROLE, TestCluster.PASSWORD);
     }
 
@@ -176,9 +177,12 @@ final class ScriptedCluster implements AutoCloseable {
 
         Node(int id, @Nullable Encryption encryption) {
             this.id = id;
-            var settings = new PgServer.Settings("127.0.0.1", port, ReadLevel.LEADER, Duration.ofSeconds(20), CLIENTS_MAX, 4);
+            var settings =
+                    new PgServer.Settings("127.0.0.1", port, ReadLevel.LEADER, Duration.ofSeconds(20), CLIENTS_MAX, 4);
             server = new PgServer(vertx, settings, encryption, this);
-            server.start(List.of(vertx.getOrCreateContext())).toCompletableFuture().join();
+            server.start(List.of(vertx.getOrCreateContext()))
+                    .toCompletableFuture()
+                    .join();
             peerPort = vertx.createNetServer()
                     .connectHandler(server::acceptRelayed)
                     .listen(0, "127.0.0.1")
@@ -225,7 +229,9 @@ final class ScriptedCluster implements AutoCloseable {
 
         @Override
         public CompletionStage<ReadGrant> awaitRead(ReadRequest request) {
-            return id == 1 && request.level() == ReadLevel.LINEARIZABLE ? confirmation : completedFuture(new ReadGrant.Local(1));
+            return id == 1 && request.level() == ReadLevel.LINEARIZABLE
+                    ? confirmation
+                    : completedFuture(new ReadGrant.Local(1));
         }
 
         @Override

@@ -86,7 +86,10 @@ class ScriptedClusterTest {
         for (WireClient client : clients) {
             client.close();
         }
-        await().pollInterval(Duration.ofMillis(5)).until(() -> cluster.server(LEADER).sessions() + cluster.server(FOLLOWER).sessions() == 0);
+        await().pollInterval(Duration.ofMillis(5))
+                .until(() -> cluster.server(LEADER).sessions()
+                                + cluster.server(FOLLOWER).sessions()
+                        == 0);
     }
 
     private WireClient open(int node, String... settings) throws IOException {
@@ -103,7 +106,9 @@ class ScriptedClusterTest {
     private static void startBlocked(WireClient client, String sql) throws SQLException {
         direct("SELECT pg_advisory_lock(1)");
         client.start(sql);
-        await().pollInterval(Duration.ofMillis(5)).until(() -> !direct("SELECT pid FROM pg_locks WHERE NOT granted").isEmpty());
+        await().pollInterval(Duration.ofMillis(5))
+                .until(() ->
+                        !direct("SELECT pid FROM pg_locks WHERE NOT granted").isEmpty());
     }
 
     /** Like a failover: the term ends, what has been running is gone, and another term begins. */
@@ -181,14 +186,16 @@ class ScriptedClusterTest {
         void slowStatementIsNotLimitedByTheTimeout() throws IOException {
             WireClient client = open(FOLLOWER, "omnisql.timeout=100ms");
 
-            assertThat(client.query("INSERT INTO t SELECT 1 FROM pg_sleep(1.3)")).isEqualTo("C[INSERT 0 1] Z[I]");
+            assertThat(client.query("INSERT INTO t SELECT 1 FROM pg_sleep(1.3)"))
+                    .isEqualTo("C[INSERT 0 1] Z[I]");
         }
 
         @Test
         void linearizableReadInAWritingBlockNeedsAConfirmedLeader() throws IOException {
             WireClient client = open(FOLLOWER, "omnisql.read_level=linearizable");
             client.run("BEGIN", "INSERT INTO t VALUES (1)", "TABLE t");
-            cluster.confirmation = CompletableFuture.completedFuture(new ReadGrant.Refused(SqlError.of("57P03", "no majority")));
+            cluster.confirmation =
+                    CompletableFuture.completedFuture(new ReadGrant.Refused(SqlError.of("57P03", "no majority")));
 
             assertThat(client.query("TABLE t")).startsWith("E[40001").endsWith("Z[E]");
         }
@@ -218,14 +225,15 @@ class ScriptedClusterTest {
             WireClient later = open(LEADER);
             open.run("BEGIN", "INSERT INTO t VALUES (1)");
 
-            CompletableFuture<Void> quiet = cluster.server(LEADER).hold(cluster.primary()).toCompletableFuture();
+            CompletableFuture<Void> quiet =
+                    cluster.server(LEADER).hold(cluster.primary()).toCompletableFuture();
             later.start("SELECT count(*) FROM t");
 
             assertThat(later.isSilentFor(MOMENT)).isTrue();
             assertThat(quiet).isNotDone();
             open.run("INSERT INTO t VALUES (2)", "COMMIT");
             assertThat(quiet).succeedsWithin(Duration.ofSeconds(20));
-            cluster.server(LEADER).release(cluster.primary());
+            cluster.beginTerm();
             assertThat(later.answer()).contains("D[2]");
         }
 
@@ -249,11 +257,17 @@ class ScriptedClusterTest {
         @Test
         void idleSessionKeepsItsSettingsAndPreparedStatements() throws Exception {
             WireClient client = open(FOLLOWER);
-            client.run("SET work_mem = '7MB'; SET TIME ZONE 'Asia/Tokyo'; SET app.note = 'größer'", "SELECT enter('4')");
-            client.run("BEGIN; SET app.undone = 'x'; SET work_mem = '9MB'; ROLLBACK", "PREPARE by_sql(int) AS SELECT $1 + 1");
+            client.run(
+                    "SET work_mem = '7MB'; SET TIME ZONE 'Asia/Tokyo'; SET app.note = 'größer'", "SELECT enter('4')");
+            client.run(
+                    "BEGIN; SET app.undone = 'x'; SET work_mem = '9MB'; ROLLBACK",
+                    "PREPARE by_sql(int) AS SELECT $1 + 1");
             client.prepared("SELECT set_config($1, $2, false)", "app.bound", "yes");
             client.run("SET ROLE visitor");
-            client.exchange(new Parse("named", "SELECT $1::int + 2", List.of()), new Parse("", "SELECT 'unnamed'", List.of()), SYNC);
+            client.exchange(
+                    new Parse("named", "SELECT $1::int + 2", List.of()),
+                    new Parse("", "SELECT 'unnamed'", List.of()),
+                    SYNC);
 
             failOver();
 
@@ -262,9 +276,9 @@ class ScriptedClusterTest {
             assertThat(client.value("EXECUTE by_sql(1)")).isEqualTo("2");
             assertThat(client.value("""
                     SELECT string_agg(current_setting(name), ' ')
-                    FROM unnest('{work_mem,TimeZone,app.note,app.tenant,app.bound,app.undone,role}'::text[]) name"""))
-                    .isEqualTo("7MB Asia/Tokyo größer 4 yes  visitor");
-            assertThat(client.value("SELECT count(*) FROM pg_prepared_statements")).isEqualTo("2");
+                    FROM unnest('{work_mem,TimeZone,app.note,app.tenant,app.bound,app.undone,role}'::text[]) name""")).isEqualTo("7MB Asia/Tokyo größer 4 yes  visitor");
+            assertThat(client.value("SELECT count(*) FROM pg_prepared_statements"))
+                    .isEqualTo("2");
         }
 
         @ParameterizedTest
@@ -289,7 +303,11 @@ class ScriptedClusterTest {
         @Test
         void sessionSurvivesAfterItHasGivenUpItsState() throws Exception {
             WireClient client = open(FOLLOWER);
-            client.run("CREATE TEMP TABLE scratch ()", "LISTEN news", "SELECT pg_advisory_lock(2)", "SELECT pg_advisory_xact_lock(3)");
+            client.run(
+                    "CREATE TEMP TABLE scratch ()",
+                    "LISTEN news",
+                    "SELECT pg_advisory_lock(2)",
+                    "SELECT pg_advisory_xact_lock(3)");
             client.run("DROP TABLE scratch", "UNLISTEN *", "SELECT pg_advisory_unlock(2)");
 
             failOver();
@@ -300,14 +318,17 @@ class ScriptedClusterTest {
         @Test
         void openBlockFailsUntilItIsRolledBack() throws Exception {
             WireClient client = open(FOLLOWER);
-            client.run("BEGIN", "INSERT INTO t VALUES (1)", "SET work_mem = '9MB'");
+            client.run("BEGIN", "INSERT INTO t VALUES (1)", "SET work_mem = '9MB'", "SET TIME ZONE 'Asia/Tokyo'");
 
             failOver();
 
-            assertThat(client.prepared("INSERT INTO t VALUES (2)")).startsWith("E[40001").endsWith("Z[E]");
+            assertThat(client.prepared("INSERT INTO t VALUES (2)"))
+                    .startsWith("E[40001")
+                    .endsWith("S[TimeZone UTC] Z[E]");
             assertThat(client.query("SELECT 1")).startsWith("E[25P02").endsWith("Z[E]");
             assertThat(client.prepared("ROLLBACK")).isEqualTo("1 2 n C[ROLLBACK] Z[I]");
-            assertThat(client.value("SELECT count(*), current_setting('work_mem') FROM t")).isEqualTo("0|4MB");
+            assertThat(client.value("SELECT count(*), current_setting('work_mem') FROM t"))
+                    .isEqualTo("0|4MB");
         }
 
         @Test
@@ -324,7 +345,13 @@ class ScriptedClusterTest {
         }
 
         @ParameterizedTest
-        @ValueSource(strings = {"BEGIN; INSERT INTO gated VALUES (1); COMMIT", "DO 'BEGIN INSERT INTO gated VALUES (1); END'", "SELECT slow_write()", "TABLE writing"})
+        @ValueSource(
+                strings = {
+                    "BEGIN; INSERT INTO gated VALUES (1); COMMIT",
+                    "DO 'BEGIN INSERT INTO gated VALUES (1); END'",
+                    "SELECT slow_write()",
+                    "TABLE writing"
+                })
         void requestThatMayHaveCommittedIsNotRepeated(String sql) throws Exception {
             WireClient client = open(FOLLOWER);
             startBlocked(client, sql);
@@ -332,12 +359,19 @@ class ScriptedClusterTest {
             failOver();
 
             assertThat(client.answer()).startsWith("E[40003").endsWith("Z[I]");
-            assertThat(client.value("SELECT (SELECT count(*) FROM t) + count(*) FROM gated")).isEqualTo("0");
+            assertThat(client.value("SELECT (SELECT count(*) FROM t) + count(*) FROM gated"))
+                    .isEqualTo("0");
             client.run("INSERT INTO t VALUES (1)");
         }
 
         @ParameterizedTest
-        @ValueSource(strings = {"TABLE slow", "BEGIN; TABLE slow", "INSERT INTO t TABLE slow RETURNING id", "INSERT INTO gated VALUES (1) RETURNING id"})
+        @ValueSource(
+                strings = {
+                    "TABLE slow",
+                    "BEGIN; TABLE slow",
+                    "INSERT INTO t TABLE slow RETURNING id",
+                    "INSERT INTO gated VALUES (1) RETURNING id"
+                })
         void requestWithoutEffectIsRepeated(String sql) throws Exception {
             WireClient client = open(FOLLOWER);
             startBlocked(client, sql);
@@ -400,7 +434,9 @@ class ScriptedClusterTest {
             cluster.endTerm();
             WireClient client = open(FOLLOWER, "omnisql.timeout=200ms");
 
-            assertThat(client.query("INSERT INTO t VALUES (1)")).startsWith("E[57P03").endsWith("Z[I]");
+            assertThat(client.query("INSERT INTO t VALUES (1)"))
+                    .startsWith("E[57P03")
+                    .endsWith("Z[I]");
             assertThat(client.prepared("TABLE t")).startsWith("E[57P03").endsWith("Z[I]");
             client.run("SET omnisql.read_level = local");
             assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("0");

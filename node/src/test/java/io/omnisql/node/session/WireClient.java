@@ -81,7 +81,11 @@ final class WireClient implements AutoCloseable {
             message = client.next();
             if (message == null || message.getByte(0) == 'E') {
                 client.close();
-                throw new IOException(message == null ? "closed" : Messages.sqlState(message) + " " + Messages.toError(message).message());
+                throw new IOException(
+                        message == null
+                                ? "closed"
+                                : Messages.sqlState(message) + " "
+                                        + Messages.toError(message).message());
             }
             client.logIn(message, scram);
         } while (message.getByte(0) != 'Z');
@@ -218,7 +222,9 @@ final class WireClient implements AutoCloseable {
     Buffer next() {
         try {
             int type = in.read();
-            return type < 0 ? null : Messages.message((char) type, Buffer.buffer(in.readNBytes(in.readInt() - Integer.BYTES)));
+            return type < 0
+                    ? null
+                    : Messages.message((char) type, Buffer.buffer(in.readNBytes(in.readInt() - Integer.BYTES)));
         } catch (SocketException reset) {
             return null;
         } catch (IOException e) {
@@ -236,9 +242,15 @@ final class WireClient implements AutoCloseable {
                         .map(value -> value == null ? "null" : new String(value, UTF_8))
                         .collect(joining("|"));
             case 'E', 'N' ->
-                (Messages.sqlState(message) + " " + Messages.toError(message).message() + " " + Messages.field(message, 'P')).strip();
-            case 'S' -> Messages.body(message).toString(UTF_8).replace('\0', ' ').strip();
-            case 'A' -> message.getString(body + Integer.BYTES, message.length()).replace('\0', ' ').strip();
+                (Messages.sqlState(message) + " " + Messages.toError(message).message() + " "
+                                + Messages.field(message, 'P'))
+                        .strip();
+            case 'S' ->
+                Messages.body(message).toString(UTF_8).replace('\0', ' ').strip();
+            case 'A' ->
+                message.getString(body + Integer.BYTES, message.length())
+                        .replace('\0', ' ')
+                        .strip();
             default -> null;
         };
         return content == null ? String.valueOf(type) : type + "[" + content + "]";

@@ -1,9 +1,7 @@
 package io.omnisql.node.postgres.protocol;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,25 +1,11 @@
 package io.omnisql.node.postgres.protocol;
 
-import io.omnisql.node.postgres.protocol.FrontendMessage.Bind;
 import io.omnisql.node.postgres.protocol.FrontendMessage.CancelRequest;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Close;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyData;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyDone;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyFail;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Describe;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Execute;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Flush;
 import io.omnisql.node.postgres.protocol.FrontendMessage.GSSENCRequest;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Parse;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Query;
 import io.omnisql.node.postgres.protocol.FrontendMessage.SASLInitialResponse;
-import io.omnisql.node.postgres.protocol.FrontendMessage.SASLResponse;
 import io.omnisql.node.postgres.protocol.FrontendMessage.SSLRequest;
 import io.omnisql.node.postgres.protocol.FrontendMessage.StartupMessage;
 import io.omnisql.node.postgres.protocol.FrontendMessage.StartupPacket;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Sync;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Target;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Terminate;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

@@ -82,7 +82,8 @@ public final class KeyedWrite {
         return claim(true)
                 .compose(stored -> stored == null ? execute(isWrite) : repeat(stored))
                 .recover(this::abort)
-                .map(ignored -> Stream.concat(answers.stream(), reports.values().stream()).toList());
+                .map(ignored -> Stream.concat(answers.stream(), reports.values().stream())
+                        .toList());
     }
 
     /** Whether the COMMIT was sent. */
@@ -96,16 +97,23 @@ public final class KeyedWrite {
     }
 
     private Future<byte @Nullable []> claim(boolean mayInstall) {
-        return call(new Script().add("BEGIN").add("SELECT pg_omnisql.claim_key($1)", key).end()).compose(answer -> {
-            Buffer error = answer.error();
-            if (mayInstall && error != null && Messages.sqlState(error).equals(SqlState.INVALID_SCHEMA_NAME)) {
-                // If the installation fails, another session has won the race, or the second claim reports the problem.
-                return rollBack()
-                        .compose(ignored -> targets.runBeside(target, INSTALLER, INSTALLATION, INSTALLATION_MAX).otherwiseEmpty())
-                        .compose(ignored -> claim(false));
-            }
-            return Future.<byte @Nullable []>succeededFuture(checked(answer).rows().getFirst().getFirst());
-        });
+        return call(new Script()
+                        .add("BEGIN")
+                        .add("SELECT pg_omnisql.claim_key($1)", key)
+                        .end())
+                .compose(answer -> {
+                    Buffer error = answer.error();
+                    if (mayInstall && error != null && Messages.sqlState(error).equals(SqlState.INVALID_SCHEMA_NAME)) {
+                        // If the installation fails, another session has won the race, or the second claim reports the
+                        // problem.
+                        return rollBack()
+                                .compose(ignored -> targets.runBeside(target, INSTALLER, INSTALLATION, INSTALLATION_MAX)
+                                        .otherwiseEmpty())
+                                .compose(ignored -> claim(false));
+                    }
+                    return Future.<byte @Nullable []>succeededFuture(
+                            checked(answer).rows().getFirst().getFirst());
+                });
     }
 
     private Future<Void> execute(boolean isWrite) {
@@ -131,16 +139,20 @@ public final class KeyedWrite {
     private Future<Void> commit(Buffer result, boolean isWrite) {
         mayHaveCommitted = true;
         String store = "SELECT pg_omnisql.store_result($1, $2, " + isWrite + ")";
-        return call(new Script().add(store, key, result.getBytes()).add("COMMIT").end()).compose(answer -> {
-            answers.addAll(answer.all('N'));
-            Buffer error = answer.error();
-            if (error != null) {
-                fail(error);
-                return rollBack();
-            }
-            hasUsedKey = Objects.requireNonNull(answer.rows().getFirst().getFirst())[0] != 0;
-            return Future.succeededFuture();
-        });
+        return call(new Script()
+                        .add(store, key, result.getBytes())
+                        .add("COMMIT")
+                        .end())
+                .compose(answer -> {
+                    answers.addAll(answer.all('N'));
+                    Buffer error = answer.error();
+                    if (error != null) {
+                        fail(error);
+                        return rollBack();
+                    }
+                    hasUsedKey = Objects.requireNonNull(answer.rows().getFirst().getFirst())[0] != 0;
+                    return Future.succeededFuture();
+                });
     }
 
     /** The request's other messages run as usual, because the client expects their effects and answers. */
@@ -236,8 +248,11 @@ public final class KeyedWrite {
     }
 
     private Future<Answer> call(Buffer messages) {
-        return target.call(Buffer.buffer(start.length() + messages.length()).appendBuffer(start).appendBuffer(messages))
-                .onSuccess(answer -> answer.all('S').forEach(report -> reports.put(Messages.text(report, Frames.HEADER_BYTES), report)));
+        return target.call(Buffer.buffer(start.length() + messages.length())
+                        .appendBuffer(start)
+                        .appendBuffer(messages))
+                .onSuccess(answer -> answer.all('S')
+                        .forEach(report -> reports.put(Messages.text(report, Frames.HEADER_BYTES), report)));
     }
 
     private boolean isQuery() {

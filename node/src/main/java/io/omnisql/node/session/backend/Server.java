@@ -41,14 +41,16 @@ public sealed interface Server {
         public Future<Link> connect(Context loop, Buffer startup) {
             return isHere()
                     ? servers.primary().open(loop, term.id(), startup)
-                    : servers.connect(term.node()).onSuccess(link -> link.write(new Control.Open(term.id(), startup).encode()));
+                    : servers.connect(term.node())
+                            .onSuccess(link -> link.write(new Control.Open(term.id(), startup).encode()));
         }
 
         @Override
         public Future<Void> cancel(CancelKey key) {
             return isHere()
                     ? servers.primary().cancel(term.id(), key)
-                    : Sockets.sendOnly(servers.connect(term.node()), new Control.CancelBackend(term.id(), key).encode());
+                    : Sockets.sendOnly(
+                            servers.connect(term.node()), new Control.CancelBackend(term.id(), key).encode());
         }
 
         /** Whether the primary is this node's own PostgreSQL. */

@@ -34,7 +34,9 @@ public record Servers(Replication replication, PrimarySessions primary, Sockets 
     Server at(Site site) {
         Term term = site == Site.LEADER ? term() : null;
         Standby standby = site == Site.STANDBY ? replication.standby() : null;
-        return term != null ? new Server.OfTerm(this, term) : standby != null ? new Server.OwnStandby(this, standby) : null;
+        return term != null
+                ? new Server.OfTerm(this, term)
+                : standby != null ? new Server.OwnStandby(this, standby) : null;
     }
 
     /** The term whose primary may admit this node's clients. */

@@ -43,6 +43,12 @@ public final class SessionState {
     /** With the SET statements of the open transaction. */
     private ClientSettings inTransaction;
 
+    /** The settings that PostgreSQL reports by itself. */
+    private final Map<String, String> reported = new HashMap<>();
+    /** The values that the client still knows for those whose reports have not reached it. */
+    private final Map<String, String> unconfirmedReports = new HashMap<>();
+
+    private final Map<String, String> reportedBeforeBlock = new HashMap<>();
     private Dialect dialect = Dialect.STANDARD;
     private @Nullable Site holder;
     private @Nullable Target last;
@@ -113,7 +119,8 @@ public final class SessionState {
 
     /** Whether a commit may return before it is decided. */
     public boolean commitsWithoutWaiting() {
-        return pending.has(Trait.COMMIT_MODE) || !WAITING_COMMIT_MODES.contains(basics.getOrDefault(Survey.COMMIT_MODE, ""));
+        return pending.has(Trait.COMMIT_MODE)
+                || !WAITING_COMMIT_MODES.contains(basics.getOrDefault(Survey.COMMIT_MODE, ""));
     }
 
     /** An applied index that covers the session's writes. */
@@ -160,22 +167,24 @@ public final class SessionState {
         }
     }
 
-    /** PostgreSQL has sent a ParameterStatus. */
-    public void reported(String name, String value, boolean isChange) {
-        if (name.equals("client_encoding")) {
-            dialect = new Dialect(dialect.hasBackslashEscapes(), value);
-        } else if (name.equals("standard_conforming_strings")) {
-            dialect = new Dialect(value.equals("off"), dialect.encoding());
-        }
-        if (isChange) {
+    /** PostgreSQL has sent a ParameterStatus. Returns whether the value is new. */
+    public boolean reported(String name, String value) {
+        String earlier = reported.put(name, value);
+        if (earlier != null && !earlier.equals(value)) {
+            unconfirmedReports.putIfAbsent(name, earlier);
+            reportedBeforeBlock.putIfAbsent(name, earlier);
             pending.add(Trait.SETTINGS);
         }
+        dialect = Dialect.of(reported);
+        return !value.equals(earlier);
     }
 
     /** PostgreSQL has defined a statement at this target, or has dropped it if the definition is null. */
     public void prepared(Target target, String name, @Nullable Prepared definition) {
         statements.set(name, definition);
-        Prepared _ = definition == null ? target.statements().remove(name) : target.statements().put(name, definition);
+        Prepared _ = definition == null
+                ? target.statements().remove(name)
+                : target.statements().put(name, definition);
     }
 
     /** PostgreSQL has dropped all named statements at this target. */
@@ -184,12 +193,29 @@ public final class SessionState {
         target.statements().keySet().removeIf(name -> !name.isEmpty());
     }
 
-    /** The client will not get the answers since the last {@link PreparedStatements#confirm}, and their transaction is gone. */
+    /** The client has got all answers so far. */
+    public void confirm() {
+        statements.confirm();
+        unconfirmedReports.clear();
+    }
+
+    /** The client will not get the answers since the last {@link #confirm}, and their transaction is gone. */
     public void rollBack() {
         statements.rollBack();
+        reported.putAll(unconfirmedReports);
+        dialect = Dialect.of(reported);
         hasLastAllStatements = false;
         pending.clear();
         inTransaction = settings;
+    }
+
+    /** Returns the reported settings that a block has changed, with their values before it, and goes back to these values. */
+    public Map<String, String> revertReports() {
+        Map<String, String> reverted = Map.copyOf(reportedBeforeBlock);
+        reportedBeforeBlock.clear();
+        reported.putAll(reverted);
+        dialect = Dialect.of(reported);
+        return reverted;
     }
 
     /** A target has ended. */
@@ -219,10 +245,11 @@ public final class SessionState {
         if (isAt(target) && hasLastAllStatements) {
             return copied;
         }
-        return copied.compose(ignored -> StateCopy.statements(target, statements.all(), limit)).onSuccess(ignored -> {
-            last = target;
-            hasLastAllStatements = true;
-        });
+        return copied.compose(ignored -> StateCopy.statements(target, statements.all(), limit))
+                .onSuccess(ignored -> {
+                    last = target;
+                    hasLastAllStatements = true;
+                });
     }
 
     /** Whether a statement since the last survey has said that it changes the session. */
@@ -236,11 +263,14 @@ public final class SessionState {
      */
     public Future<List<SqlError>> transactionEnded(Target target) {
         inTransaction = settings;
+        reportedBeforeBlock.clear();
         boolean resets = pending.has(Trait.RESETS) && !changed.isEmpty();
         boolean forSettings = pending.has(Trait.SETTINGS)
                 || pending.hasUnknownCode()
                 || (resets && !changed.keySet().stream().allMatch(Survey::isCopiedAsBasic));
-        boolean forResources = pending.has(Trait.RESOURCES) || pending.hasUnknownCode() || (pending.has(Trait.RELEASES) && holder != null);
+        boolean forResources = pending.has(Trait.RESOURCES)
+                || pending.hasUnknownCode()
+                || (pending.has(Trait.RELEASES) && holder != null);
         if (!forSettings && !forResources && !resets && !pending.has(Trait.OWN_SETTINGS)) {
             pending.clear();
             return Future.succeededFuture(List.of());
@@ -265,10 +295,13 @@ public final class SessionState {
 
     /** Whether a lost query may have written. Only a volatile function can; any other writer fails in a READ ONLY transaction. */
     public static Future<Boolean> callsVolatileFunction(Target target, List<Statement> executed, Duration limit) {
-        List<String> routines = executed.stream().flatMap(statement -> statement.routines().stream()).toList();
+        List<String> routines = executed.stream()
+                .flatMap(statement -> statement.routines().stream())
+                .toList();
         return routines.isEmpty()
                 ? Future.succeededFuture(false)
-                : target.call(Survey.findVolatile(routines), 1, limit).map(answer -> !answer.rows().isEmpty());
+                : target.call(Survey.findVolatile(routines), 1, limit)
+                        .map(answer -> !answer.rows().isEmpty());
     }
 
     /** The ParameterStatus messages and notices of a startup, in their order. */
@@ -286,7 +319,9 @@ public final class SessionState {
                 String _ = value.equals(initialBasics.get(name)) ? now.remove(name) : now.put(name, value);
             }
         });
-        Site holderNow = !hasResources ? holder : survey.hasResources() ? target.site() : holder == target.site() ? null : holder;
+        Site holderNow = !hasResources
+                ? holder
+                : survey.hasResources() ? target.site() : holder == target.site() ? null : holder;
         pending.surveyed(!now.equals(changed) || holderNow != holder);
         if (hasSettings) {
             pending.setCustomNames(survey.changed().keySet());

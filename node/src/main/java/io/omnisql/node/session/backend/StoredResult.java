@@ -91,13 +91,17 @@ record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer comp
     private static List<Integer> types(@Nullable Buffer description) {
         return description == null
                 ? List.of()
-                : columns(description).stream().map(at -> description.getInt(at + TYPE_OFFSET)).toList();
+                : columns(description).stream()
+                        .map(at -> description.getInt(at + TYPE_OFFSET))
+                        .toList();
     }
 
     private static List<Integer> formats(@Nullable Buffer description) {
         return description == null
                 ? List.of()
-                : columns(description).stream().map(at -> description.getUnsignedShort(at + FORMAT_OFFSET)).toList();
+                : columns(description).stream()
+                        .map(at -> description.getUnsignedShort(at + FORMAT_OFFSET))
+                        .toList();
     }
 
     /** The offsets of the fields of each column. */

@@ -26,18 +26,24 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
     static final String ISOLATION = "default_transaction_isolation";
     static final String COMMIT_MODE = "synchronous_commit";
 
-    private static final List<String> OWN = Stream.concat(ClientSettings.NAMES.stream(), Stream.of(ClientSettings.APPLIED_INDEX))
+    private static final List<String> OWN = Stream.concat(
+                    ClientSettings.NAMES.stream(), Stream.of(ClientSettings.APPLIED_INDEX))
             .map(name -> ClientSettings.PREFIX + name)
             .toList();
     private static final List<String> BUILT_IN = List.of(ROLE, READ_ONLY, ISOLATION, COMMIT_MODE);
-    private static final List<String> BASICS = Stream.concat(OWN.stream(), BUILT_IN.stream()).toList();
+    private static final List<String> BASICS =
+            Stream.concat(OWN.stream(), BUILT_IN.stream()).toList();
 
     /** These belong to a transaction. */
-    private static final Set<String> TRANSIENT = Set.of("transaction_isolation", "transaction_read_only", "transaction_deferrable");
+    private static final Set<String> TRANSIENT =
+            Set.of("transaction_isolation", "transaction_read_only", "transaction_deferrable");
 
     /** Setting a custom setting to its own value defines it, so that SHOW accepts its name from then on. */
     private static final String READ_BASICS = Stream.concat(
-                    OWN.stream().map("pg_catalog.set_config('%1$s', coalesce(pg_catalog.current_setting('%1$s', true), ''), true)"::formatted),
+                    OWN.stream()
+                            .map(
+                                    "pg_catalog.set_config('%1$s', coalesce(pg_catalog.current_setting('%1$s', true), ''), true)"
+                                            ::formatted),
                     BUILT_IN.stream().map("pg_catalog.current_setting('%s')"::formatted))
             .map("pg_catalog.convert_to(%s, 'UTF8')"::formatted)
             .collect(Collectors.joining(", ", "SELECT ", ""));

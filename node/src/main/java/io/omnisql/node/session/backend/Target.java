@@ -46,7 +46,10 @@ public final class Target {
      * @param isStalled whether it has waited too long
      * @param fatal PostgreSQL's ErrorResponse, if PostgreSQL has ended the session
      */
-    public record Loss(boolean hadNoEffect, boolean isStalled, @Nullable Buffer fatal) {
+    public record Loss(
+            boolean hadNoEffect,
+            boolean isStalled,
+            @Nullable Buffer fatal) {
         public static final Loss UNEXPLAINED = new Loss(false, false, null);
         public static final Loss STALLED = new Loss(false, true, null);
     }

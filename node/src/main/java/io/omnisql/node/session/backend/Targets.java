@@ -76,7 +76,8 @@ public final class Targets {
                 continue;
             }
             if (isRequestRunning && target.wasOpened() && target.site() == Site.LEADER) {
-                long _ = Stages.schedule(loop, LAST_WORDS, () -> owner.handle(() -> target.lose(Target.Loss.UNEXPLAINED)));
+                long _ = Stages.schedule(
+                        loop, LAST_WORDS, () -> owner.handle(() -> target.lose(Target.Loss.UNEXPLAINED)));
             } else {
                 target.lose(Target.Loss.UNEXPLAINED);
             }
@@ -103,7 +104,9 @@ public final class Targets {
     private static Throwable refusal(Target target, Throwable failure) {
         Target.Loss loss = target.loss();
         Buffer fatal = loss == null ? null : loss.fatal();
-        return fatal == null || Messages.sqlState(fatal).startsWith("57") ? failure : new SqlFailure(Messages.toError(fatal));
+        return fatal == null || Messages.sqlState(fatal).startsWith("57")
+                ? failure
+                : new SqlFailure(Messages.toError(fatal));
     }
 
     /** The owner of a target that only runs a call. */

@@ -62,14 +62,22 @@ public sealed interface Control {
             case Open(long term, Buffer startup) ->
                 body.appendByte((byte) 'o').appendLong(term).appendBuffer(startup);
             case CancelBackend(long term, CancelKey key) ->
-                body.appendByte((byte) 'b').appendLong(term).appendInt(key.processId()).appendInt(key.secret());
+                body.appendByte((byte) 'b')
+                        .appendLong(term)
+                        .appendInt(key.processId())
+                        .appendInt(key.secret());
             case CancelSession(CancelKey key) ->
                 body.appendByte((byte) 'c').appendInt(key.processId()).appendInt(key.secret());
             case Start(Set<Demand> demands, Duration timeout, String watchId) ->
-                body.appendByte((byte) 's').appendByte(bits(demands)).appendLong(timeout.toMillis()).appendString(watchId);
+                body.appendByte((byte) 's')
+                        .appendByte(bits(demands))
+                        .appendLong(timeout.toMillis())
+                        .appendString(watchId);
             case Applied(long index) -> body.appendByte((byte) 'a').appendLong(index);
             case Lost(boolean hadNoEffect, boolean isStalled) ->
-                body.appendByte((byte) 'l').appendByte((byte) (hadNoEffect ? 1 : 0)).appendByte((byte) (isStalled ? 1 : 0));
+                body.appendByte((byte) 'l')
+                        .appendByte((byte) (hadNoEffect ? 1 : 0))
+                        .appendByte((byte) (isStalled ? 1 : 0));
         };
         return Messages.message(TYPE, body);
     }

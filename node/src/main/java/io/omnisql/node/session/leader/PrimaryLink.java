@@ -13,10 +13,10 @@ import io.omnisql.node.session.wire.Outbox;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,12 +134,11 @@ final class PrimaryLink implements Link {
         if (isInTransaction || requests.nextSize() == 0 || requests.nextType() != Control.TYPE) {
             return true;
         }
-        CompletionStage<Void> released = tenure.handover().enter();
-        isInTransaction = released == null;
-        if (released != null) {
-            admitAfter(Stages.onLoop(loop, released), false);
+        isInTransaction = tenure.handover().enter();
+        if (!isInTransaction) {
+            admission = Promise.promise().future(); // The end of the term closes the link.
         }
-        return isInTransaction || (admission.isComplete() && mayTakeNext());
+        return isInTransaction;
     }
 
     private void start(Control.Start start) {
@@ -186,7 +185,8 @@ final class PrimaryLink implements Link {
 
     private void takeAnswer() {
         if (Messages.isFatal(answers)) {
-            // PostgreSQL sends the same error when it stops. The barrier fails then, and the client keeps its connection.
+            // PostgreSQL sends the same error when it stops. The barrier fails then, and the client keeps its
+            // connection.
             isTerminated = Messages.sqlState(answers.bytes()).equals(SqlState.ADMIN_SHUTDOWN);
             answers.passTo(toClient);
         } else if (running == null || running.status != 0) {

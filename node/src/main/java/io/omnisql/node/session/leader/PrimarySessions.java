@@ -72,15 +72,9 @@ public final class PrimarySessions implements ClientSessions {
     @Override
     public CompletionStage<Void> hold(Primary primary) {
         Tenure current = tenure(primary.term().id());
-        return current == null ? CompletableFuture.completedFuture(null) : current.handover().hold();
-    }
-
-    @Override
-    public void release(Primary primary) {
-        Tenure current = tenure(primary.term().id());
-        if (current != null) {
-            current.handover().release();
-        }
+        return current == null
+                ? CompletableFuture.completedFuture(null)
+                : current.handover().begin();
     }
 
     private synchronized @Nullable Tenure tenure(long term) {

@@ -54,9 +54,12 @@ public final class Relay implements Link.Listener {
     private void start(Control first) {
         peer.setPaused(true);
         Future<?> _ = switch (first) {
-            case Control.Open(long term, Buffer startup) -> primary.open(loop, term, startup).onComplete(this::opened);
-            case Control.CancelBackend(long term, CancelKey key) -> primary.cancel(term, key).onComplete(done -> peer.close());
-            case Control.CancelSession(CancelKey key) -> cancelSession.apply(key).onComplete(done -> peer.close());
+            case Control.Open(long term, Buffer startup) ->
+                primary.open(loop, term, startup).onComplete(this::opened);
+            case Control.CancelBackend(long term, CancelKey key) ->
+                primary.cancel(term, key).onComplete(done -> peer.close());
+            case Control.CancelSession(CancelKey key) ->
+                cancelSession.apply(key).onComplete(done -> peer.close());
             case Control.Start _, Control.Applied _, Control.Lost _ ->
                 throw new IllegalStateException("Unexpected first message " + first);
         };

@@ -166,7 +166,8 @@ final class WatchedCommit {
 
     /** An answer that is too large is left out. */
     private void log() {
-        Buffer content = Buffer.buffer(WatchedWrite.ID_CHARS + result.size() + 32).appendString(id);
+        Buffer content =
+                Buffer.buffer(WatchedWrite.ID_CHARS + result.size() + 32).appendString(id);
         if (!isStreaming) {
             Buffer kept = result.take();
             result.add(kept);

@@ -45,7 +45,7 @@ public final class LoginVerifiers implements AutoCloseable {
 
     /**
      * Returns the role's verifier, unless the password has expired, and a secret from which verifiers for unknown roles are derived.
-     * The secret is the verifier of the cluster's first role, which is the same on all nodes. 
+     * The secret is the verifier of the cluster's first role, which is the same on all nodes.
      */
     private static final String QUERY = """
             SELECT (SELECT rolpassword FROM pg_catalog.pg_authid
@@ -73,7 +73,8 @@ public final class LoginVerifiers implements AutoCloseable {
      */
     public CompletionStage<ScramVerifier> find(String role, boolean checksLogin) {
         var lookup = new Lookup(role, checksLogin, System.nanoTime(), new CompletableFuture<>());
-        var current = new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, lookup.startNanos + CURRENT_MAX.toNanos());
+        var current =
+                new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, lookup.startNanos + CURRENT_MAX.toNanos());
         var _ = replication.awaitRead(current).whenCompleteAsync((grant, failure) -> attempt(lookup), thread);
         return lookup.found;
     }
@@ -104,10 +105,11 @@ public final class LoginVerifiers implements AutoCloseable {
             forget();
             if (lookup.isOlderThan(SERVER_MAX)) {
                 LOG.debugf("Cannot look up the role of a client: cause=%s", e.getMessage());
-                lookup.found.completeExceptionally(
-                        new PostgresError(SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not take connections now"));
+                lookup.found.completeExceptionally(new PostgresError(
+                        SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not take connections now"));
             } else {
-                CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, thread).execute(() -> attempt(lookup));
+                CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, thread)
+                        .execute(() -> attempt(lookup));
             }
         }
     }
@@ -123,9 +125,13 @@ public final class LoginVerifiers implements AutoCloseable {
             session = known;
         }
         known.deadline(ANSWER_MAX);
-        @Nullable String[] row = known.rows(QUERY, lookup.role, String.valueOf(lookup.checksLogin)).getFirst();
+        @Nullable
+        String[] row = known.rows(QUERY, lookup.role, String.valueOf(lookup.checksLogin))
+                .getFirst();
         byte[] secret = String.valueOf(row[1]).getBytes(StandardCharsets.UTF_8);
-        return Optional.ofNullable(row[0]).flatMap(ScramVerifier::parse).orElseGet(() -> ScramVerifier.mock(secret, lookup.role));
+        return Optional.ofNullable(row[0])
+                .flatMap(ScramVerifier::parse)
+                .orElseGet(() -> ScramVerifier.mock(secret, lookup.role));
     }
 
     private UnixDomainSocketAddress address() throws IOException {

@@ -38,7 +38,9 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
     public static Startup of(Map<String, String> given, ClientSettings defaults) {
         String role = truncated(given.getOrDefault("user", ""));
         if (role.isEmpty()) {
-            throw new SqlFailure(SqlState.INVALID_AUTHORIZATION_SPECIFICATION, "no PostgreSQL user name specified in startup packet");
+            throw new SqlFailure(
+                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+                    "no PostgreSQL user name specified in startup packet");
         }
         if (!FALSE.contains(given.getOrDefault("replication", "off"))) {
             throw new SqlFailure(SqlError.withHint(
@@ -69,7 +71,8 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
         if (client.majorVersion() != PROTOCOL_MAJOR) {
             throw new SqlFailure(
                     SqlState.FEATURE_NOT_SUPPORTED,
-                    "unsupported frontend protocol " + client.majorVersion() + "." + client.minorVersion() + ": this server speaks 3.0");
+                    "unsupported frontend protocol " + client.majorVersion() + "." + client.minorVersion()
+                            + ": this server speaks 3.0");
         }
         List<String> unknown = client.parameters().keySet().stream()
                 .filter(name -> name.startsWith(PROTOCOL_OPTION))

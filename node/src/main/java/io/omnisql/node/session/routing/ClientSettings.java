@@ -67,7 +67,8 @@ public record ClientSettings(
             case IDEMPOTENCY_KEY -> withIdempotencyKey(value == null ? null : key(value));
             case TIMEOUT -> withTimeout(value == null ? defaults.timeout : timeout(value));
             case APPLIED_INDEX ->
-                throw new SqlFailure(SqlError.of(SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"omnisql.applied_index\" cannot be changed"));
+                throw new SqlFailure(SqlError.of(
+                        SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"omnisql.applied_index\" cannot be changed"));
             default -> throw unknown(name);
         };
     }

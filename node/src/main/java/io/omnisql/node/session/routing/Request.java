@@ -68,7 +68,8 @@ public record Request(List<Message> messages, boolean isComplete, List<Statement
 
     /** Whether it runs {@code SHOW omnisql.applied_index}. */
     public boolean showsAppliedIndex() {
-        return executed.stream().anyMatch(statement -> statement.name().equals(ClientSettings.PREFIX + ClientSettings.APPLIED_INDEX));
+        return executed.stream()
+                .anyMatch(statement -> statement.name().equals(ClientSettings.PREFIX + ClientSettings.APPLIED_INDEX));
     }
 
     /** This part with a Sync in place of its last message. */

@@ -120,7 +120,9 @@ public final class RequestReader {
 
     /** The data of a COPY and Terminate do not share a part with the messages around them. */
     private boolean startsNewPart(char type) {
-        return type == 'X' || messages.getLast().isCopy() != Message.isCopy(type) || "cf".indexOf(messages.getLast().type()) >= 0;
+        return type == 'X'
+                || messages.getLast().isCopy() != Message.isCopy(type)
+                || "cf".indexOf(messages.getLast().type()) >= 0;
     }
 
     private boolean reserve(char type, int size) {
@@ -169,9 +171,11 @@ public final class RequestReader {
         if (!input.isLast() || frame.length() == BODY) {
             return new Message('Q', frame, null, List.of(Statement.UNKNOWN), null);
         }
-        List<Statement> statements = new ArrayList<>(Classifier.classify(frame.getBytes(BODY, frame.length() - 1), dialect));
+        List<Statement> statements =
+                new ArrayList<>(Classifier.classify(frame.getBytes(BODY, frame.length() - 1), dialect));
         statements.replaceAll(this::resolved);
-        return new Message('Q', isShowAll(statements) ? Messages.query(defaults.showAllQuery()) : frame, null, statements, null);
+        return new Message(
+                'Q', isShowAll(statements) ? Messages.query(defaults.showAllQuery()) : frame, null, statements, null);
     }
 
     private Message parse(Buffer frame, Dialect dialect) {
@@ -202,7 +206,9 @@ public final class RequestReader {
 
     private Statement described(Buffer frame) {
         String target = Messages.text(frame, BODY);
-        return target.startsWith("S") ? resolved(statement(target.substring(1))) : portal(Messages.text(frame, BODY + 1));
+        return target.startsWith("S")
+                ? resolved(statement(target.substring(1)))
+                : portal(Messages.text(frame, BODY + 1));
     }
 
     private Message execute(Buffer frame) {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Decides where a request runs. A pure function. The leader is always right, so every doubt leads there. */
 public final class Router {
     /** Statements that see no data. Any server can run them, so a client can change its read level while there is no leader. */
-    private static final Set<Kind> WITHOUT_DATA = EnumSet.of(Kind.SET, Kind.SHOW, Kind.SESSION, Kind.COMMIT, Kind.ROLLBACK);
+    private static final Set<Kind> WITHOUT_DATA =
+            EnumSet.of(Kind.SET, Kind.SHOW, Kind.SESSION, Kind.COMMIT, Kind.ROLLBACK);
 
     private static final Set<Kind> FOR_STANDBY = EnumSet.complementOf(EnumSet.of(Kind.WRITE, Kind.COPY_IN, Kind.OTHER));
     private static final Set<Kind> WATCHABLE = EnumSet.of(Kind.WRITE, Kind.READ, Kind.SET, Kind.SHOW);
@@ -60,7 +61,10 @@ public final class Router {
      *
      * @param own the role of this node's PostgreSQL; null if it cannot take the request
      */
-    public record ClusterView(boolean isReadReplica, boolean hasLeader, @Nullable Site own) {}
+    public record ClusterView(
+            boolean isReadReplica,
+            boolean hasLeader,
+            @Nullable Site own) {}
 
     private final Request request;
     private final SessionView session;
@@ -131,7 +135,9 @@ public final class Router {
                 return new Route.Refuse(cluster.isReadReplica() ? LOCK_AT_REPLICA : LOCK_AT_STANDBY);
             }
             // The standby itself refuses writes.
-            return session.block() != null || cluster.own() != null ? atOwnNode(Site.STANDBY) : new Route.Wait(settings);
+            return session.block() != null || cluster.own() != null
+                    ? atOwnNode(Site.STANDBY)
+                    : new Route.Wait(settings);
         }
         if (session.block() != null) {
             return atLeader(Delivery.PLAIN);
@@ -164,13 +170,14 @@ public final class Router {
 
     private boolean onlyReads() {
         for (Statement statement : request.mentioned()) {
-            boolean mayWrite = statement.kind() == Kind.BEGIN && !statement.has(Trait.READ_ONLY) && !session.isReadOnly();
+            boolean mayWrite =
+                    statement.kind() == Kind.BEGIN && !statement.has(Trait.READ_ONLY) && !session.isReadOnly();
             if (mayWrite || (statement.body() != null && statement.body().kind() != Kind.READ)) {
                 return false;
             }
         }
         return mentioned.hasOnly(FOR_STANDBY)
-                && !mentioned.has(Trait.PRIMARY_MODE)
+                && !mentioned.has(Trait.NEEDS_PRIMARY)
                 && !mentioned.has(Trait.CHAIN)
                 && !mentioned.has(Trait.ADVISORY_LOCK)
                 && !mentioned.has(Trait.SEQUENCE)
@@ -197,14 +204,16 @@ public final class Router {
     }
 
     private Route atOwnNode(Site site) {
-        return new Route.Run(site, settings, seesNoData(mentioned) ? Freshness.ANY : Freshness.OWN_NODE, Delivery.PLAIN);
+        return new Route.Run(
+                site, settings, seesNoData(mentioned) ? Freshness.ANY : Freshness.OWN_NODE, Delivery.PLAIN);
     }
 
     private Route atLeader(Delivery delivery) {
         if (!cluster.hasLeader() && session.block() == null) {
             return new Route.Wait(settings);
         }
-        boolean isBounded = settings.readLevel() == ReadLevel.LOCAL && !settings.maxStaleness().isZero();
+        boolean isBounded = settings.readLevel() == ReadLevel.LOCAL
+                && !settings.maxStaleness().isZero();
         boolean reads = executed.has(Kind.READ);
         Freshness freshness = reads && (isBounded || settings.readLevel() == ReadLevel.LINEARIZABLE)
                 ? Freshness.CONFIRMED_LEADER

@@ -148,11 +148,19 @@ public final class Classifier {
             return setting(kind, hints);
         }
         boolean isCall = kind != Kind.OTHER || head(0).equals("call") || clauses.contains(Clause.ANALYZE);
-        Set<String> settings = traits.contains(Trait.SETTINGS) ? dottedNames(lexer.range(start, lexer.start())) : Set.of();
+        Set<String> settings =
+                traits.contains(Trait.SETTINGS) ? dottedNames(lexer.range(start, lexer.start())) : Set.of();
         String name = head(head(0).equals("deallocate") && head(1).equals("prepare") && head.size() > 2 ? 2 : 1);
         boolean hasName = kind == Kind.EXECUTE || kind == Kind.SESSION;
         return new Statement(
-                kind, traits, hasName ? name : "", null, null, hints, isCall ? Set.copyOf(routines) : Set.of(), settings);
+                kind,
+                traits,
+                hasName ? name : "",
+                null,
+                null,
+                hints,
+                isCall ? Set.copyOf(routines) : Set.of(),
+                settings);
     }
 
     private boolean isEnd(Token token) {
@@ -199,8 +207,9 @@ public final class Classifier {
             case "hold" -> mark(Clause.HOLD, previous.equals("with"));
             case "temp", "temporary" -> mark(Trait.RESOURCES, isTemporaryObject());
             case "only" -> mark(Trait.READ_ONLY, previous.equals("read"));
-            case "write" -> mark(Trait.PRIMARY_MODE, previous.equals("read"));
-            case "serializable" -> mark(Trait.PRIMARY_MODE, previous.equals("level"));
+            case "write" -> mark(Trait.NEEDS_PRIMARY, previous.equals("read"));
+            case "serializable" -> mark(Trait.NEEDS_PRIMARY, previous.equals("level"));
+            case "pg_prepared_xacts" -> traits.add(Trait.NEEDS_PRIMARY);
             case "chain" -> mark(Trait.CHAIN, previous.equals("and"));
             case "atomic" -> bodyDepth += previous.equals("begin") && head(0).equals("create") ? 1 : 0;
             case "case" -> bodyDepth += bodyDepth > 0 ? 1 : 0;
@@ -288,7 +297,9 @@ public final class Classifier {
     }
 
     private Kind query() {
-        return clauses.contains(Clause.INTO) ? Kind.OTHER : clauses.contains(Clause.CHANGES_ROWS) ? Kind.WRITE : Kind.READ;
+        return clauses.contains(Clause.INTO)
+                ? Kind.OTHER
+                : clauses.contains(Clause.CHANGES_ROWS) ? Kind.WRITE : Kind.READ;
     }
 
     private boolean isExplainedRead() {
@@ -297,7 +308,8 @@ public final class Classifier {
 
     private boolean isTransactionMode() {
         int at = head(1).equals("local") || head(1).equals("session") ? 2 : 1;
-        return (head(at).equals("transaction") || head(at).equals("constraints")) && !head(at + 1).equals(".");
+        return (head(at).equals("transaction") || head(at).equals("constraints"))
+                && !head(at + 1).equals(".");
     }
 
     private Statement setting(Kind kind, Map<String, String> hints) {

@@ -86,8 +86,8 @@ public record Statement(
         /** The node has not read it, so it may even end a block. */
         UNREAD,
         READ_ONLY,
-        /** It asks for READ WRITE or SERIALIZABLE, which a standby does not have. */
-        PRIMARY_MODE,
+        /** It asks for READ WRITE or SERIALIZABLE, or for pg_prepared_xacts, which is empty on a standby. */
+        NEEDS_PRIMARY,
         /** AND CHAIN. */
         CHAIN
     }

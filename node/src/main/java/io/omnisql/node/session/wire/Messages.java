@@ -96,6 +96,11 @@ public final class Messages {
         return message('D', terminated('P' + name));
     }
 
+    /** A ParameterStatus with raw texts. */
+    public static Buffer parameterStatus(String name, String value) {
+        return message('S', terminated(name).appendBuffer(terminated(value)));
+    }
+
     /** A DataRow with one text. */
     public static Buffer row(String value) {
         return answer(new BackendMessage.DataRow(List.of(value.getBytes(StandardCharsets.UTF_8))));

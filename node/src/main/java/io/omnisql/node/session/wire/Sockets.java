@@ -22,7 +22,8 @@ public final class Sockets implements AutoCloseable {
 
     /** Connects on the caller's event loop. */
     public Future<Link> connect(UnixDomainSocketAddress address) {
-        return client.connect(SocketAddress.domainSocketAddress(address.getPath().toString()))
+        return client.connect(
+                        SocketAddress.domainSocketAddress(address.getPath().toString()))
                 .map(SocketLink::new);
     }
 

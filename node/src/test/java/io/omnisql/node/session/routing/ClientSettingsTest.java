@@ -69,7 +69,8 @@ class ClientSettingsTest {
                         .isEqualTo(Duration.ofSeconds(2));
             }
         }
-        assertThat(bounded.with("idempotency_key", "k", DEFAULTS).maxStaleness()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(bounded.with("idempotency_key", "k", DEFAULTS).maxStaleness())
+                .isEqualTo(Duration.ofSeconds(2));
     }
 
     @Test

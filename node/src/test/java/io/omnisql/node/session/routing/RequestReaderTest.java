@@ -41,29 +41,43 @@ class RequestReaderTest {
     }
 
     private static Buffer run(String statement) {
-        return Messages.encode(new Bind("", statement, List.of(), List.of(), List.of())).appendBuffer(Messages.encode(new Execute("", 0)));
+        return Messages.encode(new Bind("", statement, List.of(), List.of(), List.of()))
+                .appendBuffer(Messages.encode(new Execute("", 0)));
     }
 
     @ParameterizedTest
-    @CsvSource({"PBESQF, PBES Q F", "PBE, ''", "PBEHS, PBEHS", "PDH, PDH", "ddcS, ddc S", "PBEdcSX, PBE dc S X", "dd, dd"})
+    @CsvSource({
+        "PBESQF, PBES Q F",
+        "PBE, ''",
+        "PBEHS, PBEHS",
+        "PDH, PDH",
+        "ddcS, ddc S",
+        "PBEdcSX, PBE dc S X",
+        "dd, dd"
+    })
     void requestEndsWhereTheClientMayWaitForAnAnswer(String types, String expected) {
         Buffer bytes = Buffer.buffer();
         types.chars().forEach(type -> bytes.appendBuffer(Messages.message((char) type, Buffer.buffer(new byte[4]))));
 
         assertThat(read(reader, bytes).stream()
-                        .map(part -> part.messages().stream().map(message -> "" + message.type()).collect(joining()))
+                        .map(part -> part.messages().stream()
+                                .map(message -> "" + message.type())
+                                .collect(joining()))
                         .collect(joining(" ")))
                 .isEqualTo(expected);
     }
 
     @Test
     void executeRunsTheStatementThatWasPreparedInThisOrAnEarlierRequest() {
-        Buffer first = Messages.parse("w", "DELETE FROM t", List.of()).appendBuffer(run("w")).appendBuffer(Messages.SYNC);
+        Buffer first = Messages.parse("w", "DELETE FROM t", List.of())
+                .appendBuffer(run("w"))
+                .appendBuffer(Messages.SYNC);
         Request defining = read(reader, first).getFirst();
         prepared.set("w", defining.messages().getFirst().prepared());
         reader.requestEnded(true);
 
-        Request later = read(reader, run("w").appendBuffer(run("other")).appendBuffer(Messages.query("EXECUTE w"))).getFirst();
+        Request later = read(reader, run("w").appendBuffer(run("other")).appendBuffer(Messages.query("EXECUTE w")))
+                .getFirst();
 
         assertThat(defining.executed()).extracting(Statement::kind).containsExactly(Kind.WRITE);
         assertThat(later.executed()).extracting(Statement::kind).containsExactly(Kind.WRITE, Kind.OTHER, Kind.WRITE);
@@ -101,13 +115,18 @@ class RequestReaderTest {
 
     @Test
     void unknownMessageIsRefusedByItsHeader() {
-        assertThatThrownBy(() -> read(reader, Buffer.buffer("#").appendInt(1_000))).isInstanceOf(ProtocolViolation.class);
+        assertThatThrownBy(() -> read(reader, Buffer.buffer("#").appendInt(1_000)))
+                .isInstanceOf(ProtocolViolation.class);
     }
 
     @Test
     void preparedStatementsOfASessionAreLimitedAndCanBeTakenBack() {
         Buffer parse = Messages.parse("s", "SELECT '" + "x".repeat(BUDGET_BYTES / 4) + "'", List.of());
-        Prepared large = requireNonNull(read(reader, parse.appendBuffer(Messages.SYNC)).getFirst().messages().getFirst().prepared());
+        Prepared large = requireNonNull(read(reader, parse.appendBuffer(Messages.SYNC))
+                .getFirst()
+                .messages()
+                .getFirst()
+                .prepared());
 
         prepared.set("s", large);
         assertThat(prepared.hasRoom()).isFalse();

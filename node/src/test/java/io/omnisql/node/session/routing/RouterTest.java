@@ -91,9 +91,18 @@ class RouterTest {
                 Duration.ofSeconds(facts.contains("bounded") ? 1 : 0),
                 facts.contains("key") ? "key" : null,
                 DEFAULTS.timeout());
-        @Nullable Site block = facts.contains("block-at-leader") ? Site.LEADER : facts.contains("block-at-standby") ? Site.STANDBY : null;
+        @Nullable
+        Site block = facts.contains("block-at-leader")
+                ? Site.LEADER
+                : facts.contains("block-at-standby") ? Site.STANDBY : null;
         return new SessionView(
-                settings, DEFAULTS, block, null, facts.contains("tied") ? Site.LEADER : null, facts.contains("read-only"), facts.contains("serializable"));
+                settings,
+                DEFAULTS,
+                block,
+                null,
+                facts.contains("tied") ? Site.LEADER : null,
+                facts.contains("read-only"),
+                facts.contains("serializable"));
     }
 
     private static ClusterView cluster(List<String> facts) {

@@ -52,7 +52,7 @@ class ClassifierTest {
             COPY (DELETE FROM t RETURNING a) TO STDOUT                   | OTHER          |
             DECLARE c CURSOR WITH HOLD FOR TABLE t                       | READ           | RESOURCES
             START TRANSACTION READ ONLY                                  | BEGIN          | READ_ONLY
-            BEGIN ISOLATION LEVEL SERIALIZABLE                           | BEGIN          | PRIMARY_MODE
+            BEGIN ISOLATION LEVEL SERIALIZABLE                           | BEGIN          | NEEDS_PRIMARY
             END AND CHAIN                                                | COMMIT         | CHAIN
             COMMIT AND NO CHAIN                                          | COMMIT         |
             PREPARE TRANSACTION 'as'                                     | COMMIT         |
@@ -75,7 +75,8 @@ class ClassifierTest {
         Statement statement = single(sql);
 
         assertThat(statement.kind()).isEqualTo(kind);
-        assertThat(statement.traits().stream().map(Enum::name).collect(Collectors.joining(" "))).isEqualTo(traits == null ? "" : traits);
+        assertThat(statement.traits().stream().map(Enum::name).collect(Collectors.joining(" ")))
+                .isEqualTo(traits == null ? "" : traits);
     }
 
     @ParameterizedTest
@@ -91,32 +92,46 @@ class ClassifierTest {
                 "CREATE FUNCTION f() RETURNS int BEGIN ATOMIC SELECT CASE WHEN true THEN 1 END; SELECT 2; END"
             })
     void onlyATopLevelSemicolonEndsAStatement(String first) {
-        assertThat(classify(first + "; COMMIT", Dialect.STANDARD)).hasSize(2).last().extracting(Statement::kind).isEqualTo(Kind.COMMIT);
+        assertThat(classify(first + "; COMMIT", Dialect.STANDARD))
+                .hasSize(2)
+                .last()
+                .extracting(Statement::kind)
+                .isEqualTo(Kind.COMMIT);
     }
 
     @Test
     void backslashesFollowTheSettingsOfTheSession() {
         assertThat(classify("SELECT 'a\\'; COMMIT --'", Dialect.STANDARD)).hasSize(2);
-        assertThat(classify("SELECT 'a\\'; COMMIT --'", new Dialect(true, "UTF8"))).hasSize(1);
+        assertThat(classify("SELECT 'a\\'; COMMIT --'", new Dialect(true, "UTF8")))
+                .hasSize(1);
         for (String encoding : List.of("SJIS", "BIG5", "GBK", "GB18030")) {
-            assertThat(classify("SELECT E'\u0095\\'; COMMIT --'", new Dialect(false, encoding))).hasSize(2);
+            assertThat(classify("SELECT E'\u0095\\'; COMMIT --'", new Dialect(false, encoding)))
+                    .hasSize(2);
         }
-        assertThat(classify("SELECT E'\u0095\\'; COMMIT --'", new Dialect(false, "LATIN1"))).hasSize(1);
-        assertThat(classify("SELECT E'\u00b1\\'; COMMIT --'", new Dialect(false, "SJIS"))).hasSize(1);
+        assertThat(classify("SELECT E'\u0095\\'; COMMIT --'", new Dialect(false, "LATIN1")))
+                .hasSize(1);
+        assertThat(classify("SELECT E'\u00b1\\'; COMMIT --'", new Dialect(false, "SJIS")))
+                .hasSize(1);
     }
 
     @Test
     void findsNamesAndValues() {
-        assertThat(single("SET \"omnisql\".Read_Level TO 'Local'")).extracting(Statement::name, Statement::value).containsExactly("omnisql.read_level", "Local");
+        assertThat(single("SET \"omnisql\".Read_Level TO 'Local'"))
+                .extracting(Statement::name, Statement::value)
+                .containsExactly("omnisql.read_level", "Local");
         assertThat(single("SET omnisql.timeout = DEFAULT").value()).isNull();
         assertThat(single("DEALLOCATE PREPARE \"Mixed\"").name()).isEqualTo("Mixed");
-        assertThat(single("SELECT set_config('App.User', 'x', false)").customSettings()).containsExactly("app.user");
-        assertThat(single("INSERT INTO app.t (a) SELECT app.f(count(*)) FROM u WHERE a IN (1)").routines()).containsExactly("f");
+        assertThat(single("SELECT set_config('App.User', 'x', false)").customSettings())
+                .containsExactly("app.user");
+        assertThat(single("INSERT INTO app.t (a) SELECT app.f(count(*)) FROM u WHERE a IN (1)")
+                        .routines())
+                .containsExactly("f");
     }
 
     @Test
     void prepareKeepsItsOwnTextAndClassifiesItsBody() {
-        Statement prepare = classify("SELECT 1; PREPARE P (int) AS DELETE FROM t; SELECT 2", Dialect.STANDARD).get(1);
+        Statement prepare = classify("SELECT 1; PREPARE P (int) AS DELETE FROM t; SELECT 2", Dialect.STANDARD)
+                .get(1);
 
         assertThat(prepare.name()).isEqualTo("p");
         assertThat(prepare.value()).isEqualTo("PREPARE P (int) AS DELETE FROM t");
@@ -125,7 +140,8 @@ class ClassifierTest {
 
     @Test
     void onlyALeadingCommentGivesHints() {
-        assertThat(single("/* app */ /* omnisql: READ_LEVEL=local, timeout=2s*/ SELECT 1 /* omnisql: not_before=1 */").hints())
+        assertThat(single("/* app */ /* omnisql: READ_LEVEL=local, timeout=2s*/ SELECT 1 /* omnisql: not_before=1 */")
+                        .hints())
                 .isEqualTo(Map.of("read_level", "local", "timeout", "2s"));
     }
 
@@ -138,17 +154,45 @@ class ClassifierTest {
     @ParameterizedTest
     @ValueSource(strings = {"(", "/*", "$a", "E'' ", "prepare as ", "set_config(a.", "/* omnisql: aaaa"})
     void repetitionsTakeLinearTime(String piece) {
-        assertThat(classify("SELECT " + piece.repeat(300_000), Dialect.STANDARD)).hasSize(1);
+        assertThat(classify("SELECT " + piece.repeat(300_000), Dialect.STANDARD))
+                .hasSize(1);
     }
 
     @Test
     void acceptsAnyText() {
-        List<String> pieces = List.of("'", "\"", "$", "$a$", "E", "\\", "/*", "*/", "--", "\n", ";", "(", ")", ".", " ", "\u0095", "1",
-                "set ", "prepare ", " as ", "omnisql:", "=", "show ");
+        List<String> pieces = List.of(
+                "'",
+                "\"",
+                "$",
+                "$a$",
+                "E",
+                "\\",
+                "/*",
+                "*/",
+                "--",
+                "\n",
+                ";",
+                "(",
+                ")",
+                ".",
+                " ",
+                "\u0095",
+                "1",
+                "set ",
+                "prepare ",
+                " as ",
+                "omnisql:",
+                "=",
+                "show ");
         for (int seed = 0; seed < 5_000; seed++) {
-            String sql = new Random(seed).ints(12, 0, pieces.size()).mapToObj(pieces::get).collect(Collectors.joining());
+            String sql = new Random(seed)
+                    .ints(12, 0, pieces.size())
+                    .mapToObj(pieces::get)
+                    .collect(Collectors.joining());
 
-            assertThat(classify(sql, new Dialect(seed % 2 == 0, "SJIS"))).as("seed %d: %s", seed, sql).hasSizeLessThan(12);
+            assertThat(classify(sql, new Dialect(seed % 2 == 0, "SJIS")))
+                    .as("seed %d: %s", seed, sql)
+                    .hasSizeLessThan(12);
         }
     }
 }

@@ -55,8 +55,10 @@ class FramesTest {
         assertThat(passed.take()).isEqualTo(stream);
         for (int i = 0; i < messages.size(); i++) {
             int size = messages.get(i).length();
-            assertThat(pieces.get(i).stream().reduce(Buffer.buffer(), Buffer::appendBuffer)).isEqualTo(messages.get(i));
-            assertThat(pieces.get(i).getFirst().length()).isGreaterThanOrEqualTo(size <= WHOLE_BYTES_MAX ? size : Frames.HEAD_BYTES);
+            assertThat(pieces.get(i).stream().reduce(Buffer.buffer(), Buffer::appendBuffer))
+                    .isEqualTo(messages.get(i));
+            assertThat(pieces.get(i).getFirst().length())
+                    .isGreaterThanOrEqualTo(size <= WHOLE_BYTES_MAX ? size : Frames.HEAD_BYTES);
         }
     }
 
