@@ -25,6 +25,7 @@ public final class DecidedWal {
     private long index;
     private WalParser parser;
     private @Nullable Timeline announced;
+    private long announcingEpoch;
 
     /** Receives what happens in the log, in its order. */
     public interface Listener extends RecordListener {
@@ -56,6 +57,11 @@ public final class DecidedWal {
     /** The position after the last byte that counts, including an incomplete record. */
     public long received() {
         return parser.position();
+    }
+
+    /** The last epoch in which a new timeline was announced; 0 if there was none since the start. */
+    public long announcingEpoch() {
+        return announcingEpoch;
     }
 
     /** Takes the entry at {@link #index}. */
@@ -114,6 +120,7 @@ public final class DecidedWal {
             return;
         }
         announced = timeline;
+        announcingEpoch = point.epoch();
         parser = new WalParser(timeline.start(), point.lastRecord(), listener);
     }
 

@@ -143,6 +143,11 @@ public final class WalProgress {
         return applied;
     }
 
+    /** Whether the {@link LogEntry.NewTimeline} of this epoch is decided. Meant for the current epoch of this node's leadership. */
+    public synchronized boolean hasAnnouncedTimeline(long epoch) {
+        return wal.announcingEpoch() == epoch;
+    }
+
     /** The point from which this node keeps its log. */
     public LogPoint base() {
         return base;

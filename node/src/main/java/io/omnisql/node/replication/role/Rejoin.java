@@ -18,6 +18,9 @@ final class Rejoin {
     private final Consumer<Step> steps;
     private volatile boolean isCopying;
 
+    /** The last installed snapshot covers at least this many entries. The protocol's status shows that a moment later. */
+    private long installedIndex;
+
     Rejoin(Consensus log, Database database, Consumer<Step> steps) {
         this.log = log;
         this.database = database;
@@ -27,6 +30,14 @@ final class Rejoin {
     /** Whether a rewind or a snapshot is in progress. Any thread. */
     boolean isCopying() {
         return isCopying;
+    }
+
+    /**
+     * Whether the peers have trimmed entries that the protocol lacks. Only its own index tells: after a restart it may know less than
+     * PostgreSQL has applied, because it stores the decided index lazily.
+     */
+    boolean logNeedsSnapshot(Status status) {
+        return log.snapshotRequired() > Math.max(status.decidedIndex(), installedIndex);
     }
 
     /** Takes the next step, or none if the log must decide more first. */
@@ -54,8 +65,8 @@ final class Rejoin {
     private void rejoinAsFormerPrimary(Copy copy, LogPoint point, Status status) throws IOException {
         if (!point.hasTimelineOf(Objects.requireNonNull(copy.creator()))) {
             // Another promotion may have chosen the same timeline id, and pg_rewind could not tell the two apart.
-            if (!copy.mayContinue(point)
-                    && !copy.mayContinue(log.progress().decided().point())) {
+            // Right after a restart the log may not have reached the promotion yet.
+            if (point.end() > Objects.requireNonNull(copy.promotedAt()).position()) {
                 giveUp("its timeline was never decided");
             }
             return;
@@ -75,9 +86,7 @@ final class Rejoin {
         Term term = log.progress().decided().point().term();
         if (!database.canRewind()) {
             giveUp("it has undecided WAL, and pg_rewind is not installed");
-        } else if (term != null
-                && term.node().equals(status.leader())
-                && !term.node().equals(status.node())) {
+        } else if (term != null && isOfOtherLeader(term, status)) {
             database.record(Copy.MISSING);
             steps.accept(Step.REWIND_RECORDED);
             isCopying = true;
@@ -89,6 +98,12 @@ final class Rejoin {
             database.record(Copy.FOREIGN);
             steps.accept(Step.REWOUND);
         }
+    }
+
+    /** A learner knows the leader only from the log. */
+    private static boolean isOfOtherLeader(Term term, Status status) {
+        return !term.node().equals(status.node())
+                && (status.role() == Status.Role.LEARNER || term.node().equals(status.leader()));
     }
 
     /** Returns whether the data were a standby's after all: a crash has ended their promotion before it wrote a record. */
@@ -117,8 +132,8 @@ final class Rejoin {
     boolean replaceBySnapshot() throws IOException {
         isCopying = true;
         try {
-            if (!database.fetchSnapshot(Math.max(
-                    log.snapshotRequired(), log.progress().applied().point().slot()))) {
+            long minimumIndex = Math.max(log.snapshotRequired(), log.progress().applied().point().slot());
+            if (!database.fetchSnapshot(minimumIndex)) {
                 return false;
             }
             steps.accept(Step.SNAPSHOT_FETCHED);
@@ -127,6 +142,7 @@ final class Rejoin {
             database.replaceData();
             database.record(Copy.FOREIGN);
             database.skipToSnapshot();
+            installedIndex = minimumIndex;
             steps.accept(Step.SNAPSHOT_INSTALLED);
             return true;
         } finally {

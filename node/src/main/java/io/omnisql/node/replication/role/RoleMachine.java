@@ -6,21 +6,17 @@ import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalProgress;
-import io.omnisql.node.replication.wal.WalEnd;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -52,12 +48,14 @@ public final class RoleMachine {
     private final Consumer<Step> steps;
     private final Epochs epochs;
     private final Rejoin rejoin;
+    private final Timelines timelines;
     private final AtomicReference<@Nullable NodeId> handOverTo = new AtomicReference<>();
     private volatile State state;
     private volatile @Nullable String failure;
     private volatile boolean yields;
     private int failures;
     private long failedNanos;
+    private boolean hasReplacedFailingData;
 
     private sealed interface State {}
 
@@ -95,6 +93,7 @@ public final class RoleMachine {
         this.steps = steps;
         this.epochs = new Epochs(log, random);
         this.rejoin = new Rejoin(log, database, steps);
+        this.timelines = new Timelines(log, database, rejoin);
         this.state = new Stopped(nowNanos, nowNanos, nowNanos);
     }
 
@@ -171,15 +170,10 @@ public final class RoleMachine {
         }
         Copy copy = database.copy();
         boolean leads = Epochs.isCurrentLeader(status, decided);
-        if (needsSnapshot(decided)) {
-            boolean _ = rejoin.replaceBySnapshot();
-        } else if (copy.equals(Copy.STANDBY) && failures == STANDBY_FAILURES_MAX) {
-            failures++; // One attempt: if it does not help, the cause is another.
+        if (rejoin.logNeedsSnapshot(status)) {
             boolean _ = rejoin.replaceBySnapshot();
         } else if (copy.equals(Copy.STANDBY)) {
-            database.startStandby();
-            state = new Following(false);
-            steps.accept(Step.STANDBY_STARTED);
+            startStandby();
         } else if (copy.mayContinue(decided.point())
                 && database.walEnd().position() < decided.point().end()) {
             rejoin.proceed(status); // The data have lost WAL that the log has; a standby gets it back.
@@ -194,8 +188,15 @@ public final class RoleMachine {
         }
     }
 
-    private boolean needsSnapshot(WalProgress.Stage decided) {
-        return log.snapshotRequired() > decided.index();
+    /** If a snapshot does not end a series of failures, their cause is another, so the series gets no second one. */
+    private void startStandby() throws IOException {
+        if (failures >= STANDBY_FAILURES_MAX && !hasReplacedFailingData && rejoin.replaceBySnapshot()) {
+            hasReplacedFailingData = true;
+            return;
+        }
+        database.startStandby();
+        state = new Following(false);
+        steps.accept(Step.STANDBY_STARTED);
     }
 
     private void startPrimary(Copy copy, LogPoint point) throws IOException {
@@ -209,14 +210,14 @@ public final class RoleMachine {
     }
 
     private UUID newId() {
-        return new UUID(random.nextLong(), random.nextLong());
+        return Timeline.newCreator(log.status().node(), random);
     }
 
     private void follow(Status status, WalProgress.Stage decided, LongSupplier clock) throws IOException {
         if (database.lacksWal()) {
             stop(clock);
             rejoin.giveUp("it needs WAL that this node's log no longer has");
-        } else if (needsSnapshot(decided)) {
+        } else if (rejoin.logNeedsSnapshot(status)) {
             if (rejoin.replaceBySnapshot()) {
                 stop(clock);
             }
@@ -266,12 +267,11 @@ public final class RoleMachine {
             open(streaming, status, point);
             return;
         }
-        Database.Identity primary = database.identify();
-        if (primary == null) {
+        OptionalLong from = timelines.streamStart(status.promise(), point);
+        if (from.isEmpty()) {
             return;
         }
-        long from = announceTimeline(primary, status, point);
-        database.stream(status.promise(), point.epoch(), from);
+        database.stream(status.promise(), point.epoch(), from.getAsLong());
         if (state instanceof Streaming before) {
             Admission admission = before.admission == Admission.ADMITTED ? Admission.ADMITTED : Admission.WAITING;
             state = new Streaming(point.epoch(), before.term, before.barrier, admission);
@@ -280,32 +280,6 @@ public final class RoleMachine {
                     point.epoch(), new Term(status.node(), random.nextLong()), database.barrier(), Admission.WAITING);
             steps.accept(Step.PROMOTED);
         }
-    }
-
-    /** Checks the primary's history against the log's, and announces its timeline if that is new. Returns where its WAL continues. */
-    private long announceTimeline(Database.Identity primary, Status status, LogPoint point) throws IOException {
-        UUID creator = Objects.requireNonNull(database.copy().creator());
-        List<Timeline> timelines = new ArrayList<>(point.timelines());
-        boolean isNew = !point.hasTimelineOf(creator);
-        long from = timelines.isEmpty() ? primary.checkpoint() : point.end();
-        if (isNew) {
-            timelines.add(new Timeline(primary.timeline(), from, creator, primary.systemId()));
-        }
-        List<WalEnd> history = IntStream.range(1, timelines.size())
-                .mapToObj(i ->
-                        new WalEnd(timelines.get(i - 1).id(), timelines.get(i).start()))
-                .toList();
-        if (!history.equals(primary.history())
-                || primary.timeline() != timelines.getLast().id()
-                || primary.systemId() != timelines.getFirst().systemId()) {
-            database.kill();
-            rejoin.giveUp("its history is " + primary.history() + ", that of the log " + history);
-            throw new IOException("PostgreSQL's timeline does not begin at the end of the log");
-        }
-        if (isNew) {
-            log.append(status.promise(), new LogEntry.NewTimeline(point.epoch(), timelines.getLast()));
-        }
-        return from;
     }
 
     /** After a crash recovery undecided commits are visible, so no client is admitted before the barrier. */
@@ -328,7 +302,7 @@ public final class RoleMachine {
     /** The data of initdb are not in the log. Until a second node has them, the loss of this one would lose acknowledged writes. */
     private boolean hasSecondCopy(Status status, LogPoint point) {
         return point.term() != null
-                || point.timelines().size() > 1
+                || point.timelines().stream().anyMatch(timeline -> !timeline.isCreatedAt(status.node()))
                 || status.configuration().quorum().accept() == 1
                 || log.successor(null).isPresent();
     }
@@ -354,6 +328,7 @@ public final class RoleMachine {
         long now = clock.getAsLong();
         failures = now - failedNanos > STABLE_NANOS ? 1 : failures + 1;
         failedNanos = now;
+        hasReplacedFailingData &= failures > 1;
         if (!String.valueOf(cause.getMessage()).equals(failure)) {
             LOG.warnf("Replication step failed, retrying: cause=%s", cause.getMessage());
         }
