@@ -1,0 +1,47 @@
+package io.omnisql.node.replication.simulation;
+
+import org.jspecify.annotations.Nullable;
+
+/** PostgreSQL's data folder: what survives a crash. */
+final class Folder {
+    /** The last record that may have changed the data. */
+    WalRecord last;
+
+    /** The last record that a recovery finds in {@code pg_wal}. After a rewind it may be before {@link #last}. */
+    WalRecord present;
+
+    /** The flushed beginning of the record after {@link #last}. */
+    byte[] torn = new byte[0];
+
+    /** The history file of a promotion that has not written a record yet. */
+    @Nullable Branch unfinished;
+
+    /** Where the last checkpoint record begins. */
+    long checkpoint;
+
+    boolean isShutDown;
+
+    /** A rewind has begun and not ended. */
+    boolean isHalfRewound;
+
+    /** PostgreSQL fails whenever it replays these data. */
+    boolean isDamaged;
+
+    Folder(WalRecord last) {
+        this.last = last;
+        this.present = last;
+        this.checkpoint = last.start();
+    }
+
+    /** The WAL now ends with this record. */
+    void endWith(WalRecord record) {
+        last = record;
+        present = record;
+        torn = new byte[0];
+    }
+
+    @Override
+    public String toString() {
+        return last + (isDamaged ? ", damaged" : "");
+    }
+}

@@ -1,0 +1,181 @@
+package io.omnisql.node.replication.simulation;
+
+import static io.omnisql.node.replication.simulation.SafetyChecker.check;
+
+import io.omnisql.node.replication.ReplicationState.Activity;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.role.Step;
+import io.omnisql.omnipaxos.Configuration;
+import io.omnisql.omnipaxos.NodeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Checks that a cluster recovers after its faults have ended, and how it behaves when it is healthy. */
+final class LivenessChecker {
+    private static final int RECOVERY_MILLIS_MAX = 60_000;
+    private static final int REACTION_MILLIS_MAX = 5_000;
+
+    private final Cluster cluster;
+    private final Scheduler scheduler;
+    private final Clients clients;
+
+    LivenessChecker(Cluster cluster, Clients clients) {
+        this.cluster = cluster;
+        this.scheduler = cluster.scheduler;
+        this.clients = clients;
+    }
+
+    /** Expects a recovery unless the faults have made it impossible, and then runs one of the checks of a healthy cluster. */
+    void run() {
+        while (!scheduler.await(REACTION_MILLIS_MAX, this::hasAllRoles) && scheduler.now() < RECOVERY_MILLIS_MAX) {
+            if (hasNoQuorumWithoutSnapshot()) {
+                return;
+            }
+            bringBackRemovedData();
+        }
+        awaitRecovery();
+        probe();
+    }
+
+    /**
+     * New members that are behind the trimmed log cannot vote before they have a snapshot. If they are needed for a quorum and the only
+     * current copy is that of a stopped primary, nobody can provide it. Only the recovery from a lost quorum helps then.
+     */
+    private boolean hasNoQuorumWithoutSnapshot() {
+        List<NodeProcess> processes = cluster.processes();
+        Configuration latest = processes.stream()
+                .map(each -> each.log.status().configuration())
+                .max(Comparator.comparingLong(Configuration::id))
+                .orElseThrow();
+        List<NodeProcess> current = processes.stream().filter(each -> each.log.snapshotRequired() <= each.log.status().decidedIndex()).toList();
+        long voters = current.stream().filter(each -> latest.replicas().contains(each.node.id)).count();
+        return voters < latest.quorum().prepare() && current.stream().noneMatch(each -> each.database.isRunning());
+    }
+
+    /** A term opens, every other node becomes a standby, writes succeed, and the writes of earlier terms get their outcomes. */
+    private void awaitRecovery() {
+        long deadline = scheduler.now() + RECOVERY_MILLIS_MAX;
+        while (!scheduler.await(REACTION_MILLIS_MAX, this::staysHealthy)) {
+            check(scheduler.now() < deadline, "The cluster does not recover");
+            bringBackRemovedData();
+        }
+        Optional<Write> unresolved = clients.unresolved(term());
+        check(unresolved.isEmpty(), "%s gets no outcome", unresolved.orElse(null));
+    }
+
+    /** A change of members may have removed the only usable copy. An administrator must then add its node again. */
+    private void bringBackRemovedData() {
+        for (NodeProcess leader : cluster.processes()) {
+            List<NodeId> members = leader.log.status().configuration().replicas();
+            boolean hasData = cluster.processes().stream().anyMatch(each -> members.contains(each.node.id) && hasUsableData(each));
+            if (leader.log.status().isLeading() && !hasData && members.size() < cluster.nodes.size()) {
+                cluster.faults.propose(leader, cluster.nodes.stream().map(node -> node.id).toList());
+            }
+        }
+    }
+
+    private static boolean hasUsableData(NodeProcess process) {
+        Folder folder = process.node.folder;
+        return process.machine.canLead() && (folder == null || !folder.isDamaged);
+    }
+
+    private boolean staysHealthy() {
+        if (!hasAllRoles()) {
+            return false;
+        }
+        Term term = term();
+        int acknowledged = clients.acknowledged();
+        long end = cluster.checker.point().end();
+        scheduler.pass(1_000);
+        return hasAllRoles()
+                && term.equals(term())
+                && clients.acknowledged() > acknowledged
+                && cluster.processes().stream().allMatch(each -> each.log.progress().applied().point().end() > end);
+    }
+
+    private List<NodeProcess> in(Activity activity) {
+        return cluster.processes().stream().filter(each -> each.machine.activity() == activity).toList();
+    }
+
+    private boolean hasAllRoles() {
+        List<NodeProcess> primaries = in(Activity.PRIMARY);
+        PrimaryRun primary = primaries.size() == 1 ? primaries.getFirst().database.primary() : null;
+        return primary != null && primary.term() != null && in(Activity.STANDBY).size() == cluster.nodes.size() - 1;
+    }
+
+    private NodeProcess leader() {
+        return in(Activity.PRIMARY).getFirst();
+    }
+
+    private PrimaryRun primary() {
+        return Objects.requireNonNull(leader().database.primary());
+    }
+
+    private Term term() {
+        return Objects.requireNonNull(primary().term());
+    }
+
+    private void probe() {
+        Optional<NodeId> successor = leader().log.successor(null);
+        if (successor.isPresent()) {
+            switch (cluster.random.nextInt(8)) {
+                case 0 -> commitsWaitForLaggingStandbys();
+                case 1 -> vacuumWaitsForQueriesOfStandbys();
+                case 2, 3 -> termSurvivesChangeOfMembers();
+                case 4 -> isolatedLeaderKeepsItsPrimary();
+                default -> handoverNeedsNoCopy(successor.get());
+            }
+        }
+    }
+
+    private void commitsWaitForLaggingStandbys() {
+        cluster.faults.stallReplay(true);
+        scheduler.pass(4_000);
+        int acknowledged = clients.acknowledged();
+        scheduler.pass(500);
+        check(clients.acknowledged() == acknowledged, "Commits go on although no standby replays");
+        for (NodeProcess standby : in(Activity.STANDBY)) {
+            long applied = standby.log.progress().applied().point().end();
+            check(applied <= standby.database.replayed(), "%s may trim WAL that its standby still needs", standby.node);
+        }
+        cluster.faults.stallReplay(false);
+        awaitRecovery();
+    }
+
+    private void vacuumWaitsForQueriesOfStandbys() {
+        in(Activity.STANDBY).forEach(standby -> standby.database.runQuery(100 + standby.node.id.value()));
+        long oldest = in(Activity.STANDBY).getFirst().database.xmin();
+        scheduler.pass(500);
+        check(primary().xmin() == oldest, "Vacuum removes rows that a query at a standby needs");
+    }
+
+    private void termSurvivesChangeOfMembers() {
+        Term before = term();
+        cluster.faults.propose(leader(), cluster.nodes.stream().map(node -> node.id).toList());
+        awaitRecovery();
+        check(!term().node().equals(before.node()) || term().equals(before), "A change of members ends the term of a leader that stays");
+    }
+
+    private void isolatedLeaderKeepsItsPrimary() {
+        NodeProcess leader = leader();
+        cluster.nodes.stream().filter(other -> !other.id.equals(leader.node.id)).forEach(other -> cluster.cut(leader.node.id, other.id));
+        scheduler.pass(2_000);
+        check(leader.machine.activity() == Activity.PRIMARY, "A leader that has only lost its majority stops serving reads");
+        leader.steps.clear();
+        cluster.healLinks();
+        awaitRecovery();
+        check(!cluster.scenario.canRewind() || !leader.steps.contains(Step.SNAPSHOT_FETCHED), "A former primary is not rewound");
+    }
+
+    private void handoverNeedsNoCopy(NodeId successor) {
+        NodeProcess leader = leader();
+        leader.steps.clear();
+        leader.machine.handOver(successor);
+        check(scheduler.await(REACTION_MILLIS_MAX, () -> leader.steps.contains(Step.HANDOVER_STOPPED)), "A handover does not begin");
+        awaitRecovery();
+        check(term().node().equals(successor), "A handover does not reach its successor");
+        check(leader.steps.contains(Step.REJOINED_DIRECTLY), "A planned handover needs a rewind or a snapshot");
+    }
+}

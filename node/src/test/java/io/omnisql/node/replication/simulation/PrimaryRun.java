@@ -1,0 +1,236 @@
+package io.omnisql.node.replication.simulation;
+
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.decided.LogEntry;
+import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.role.Database;
+import io.omnisql.omnipaxos.Ballot;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One run of PostgreSQL as a primary, and the node's stream of its WAL. */
+final class PrimaryRun implements PostgresRun {
+    /** Less than the largest record, so the stream must go on when the beginning of a record is decided. */
+    private static final int UNDECIDED_BYTES_MAX = 16 << 10;
+
+    private static final Duration LAG_MAX = Duration.ofSeconds(3);
+
+    private final Cluster cluster;
+    private final NodeProcess process;
+    private final Folder folder;
+    private final Branch branch;
+    private final Deque<Runnable> openTransactions = new ArrayDeque<>();
+    private final Deque<Waiter> commits = new ArrayDeque<>();
+    private final Deque<Waiter> barriers = new ArrayDeque<>();
+    private WalRecord inserted;
+    private long flushed;
+    private @Nullable WalRecord recovered;
+    private @Nullable Stream stream;
+    private @Nullable Term term;
+    private long decidedEnd;
+    private Duration lag = Duration.ZERO;
+    private long xmin;
+
+    private record Waiter(long position, Runnable release) {}
+
+    private static final class Stream {
+        final Ballot ballot;
+        final long epoch;
+        long sent;
+        long decided;
+
+        Stream(Ballot ballot, long epoch, long from) {
+            this.ballot = ballot;
+            this.epoch = epoch;
+            this.sent = from;
+            this.decided = from;
+        }
+    }
+
+    /** Begins to recover, or to finish a promotion to this branch. */
+    PrimaryRun(Cluster cluster, NodeProcess process, Folder folder, Branch branch) {
+        this.cluster = cluster;
+        this.process = process;
+        this.folder = folder;
+        this.branch = branch;
+        this.inserted = folder.last;
+        this.flushed = inserted.end();
+    }
+
+    @Override
+    public void advance() {
+        if (recovered == null) {
+            if (cluster.random.nextBoolean()) {
+                endRecovery();
+            }
+            return;
+        }
+        if (!openTransactions.isEmpty() && cluster.random.nextBoolean()) {
+            openTransactions.remove().run();
+        }
+        flushSome();
+        Stream current = stream;
+        while (current != null && current.sent < flushed && current.sent - current.decided <= UNDECIDED_BYTES_MAX) {
+            sendPiece(current);
+        }
+    }
+
+    private void endRecovery() {
+        byte[] torn = folder.torn;
+        if (torn.length > 0) {
+            insert(0, wal -> {
+                wal.torn(torn);
+                wal.change(18);
+            });
+        }
+        if (!folder.isShutDown) {
+            checkpoint();
+        }
+        folder.isShutDown = false;
+        folder.unfinished = null;
+        recovered = inserted;
+    }
+
+    private void insert(int transaction, Consumer<WalWriter> contents) {
+        inserted = inserted.next(branch, transaction, contents);
+    }
+
+    /** Writes a checkpoint record and flushes it. */
+    void checkpoint() {
+        insert(0, wal -> wal.change(90));
+        flush(inserted.end());
+        folder.checkpoint = inserted.start();
+    }
+
+    /** PostgreSQL flushes up to the end of a record or of a page. */
+    private void flushSome() {
+        long page = inserted.end() - inserted.end() % WalWriter.PAGE_BYTES;
+        flush(page > flushed && cluster.random.nextBoolean() ? page : inserted.end());
+    }
+
+    private void flush(long position) {
+        if (position > flushed) {
+            flushed = position;
+            folder.endWith(inserted.completeAt(position));
+            folder.torn = inserted.read(folder.last.end(), position);
+        }
+    }
+
+    private void sendPiece(Stream to) {
+        long until = Math.min(flushed, to.sent + 1 + cluster.random.nextInt(12 << 10));
+        byte[] bytes = inserted.read(to.sent, until);
+        long checksum = inserted.containing(until - 1).start() + 20;
+        boolean hasChecksum = checksum >= to.sent && checksum < until && checksum % WalWriter.PAGE_BYTES > 40;
+        if (hasChecksum && cluster.faults.strikes(cluster.scenario.corruption())) {
+            cluster.scheduler.trace(process.node, "damages a piece of WAL");
+            bytes[(int) (checksum - to.sent)] ^= 1;
+        }
+        cluster.checker.streamed(to.epoch, inserted);
+        process.log.append(to.ballot, new LogEntry.Wal(to.epoch, to.sent, cluster.scheduler.now(), ByteBuffer.wrap(bytes)));
+        to.sent = until;
+    }
+
+    @Override
+    public void crash() {
+        if (cluster.random.nextBoolean()) {
+            flushSome();
+        }
+    }
+
+    Database.@Nullable Identity identify() {
+        return recovered == null ? null : new Database.Identity(branch.systemId(), branch.timeline(), branch.history(), folder.checkpoint);
+    }
+
+    void stream(Ballot ballot, long epoch, long from) {
+        stream = new Stream(ballot, epoch, from);
+    }
+
+    boolean isStreaming() {
+        return stream != null;
+    }
+
+    /** Whether the stage is in the epoch of this primary's stream. */
+    boolean owns(WalProgress.Stage stage) {
+        return stream != null && stream.epoch == stage.point().epoch();
+    }
+
+    /** Takes a stage that this primary {@linkplain #owns owns}. */
+    void decided(WalProgress.Stage stage) {
+        if (stream != null) {
+            stream.decided = Math.max(stream.decided, stage.received());
+        }
+        decidedEnd = Math.max(decidedEnd, stage.point().end());
+        release(barriers);
+        standbys(lag, xmin);
+    }
+
+    void standbys(Duration standbyLag, long standbyXmin) {
+        lag = standbyLag;
+        xmin = standbyXmin;
+        if (lag.compareTo(LAG_MAX) <= 0) {
+            release(commits);
+        }
+    }
+
+    private void release(Deque<Waiter> waiters) {
+        while (!waiters.isEmpty() && waiters.element().position <= decidedEnd) {
+            waiters.remove().release.run();
+        }
+    }
+
+    /** The oldest transaction whose rows vacuum keeps for the standbys. */
+    long xmin() {
+        return xmin;
+    }
+
+    CompletableFuture<Void> barrier() {
+        insert(0, wal -> wal.change(34));
+        var done = new CompletableFuture<Void>();
+        barriers.add(new Waiter(inserted.end(), () -> done.complete(null)));
+        return done;
+    }
+
+    void admit(Term admitted) {
+        cluster.checker.admitted(process.node, admitted, recovered);
+        term = admitted;
+    }
+
+    /** The term in which clients are admitted; null if they are not. */
+    @Nullable Term term() {
+        return term;
+    }
+
+    /** Runs a client's transaction, which names the watch. {@code answer} runs when the commit returns. */
+    void execute(Write write, Runnable answer) {
+        int transaction = inserted.transactionMax() + 1;
+        int bytes = cluster.random.nextInt(cluster.random.nextInt(4) == 0 ? 24 << 10 : 200);
+        insert(transaction, wal -> wal.change(bytes));
+        insert(transaction, wal -> wal.message(transaction, write.watch.id() + write.number));
+        openTransactions.add(() -> {
+            insert(transaction, wal -> wal.commit(transaction));
+            cluster.checker.committing(write, inserted);
+            commits.add(new Waiter(inserted.end(), answer));
+        });
+        while (!openTransactions.isEmpty() && cluster.random.nextInt(3) != 0) {
+            openTransactions.remove().run();
+        }
+    }
+
+    /** Cuts the sessions and writes the record of a clean shutdown. */
+    void beginShutdown() {
+        term = null;
+        openTransactions.clear();
+        commits.clear();
+        checkpoint();
+        folder.isShutDown = true;
+    }
+
+    boolean isAllDecided() {
+        return decidedEnd >= inserted.end();
+    }
+}
