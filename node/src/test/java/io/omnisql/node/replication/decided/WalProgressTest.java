@@ -1,0 +1,105 @@
+package io.omnisql.node.replication.decided;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WalProgressTest implements WalProgress.Events {
+    private final LogBuilder log = new LogBuilder();
+    private final List<String> events = new ArrayList<>();
+    private final WalProgress progress = new WalProgress(LogPoint.ORIGIN, this);
+
+    @Override
+    public void committed(int transaction, long index) {
+        events.add(transaction + " at " + index);
+    }
+
+    @Override
+    public void skipped() {
+        events.add("skipped");
+    }
+
+    private void addOneByOne() {
+        for (int slot = 0; slot < log.entries.size(); slot++) {
+            progress.add(slot, log.entries.subList(slot, slot + 1));
+        }
+    }
+
+    @Test
+    void anEntryIsAppliedOnlyWhenItIsDurableAndReplayed() {
+        long first = log.commit(5);
+        long second = log.commit(6);
+        addOneByOne();
+
+        progress.appliedUntil(second);
+        assertThat(progress.decided().point().end()).isEqualTo(second);
+        assertThat(progress.applied().index()).isZero();
+
+        progress.durableUntil(3);
+        assertThat(progress.applied().point().end()).isEqualTo(first);
+
+        progress.appliedUntil(first);
+        progress.durableUntil(4);
+        assertThat(progress.durable().index()).isEqualTo(4);
+        assertThat(progress.applied().index()).isEqualTo(3);
+    }
+
+    @Test
+    void knownEntriesAreSkippedAndAGapIsAnError() {
+        log.commit(5);
+        progress.add(0, log.entries);
+        log.commit(6);
+
+        progress.add(0, log.entries);
+
+        assertThat(events).containsExactly("5 at 3", "6 at 4");
+        assertThatIllegalStateException().isThrownBy(() -> progress.add(5, log.entries));
+    }
+
+    @Test
+    void aTimelineIsKnownAsAnnouncedBeforeItsFirstRecord() {
+        progress.add(0, log.entries.subList(0, 1));
+        assertThat(progress.hasAnnouncedTimeline(1)).isFalse();
+
+        progress.add(0, log.entries);
+
+        assertThat(progress.hasAnnouncedTimeline(1)).isTrue();
+        assertThat(progress.hasAnnouncedTimeline(2)).isFalse();
+    }
+
+    @Test
+    void aSnapshotMovesAllStagesForwardButNeverBack() {
+        log.commit(5);
+        LogPoint snapshot = log.durable().decided().point();
+        log.commit(6);
+
+        progress.skipTo(snapshot);
+        assertThat(progress.applied().point()).isEqualTo(snapshot);
+        assertThat(progress.base()).isEqualTo(snapshot);
+
+        progress.add(0, log.entries);
+        progress.skipTo(snapshot);
+        assertThat(progress.decided().index()).isEqualTo(4);
+        assertThat(events).containsExactly("skipped", "6 at 4");
+    }
+
+    @Test
+    void aStandbyThatIsFarBehindGetsCoarserStagesThatNeverOverstateIt() {
+        int count = 200_000;
+        log.commit(5);
+        addOneByOne();
+        for (int slot = 3; slot < count; slot++) {
+            progress.add(slot, log.entries.subList(0, 1));
+        }
+
+        progress.durableUntil(1_001);
+        assertThat(progress.durable().index()).isBetween(900L, 1_001L);
+
+        progress.durableUntil(count);
+        progress.appliedUntil(log.wal.end());
+        assertThat(progress.applied().index()).isEqualTo(count);
+    }
+}
