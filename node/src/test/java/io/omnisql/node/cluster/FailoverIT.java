@@ -73,6 +73,8 @@ class FailoverIT {
                 Connection reader = followers.getLast().connect("local")) {
             execute(idle, "INSERT INTO item VALUES (1)");
             execute(inBlock, "BEGIN", "INSERT INTO item VALUES (-1)");
+            cluster.execute("CREATE UNLOGGED TABLE scratch AS SELECT 1");
+            cluster.execute("BEGIN", "CREATE TABLE prepared ()", "PREPARE TRANSACTION 'kept'");
             leader.sendIncompleteRecord();
 
             leader.kill();
@@ -83,6 +85,8 @@ class FailoverIT {
             assertThat(query(reader, "SELECT id FROM item ORDER BY id")).containsExactly("1", "2");
             assertThatThrownBy(() -> execute(inBlock, "COMMIT")).isInstanceOf(SQLException.class);
             assertThat(query(inBlock, "SELECT id FROM item ORDER BY id")).containsExactly("1", "2");
+            execute(inBlock, "COMMIT PREPARED 'kept'", "TABLE prepared");
+            assertThat(query(inBlock, "TABLE scratch")).as("an unlogged table").isEmpty();
         }
         assertThat(followers.getLast().queryPostgres(started))
                 .as("a standby is promoted, or follows the new primary, without a restart")

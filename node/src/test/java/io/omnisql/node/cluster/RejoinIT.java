@@ -170,6 +170,26 @@ class RejoinIT {
         assertThat(steps.names()).contains("snapshot-installed");
     }
 
+    /** Whichever node wins the election, only the former primary has data, and they have undecided WAL. */
+    @Test
+    void formerPrimaryContinuesIfNoOtherNodeHasACopy() throws IOException, SQLException {
+        TestNode leader = cluster.leader();
+        List<TestNode> followers = cluster.followers();
+        cluster.execute("INSERT INTO item VALUES (1)");
+        for (TestNode follower : followers) {
+            follower.kill();
+            Folders.delete(follower.folder().resolve("postgresql"));
+        }
+        leader.sendIncompleteRecord();
+        leader.kill();
+
+        followers.forEach(TestNode::start);
+        cluster.awaitLeader();
+        cluster.recover();
+
+        assertThat(cluster.query("TABLE item")).containsExactly("1");
+    }
+
     @Test
     void standbyThatWasPromotedByHandIsReplaced() throws SQLException {
         TestNode follower = cluster.followers().getFirst();

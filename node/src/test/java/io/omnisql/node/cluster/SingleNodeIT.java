@@ -152,7 +152,7 @@ class SingleNodeIT {
             node.start();
             Awaitility.await("the node reports the cause")
                     .atMost(TIMEOUT)
-                    .until(() -> Files.readString(node.logFile()).indexOf("outside the valid range", (int) logged) > 0);
+                    .until(() -> Files.readString(node.logFile()).indexOf("contains errors", (int) logged) > 0);
             assertThat(node.isReady()).isFalse();
 
             assertThat(CompletableFuture.runAsync(node::stop)).succeedsWithin(TIMEOUT.dividedBy(3));
