@@ -44,6 +44,7 @@ final class CheckedLoad implements AutoCloseable {
     private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
     /** The transfers whose commit was sent and not refused. */
     private final Set<Long> possible = ConcurrentHashMap.newKeySet();
+
     private final Queue<Failure> failures = new ConcurrentLinkedQueue<>();
     private final List<Thread> clients = new ArrayList<>();
     private volatile List<Integer> nodes;
@@ -167,8 +168,12 @@ final class CheckedLoad implements AutoCloseable {
                 .map(Long::valueOf)
                 .toList();
         assertThat(stored).as("stored transfers").doesNotHaveDuplicates();
-        assertThat(without(acknowledged, Set.copyOf(stored))).as("lost transfers").isEmpty();
-        assertThat(without(Set.copyOf(stored), possible)).as("refused transfers that are stored").isEmpty();
+        assertThat(without(acknowledged, Set.copyOf(stored)))
+                .as("lost transfers")
+                .isEmpty();
+        assertThat(without(Set.copyOf(stored), possible))
+                .as("refused transfers that are stored")
+                .isEmpty();
         assertThat(cluster.query("""
                         SELECT id FROM account WHERE balance <>
                             (SELECT coalesce(sum(number), 0) FROM transfer WHERE target = id)

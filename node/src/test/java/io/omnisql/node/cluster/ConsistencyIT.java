@@ -42,7 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class ConsistencyIT {
-    private static final long SEED = Long.getLong("seed", System.getProperty("seed.base", "1").hashCode());
+    private static final long SEED =
+            Long.getLong("seed", System.getProperty("seed.base", "1").hashCode());
     private static final int PROGRESS = 10;
     private static final SmallDisks DISKS = new SmallDisks();
 
@@ -107,7 +108,9 @@ class ConsistencyIT {
             try {
                 cluster.awaitLeaderOtherThan(full.id());
                 awaitProgress();
-                assertThat(full.isReady()).as("the node with the full disk is ready").isFalse();
+                assertThat(full.isReady())
+                        .as("the node with the full disk is ready")
+                        .isFalse();
             } finally {
                 DISKS.free(full);
             }

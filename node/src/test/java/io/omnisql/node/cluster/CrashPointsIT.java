@@ -66,7 +66,7 @@ class CrashPointsIT {
         NODE,
         POSTGRES,
         ALL_MACHINES,
-        /** The machine, and then the one that begins the next promotion. */
+        /** The machine, and then the one that runs the next primary. */
         TWO_MACHINES
     }
 
@@ -82,9 +82,10 @@ class CrashPointsIT {
 
     static Stream<Arguments> crashPoints() {
         if ("all".equals(System.getProperty("crashes"))) {
-            return Arrays.stream(Crash.values()).flatMap(crash -> Arrays.stream(Step.values())
-                    .filter(step -> crash != Crash.TWO_MACHINES || step.compareTo(Step.TERM_OPENED) <= 0)
-                    .map(step -> Arguments.of(step, crash)));
+            return Arrays.stream(Crash.values())
+                    .flatMap(crash -> Arrays.stream(Step.values())
+                            .filter(step -> crash != Crash.TWO_MACHINES || step.compareTo(Step.TERM_OPENED) <= 0)
+                            .map(step -> Arguments.of(step, crash)));
         }
         return Stream.concat(
                 Arrays.stream(Step.values()).map(step -> Arguments.of(step, Crash.MACHINE)),
@@ -107,7 +108,7 @@ class CrashPointsIT {
             leadTo(step);
             TestNode first = crashed.join();
             if (crash == Crash.TWO_MACHINES) {
-                CompletableFuture<TestNode> second = crashAfter(Step.EPOCH_DECIDED, Crash.MACHINE);
+                CompletableFuture<TestNode> second = crashAfter(Step.PROMOTED, Crash.MACHINE);
                 first.start();
                 second.join();
             }
@@ -127,7 +128,7 @@ class CrashPointsIT {
                 cluster.isolate(leader.id());
             case DEPOSED, REWIND_RECORDED, REWOUND -> {
                 try (Connection writer = leader.connect("leader")) {
-                    PendingStatement.undecidedCommit(cluster, leader, writer, "CREATE TABLE undecided ()");
+                    PendingStatement.undecidedCommit(cluster, leader, writer, "INSERT INTO account VALUES (-1, 0)");
                     cluster.awaitLeaderOtherThan(leader.id());
                     cluster.execute("SELECT pg_current_xact_id()");
                     cluster.heal();
@@ -146,8 +147,9 @@ class CrashPointsIT {
 
     /** Watches the logs in another thread. Returns the first node that logs the step, after the crash. */
     private static CompletableFuture<TestNode> crashAfter(Step step, Crash crash) {
-        Map<TestNode, ReplicationSteps> logs =
-                cluster.ids().stream().map(cluster::node).collect(Collectors.toMap(node -> node, ReplicationSteps::new));
+        Map<TestNode, ReplicationSteps> logs = cluster.ids().stream()
+                .map(cluster::node)
+                .collect(Collectors.toMap(node -> node, ReplicationSteps::new));
         return CompletableFuture.supplyAsync(
                 () -> {
                     TestNode node = Awaitility.await("the step " + step.logged())

@@ -65,8 +65,10 @@ final class DatabaseComparison {
 
     /** Compares the standby's last WAL segment, as far as it has replayed it, byte for byte. */
     private static void assertEqualWal(TestNode primary, TestNode standby) throws SQLException {
-        String replayed = standby.queryPostgres("SELECT pg_last_wal_replay_lsn()").getFirst();
-        String digest = primary.queryPostgres(WAL_DIGEST.replace("$1", "pg_lsn '" + replayed + "'")).getFirst();
+        String replayed =
+                standby.queryPostgres("SELECT pg_last_wal_replay_lsn()").getFirst();
+        String digest = primary.queryPostgres(WAL_DIGEST.replace("$1", "pg_lsn '" + replayed + "'"))
+                .getFirst();
         assertThat(standby.queryPostgres(digest))
                 .as("node %d: %s", standby.id(), digest)
                 .isEqualTo(primary.queryPostgres(digest));

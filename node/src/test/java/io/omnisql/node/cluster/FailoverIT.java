@@ -116,7 +116,9 @@ class FailoverIT {
                 Connection reader = leader.connect("local")) {
             execute(writer, "SET client_min_messages = error"); // Hides PostgreSQL's warning from the session.
             PendingStatement commit = undecidedCommit(cluster, leader, writer, "INSERT INTO item VALUES (1)");
-            assertThat(query(reader, "SELECT count(*) FROM item")).as("local reads still work").containsExactly("0");
+            assertThat(query(reader, "SELECT count(*) FROM item"))
+                    .as("local reads still work")
+                    .containsExactly("0");
 
             leader.queryPostgres(
                     "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND usename = 'app'");
@@ -159,7 +161,8 @@ class FailoverIT {
 
     @Test
     void handoverAndShutdownOfTheLeaderNeedNoRewindOrSnapshot() throws SQLException {
-        List<ReplicationSteps> steps = cluster.running().stream().map(ReplicationSteps::new).toList();
+        List<ReplicationSteps> steps =
+                cluster.running().stream().map(ReplicationSteps::new).toList();
         try (var load = new CheckedLoad(cluster)) {
             load.awaitProgress("at first");
             TestNode first = cluster.leader();

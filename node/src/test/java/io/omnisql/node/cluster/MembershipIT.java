@@ -141,7 +141,8 @@ class MembershipIT {
     }
 
     /** Replaces the leader by node 4, a former member that needs a new identity first. */
-    private static void replaceTheLeader(TestCluster cluster, Administration administration, CheckedLoad load) throws IOException {
+    private static void replaceTheLeader(TestCluster cluster, Administration administration, CheckedLoad load)
+            throws IOException {
         administration.retire(4);
         administration.join(4);
         int leader = administration.leader();

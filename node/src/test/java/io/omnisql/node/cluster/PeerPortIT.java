@@ -31,7 +31,8 @@ class PeerPortIT {
     }
 
     private static byte[] answerTo(byte[] request) throws IOException {
-        try (var socket = new Socket(InetAddress.getLoopbackAddress(), CLUSTER.leader().peerPort())) {
+        try (var socket =
+                new Socket(InetAddress.getLoopbackAddress(), CLUSTER.leader().peerPort())) {
             socket.setSoTimeout(30_000);
             socket.getOutputStream().write(request);
             return socket.getInputStream().readAllBytes();

@@ -18,7 +18,8 @@ final class PendingStatement {
     /** Sends the statement. */
     PendingStatement(Connection connection, String sql) {
         answer = CompletableFuture.supplyAsync(
-                () -> execute(connection, sql), task -> Thread.ofPlatform().daemon().start(task));
+                () -> execute(connection, sql),
+                task -> Thread.ofPlatform().daemon().start(task));
     }
 
     /**

@@ -137,7 +137,9 @@ class RejoinIT {
             try (var _ = followers.getFirst().pauseReplay();
                     var _ = followers.getLast().pauseReplay()) {
                 Awaitility.await("commits wait").atMost(TIMEOUT).until(() -> !progressesWithinASecond(load));
-                Awaitility.await("not ready").atMost(TIMEOUT).until(() -> !followers.getFirst().isReady());
+                Awaitility.await("not ready")
+                        .atMost(TIMEOUT)
+                        .until(() -> !followers.getFirst().isReady());
             }
             load.awaitProgress("after replay has continued");
             load.stopAndCheck();

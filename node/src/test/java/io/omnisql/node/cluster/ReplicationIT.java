@@ -42,7 +42,8 @@ class ReplicationIT {
         assertThat(CLUSTER.leader().queryPostgres("SELECT pg_is_in_recovery()")).containsExactly("f");
         for (TestNode follower : CLUSTER.cluster().followers()) {
             assertThat(follower.queryPostgres("SELECT pg_is_in_recovery()")).containsExactly("t");
-            assertThat(follower.queryPostgres("SELECT setting <> '' FROM pg_settings WHERE name = 'synchronous_standby_names'"))
+            assertThat(follower.queryPostgres(
+                            "SELECT setting <> '' FROM pg_settings WHERE name = 'synchronous_standby_names'"))
                     .as("commits wait from the moment of a promotion")
                     .containsExactly("t");
         }
@@ -72,7 +73,8 @@ class ReplicationIT {
             Map<String, String> former = Map.of("user", "fresh", "password", "number " + (round - 1));
             TestNode follower = CLUSTER.cluster().followers().get(round % 2);
 
-            CLUSTER.connect(follower, Map.of("user", "fresh", "password", "number " + round)).close();
+            CLUSTER.connect(follower, Map.of("user", "fresh", "password", "number " + round))
+                    .close();
             assertThatThrownBy(() -> CLUSTER.connect(follower, former))
                     .hasMessageContaining("password authentication failed");
         }
@@ -117,7 +119,9 @@ class ReplicationIT {
                         .atMost(TestCluster.TIMEOUT)
                         .until(() -> !query(atFollower, "TABLE early").isEmpty());
                 read = new PendingStatement(atLeader, "SELECT count(*) FROM early");
-                Awaitility.await("the read waits").during(Duration.ofMillis(500)).until(() -> !read.isAnswered());
+                Awaitility.await("the read waits")
+                        .during(Duration.ofMillis(500))
+                        .until(() -> !read.isAnswered());
             }
 
             assertThat(read.answer()).isEqualTo("1");

@@ -75,7 +75,9 @@ class SingleNodeIT {
             assertThat(end).succeedsWithin(TIMEOUT);
             assertThatThrownBy(() -> query(connection, "SELECT 1")).isInstanceOf(SQLException.class);
         }
-        assertThat(node.postgresData().resolve("postmaster.pid")).as("PostgreSQL was shut down").doesNotExist();
+        assertThat(node.postgresData().resolve("postmaster.pid"))
+                .as("PostgreSQL was shut down")
+                .doesNotExist();
         assertThat(Files.readAllLines(node.logFile()).getLast()).startsWith("{\"timestamp\":");
         cluster.recover();
         assertThat(cluster.query("TABLE kept")).containsExactly("1");

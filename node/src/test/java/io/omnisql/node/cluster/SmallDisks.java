@@ -21,7 +21,9 @@ final class SmallDisks implements AutoCloseable {
     void mount(TestCluster cluster) throws IOException {
         for (int id : cluster.ids()) {
             Path folder = Files.createDirectories(cluster.node(id).folder());
-            if (run("mount", "-t", "tmpfs", "-o", OPTIONS, "tmpfs", folder.toString()).exitCode() == 0) {
+            if (run("mount", "-t", "tmpfs", "-o", OPTIONS, "tmpfs", folder.toString())
+                            .exitCode()
+                    == 0) {
                 mounted.add(folder);
             }
         }

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SnapshotIT {
     private static final int LOG_RETAINED_BYTES = 1 << 20;
     private static final long LOG_FILE_BYTES = 64L << 20;
+    private static final long DISK_BYTES_MAX = 2 * LOG_FILE_BYTES + LOG_RETAINED_BYTES;
     private static final long WAL_SEGMENT_BYTES = 16L << 20;
     private static final int SECTOR_BYTES = 512;
 
@@ -72,7 +73,7 @@ class SnapshotIT {
             awaitTrimmed(node, missing);
             Awaitility.await("the log files of node " + node.id())
                     .atMost(TIMEOUT)
-                    .until(() -> node.statusNumber("diskBytes"), bytes -> bytes > 0 && bytes <= 3 * LOG_FILE_BYTES);
+                    .until(() -> node.statusNumber("diskBytes"), bytes -> bytes > 0 && bytes <= DISK_BYTES_MAX);
         }
         try (var load = new CheckedLoad(cluster)) {
             cluster.recover();

@@ -3,9 +3,6 @@ package io.omnisql.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.postgres.Names;
-import java.util.Comparator;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,10 +15,13 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.Locale;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -266,7 +266,9 @@ public final class TestCluster implements AutoCloseable {
 
     /** Ends all faults, starts the nodes that do not run, and waits until all are ready. */
     public void recover() {
-        assertThat(isBroken).as("the cluster did not recover from an earlier fault").isFalse();
+        assertThat(isBroken)
+                .as("the cluster did not recover from an earlier fault")
+                .isFalse();
         isBroken = true;
         heal();
         for (TestNode node : nodes.values()) {
@@ -290,7 +292,9 @@ public final class TestCluster implements AutoCloseable {
                 .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
-                .until(this::latestLeader, leader -> leader.filter(node -> node.id() != former).isPresent())
+                .until(
+                        this::latestLeader,
+                        leader -> leader.filter(node -> node.id() != former).isPresent())
                 .orElseThrow();
     }
 

@@ -1,11 +1,10 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.node.postgres.Names;
-import io.omnisql.testing.FreePorts;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+
+import io.omnisql.node.postgres.Names;
+import io.omnisql.testing.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -15,17 +14,19 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.util.Properties;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -464,7 +465,8 @@ public final class TestNode {
         List<Path> postgres = Files.isDirectory(postgresLogs) ? Folders.contents(postgresLogs) : List.of();
         for (Path log : Stream.concat(Stream.of(logFile()), postgres.stream()).toList()) {
             if (Files.isRegularFile(log)) {
-                Path copy = Files.createDirectories(target).resolve(log.equals(logFile()) ? "node-" + id + ".log" : id + "-" + log.getFileName());
+                Path copy = Files.createDirectories(target)
+                        .resolve(log.equals(logFile()) ? "node-" + id + ".log" : id + "-" + log.getFileName());
                 Files.copy(log, copy, StandardCopyOption.REPLACE_EXISTING);
             }
         }

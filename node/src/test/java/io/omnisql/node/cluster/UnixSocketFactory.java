@@ -11,11 +11,11 @@ import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -46,7 +46,8 @@ public final class UnixSocketFactory extends SocketFactory {
         properties.setProperty("gssEncMode", "disable");
         properties.setProperty("socketTimeout", "60");
 
-        return DriverManager.getConnection("jdbc:postgresql://localhost/" + URLEncoder.encode(database, StandardCharsets.UTF_8), properties);
+        return DriverManager.getConnection(
+                "jdbc:postgresql://localhost/" + URLEncoder.encode(database, StandardCharsets.UTF_8), properties);
     }
 
     private static Path socketOf(Path dataFolder) throws SQLException {

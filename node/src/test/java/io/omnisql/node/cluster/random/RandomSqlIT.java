@@ -59,10 +59,12 @@ class RandomSqlIT {
         try {
             client.run(STATEMENTS);
         } catch (AssertionError difference) {
-            Path script = Files.createDirectories(Path.of("target", "random-sql")).resolve(seed + ".sql");
+            Path script =
+                    Files.createDirectories(Path.of("target", "random-sql")).resolve(seed + ".sql");
             throw new AssertionError(
                     "./run-tests.sh random-sql -Dseed=%d repeats this; the statements are in %s"
-                            .formatted(seed, Files.write(script, client.script()).toAbsolutePath()),
+                            .formatted(
+                                    seed, Files.write(script, client.script()).toAbsolutePath()),
                     difference);
         }
         CLUSTER.cluster().assertEqualDumps();
