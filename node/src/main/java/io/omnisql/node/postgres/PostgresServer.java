@@ -29,6 +29,7 @@ public final class PostgresServer implements AutoCloseable {
     static final int PORT = 5432;
 
     private static final int SOCKET_PATH_BYTES_MAX = 107;
+    private static final Duration RECOVERY_MAX = Duration.ofHours(1);
     private static final Duration POLL = Duration.ofMillis(5);
 
     private final Programs programs;
@@ -220,9 +221,15 @@ public final class PostgresServer implements AutoCloseable {
 
     /** Runs pg_rewind against {@link #REWIND_PORT}. After a failure the data are useless. PostgreSQL must not run. */
     public void rewind() throws IOException {
-        // pg_rewind first runs a crash recovery, whose checkpoint must not remove the WAL that it needs afterwards.
-        settings.write(Map.of("wal_keep_size", "1TB"));
+        // pg_rewind would run the crash recovery in single-user mode, which fails for a user without a name.
+        // The checkpoints must not remove the WAL that it needs afterwards.
+        settings.write(Map.of("wal_keep_size", "1TB", "autovacuum", "off"));
         files.delete("postmaster.pid");
+        programs.start();
+        awaitSessions(RECOVERY_MAX);
+        if (!shutDown(RECOVERY_MAX)) {
+            throw new IOException("PostgreSQL did not stop after its crash recovery");
+        }
         programs.rewind(REWIND_PORT);
         if (!Files.exists(files.data().resolve("backup_label"))) {
             throw new IOException("pg_rewind found nothing to rewind, although these data have undecided WAL");
