@@ -74,8 +74,7 @@ final class NodeLog implements Consensus, SnapshotNeedListener {
 
     @Override
     public void required(NodeId sender, long minimumIndex) {
-        if (snapshotRequired.getAndAccumulate(minimumIndex, Math::max)
-                <= progress.decided().index()) {
+        if (snapshotRequired.getAndAccumulate(minimumIndex, Math::max) <= status().decidedIndex()) {
             LOG.infof("A snapshot is needed: minimumIndex=%d sender=%s", minimumIndex, sender);
         }
     }
@@ -118,7 +117,7 @@ final class NodeLog implements Consensus, SnapshotNeedListener {
 
     /** Continues from a snapshot whose data are in place, unless the log has reached it. Waits for the disk and the protocol. */
     synchronized void skipTo(LogPoint point, SnapshotMark mark) throws IOException {
-        if (point.slot() <= progress.decided().index()) {
+        if (point.slot() <= status().decidedIndex()) {
             return;
         }
         files.write(new StateFiles.Base(point, mark));
