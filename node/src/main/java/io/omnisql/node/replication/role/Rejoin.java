@@ -132,7 +132,8 @@ final class Rejoin {
     boolean replaceBySnapshot() throws IOException {
         isCopying = true;
         try {
-            long minimumIndex = Math.max(log.snapshotRequired(), log.progress().applied().point().slot());
+            long minimumIndex = Math.max(
+                    log.snapshotRequired(), log.progress().applied().point().slot());
             if (!database.fetchSnapshot(minimumIndex)) {
                 return false;
             }

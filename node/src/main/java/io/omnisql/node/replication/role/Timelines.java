@@ -59,7 +59,8 @@ final class Timelines {
             timelines.add(new Timeline(primary.timeline(), from, creator, primary.systemId()));
         }
         List<WalEnd> history = IntStream.range(1, timelines.size())
-                .mapToObj(i -> new WalEnd(timelines.get(i - 1).id(), timelines.get(i).start()))
+                .mapToObj(i ->
+                        new WalEnd(timelines.get(i - 1).id(), timelines.get(i).start()))
                 .toList();
         if (!history.equals(primary.history())
                 || primary.timeline() != timelines.getLast().id()

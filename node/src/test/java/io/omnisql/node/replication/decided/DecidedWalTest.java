@@ -160,7 +160,8 @@ class DecidedWalTest implements DecidedWal.Listener {
         assertThat(expected.end()).isEqualTo(wal.end());
 
         for (int index = 0; index <= log.entries.size(); index++) {
-            assertThat(derive(derive(LogPoint.ORIGIN, index), log.entries.size())).isEqualTo(expected);
+            assertThat(derive(derive(LogPoint.ORIGIN, index), log.entries.size()))
+                    .isEqualTo(expected);
         }
     }
 }

@@ -56,7 +56,8 @@ class LogEntryCodecTest {
         message.put(1, (byte) 5);
 
         assertThat(message.remaining()).isEqualTo(2);
-        assertThat(LogEntryCodec.decode(command)).isEqualTo(new LogEntry.Wal(EPOCH, 8, 0, ByteBuffer.wrap(new byte[] {1, 2})));
+        assertThat(LogEntryCodec.decode(command))
+                .isEqualTo(new LogEntry.Wal(EPOCH, 8, 0, ByteBuffer.wrap(new byte[] {1, 2})));
     }
 
     @Test
@@ -68,8 +69,12 @@ class LogEntryCodecTest {
 
     @Test
     void entriesOfOtherReleasesAreRefused() {
-        assertThatIllegalStateException().isThrownBy(() -> LogEntryCodec.decode(command("03 01"))).withMessageContaining("older release");
-        assertThatIllegalStateException().isThrownBy(() -> LogEntryCodec.decode(command("41 01"))).withMessageContaining("newer release");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> LogEntryCodec.decode(command("03 01")))
+                .withMessageContaining("older release");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> LogEntryCodec.decode(command("41 01")))
+                .withMessageContaining("newer release");
         assertThatIllegalStateException()
                 .isThrownBy(() -> LogEntryCodec.decode(command("40 7f 0102030405060708")))
                 .withMessageContaining("newer release");

@@ -18,7 +18,10 @@ class WalCursorTest {
 
     /** The log returns one entry at a time. */
     private WalCursor cursor(WalProgress progress, long position) {
-        return new WalCursor(progress, (from, until, _) -> log.entries.subList((int) from, (int) Math.min(until, from + 1)), position);
+        return new WalCursor(
+                progress,
+                (from, until, _) -> log.entries.subList((int) from, (int) Math.min(until, from + 1)),
+                position);
     }
 
     private static ByteBuffer readAll(WalCursor cursor, long until) throws IOException {
@@ -69,7 +72,8 @@ class WalCursorTest {
 
         WalCursor cursor = cursor(log.durable(), START);
 
-        assertThat(readAll(cursor, Long.MAX_VALUE).position((int) (end - START))).isEqualTo(slice(promoted, end, promoted.end()));
+        assertThat(readAll(cursor, Long.MAX_VALUE).position((int) (end - START)))
+                .isEqualTo(slice(promoted, end, promoted.end()));
     }
 
     @Test

@@ -12,6 +12,10 @@ import java.util.stream.Stream;
 record Branch(long systemId, int timeline, List<WalEnd> history) {
     /** The timeline of a promotion at this position. */
     Branch fork(int next, long position) {
-        return new Branch(systemId, next, Stream.concat(history.stream(), Stream.of(new WalEnd(timeline, position))).toList());
+        return new Branch(
+                systemId,
+                next,
+                Stream.concat(history.stream(), Stream.of(new WalEnd(timeline, position)))
+                        .toList());
     }
 }

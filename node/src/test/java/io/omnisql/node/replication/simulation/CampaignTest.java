@@ -6,7 +6,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Runs random seeds for {@code -Dhours=N} hours. The first failure stops the test and prints how to replay it. */
-@EnabledIfSystemProperty(named = "hours", matches = "\\d+(\\.\\d+)?", disabledReason = "set -Dhours=N to run random seeds for N hours")
+@EnabledIfSystemProperty(
+        named = "hours",
+        matches = "\\d+(\\.\\d+)?",
+        disabledReason = "set -Dhours=N to run random seeds for N hours")
 class CampaignTest {
     private static final int RUNS_PER_REPORT = 2_000;
 
@@ -33,6 +36,8 @@ class CampaignTest {
     }
 
     private void report() {
-        System.out.printf("Campaign: %d runs, %d terms, %d timelines, %d acknowledged writes%n", runs, terms, timelines, acknowledged);
+        System.out.printf(
+                "Campaign: %d runs, %d terms, %d timelines, %d acknowledged writes%n",
+                runs, terms, timelines, acknowledged);
     }
 }

@@ -37,7 +37,9 @@ final class Clients {
 
     private void send(int number) {
         NodeProcess gateway = cluster.anyOf(cluster.nodes).process;
-        Term term = gateway == null ? null : gateway.log.progress().decided().point().term();
+        Term term = gateway == null
+                ? null
+                : gateway.log.progress().decided().point().term();
         if (gateway == null || term == null) {
             return;
         }
@@ -75,6 +77,8 @@ final class Clients {
 
     /** A write of an earlier term whose node has not told its outcome. */
     Optional<Write> unresolved(Term current) {
-        return attempts.stream().filter(write -> write.gateway.isAlive() && write.outcome == null && !write.term.equals(current)).findFirst();
+        return attempts.stream()
+                .filter(write -> write.gateway.isAlive() && write.outcome == null && !write.term.equals(current))
+                .findFirst();
     }
 }

@@ -31,7 +31,9 @@ final class Cluster {
     Cluster(Scenario scenario) {
         this.scenario = scenario;
         this.random = new SplittableRandom(scenario.seed());
-        List<NodeId> ids = LongStream.rangeClosed(1, (long) scenario.members() + scenario.learners()).mapToObj(NodeId::new).toList();
+        List<NodeId> ids = LongStream.rangeClosed(1, (long) scenario.members() + scenario.learners())
+                .mapToObj(NodeId::new)
+                .toList();
         Configuration initial = Configuration.ofMajorities(1, ids.subList(0, scenario.members()));
         this.nodes = ids.stream().map(id -> new Node(id, initial)).toList();
         this.faults = new Faults(this);
@@ -42,7 +44,9 @@ final class Cluster {
     }
 
     List<NodeProcess> processes() {
-        return nodes.stream().flatMap(node -> Optional.ofNullable(node.process).stream()).toList();
+        return nodes.stream()
+                .flatMap(node -> Optional.ofNullable(node.process).stream())
+                .toList();
     }
 
     <T> T anyOf(List<T> choices) {
@@ -103,7 +107,8 @@ final class Cluster {
     /** The state of every node, for the report of a failure. */
     String describe() {
         return nodes.stream()
-                .map(node -> "%s: %s (%s), %s".formatted(node, node.copy.kind(), node.folder, Objects.toString(node.process, "down")))
+                .map(node -> "%s: %s (%s), %s"
+                        .formatted(node, node.copy.kind(), node.folder, Objects.toString(node.process, "down")))
                 .collect(Collectors.joining("\n"));
     }
 }

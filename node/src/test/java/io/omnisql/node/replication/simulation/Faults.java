@@ -62,7 +62,8 @@ final class Faults {
 
     private boolean canCatchUp(Node standby) {
         long decidedIndex = standby.log.recover().decidedIndex();
-        return standby.copy.equals(Copy.STANDBY) && cluster.nodes.stream().allMatch(peer -> peer.base.slot() <= decidedIndex);
+        return standby.copy.equals(Copy.STANDBY)
+                && cluster.nodes.stream().allMatch(peer -> peer.base.slot() <= decidedIndex);
     }
 
     boolean hasDamaged() {
@@ -78,7 +79,9 @@ final class Faults {
         cluster.scheduler.after(cluster.random.nextInt(2 * cluster.scenario.faultMillis()), () -> {
             if (isActive) {
                 List<NodeProcess> processes = cluster.processes();
-                List<NodeProcess> leaders = processes.stream().filter(each -> each.database.primary() != null).toList();
+                List<NodeProcess> leaders = processes.stream()
+                        .filter(each -> each.database.primary() != null)
+                        .toList();
                 if (!processes.isEmpty()) {
                     inject(cluster.anyOf(leaders.isEmpty() || cluster.random.nextInt(3) == 0 ? processes : leaders));
                 }
@@ -110,7 +113,8 @@ final class Faults {
 
     private void crash(NodeProcess victim) {
         victim.crash();
-        cluster.scheduler.after(cluster.random.nextInt(cluster.random.nextBoolean() ? 200 : 3_000), () -> cluster.start(victim.node));
+        cluster.scheduler.after(
+                cluster.random.nextInt(cluster.random.nextBoolean() ? 200 : 3_000), () -> cluster.start(victim.node));
     }
 
     private void crashPostgres(NodeProcess victim) {
@@ -118,7 +122,11 @@ final class Faults {
         boolean wasPrimary = victim.database.primary() != null;
         victim.database.crash();
         Folder folder = victim.node.folder;
-        if (wasPrimary && folder != null && cluster.checker.isDecided(folder.last) && folder.last.number() > 0 && damages(victim.node)) {
+        if (wasPrimary
+                && folder != null
+                && cluster.checker.isDecided(folder.last)
+                && folder.last.number() > 0
+                && damages(victim.node)) {
             cluster.scheduler.trace(victim.node, "loses its last record");
             folder.endWith(folder.last.previous());
         }

@@ -14,7 +14,8 @@ final class Folder {
     byte[] torn = new byte[0];
 
     /** The history file of a promotion that has not written a record yet. */
-    @Nullable Branch unfinished;
+    @Nullable
+    Branch unfinished;
 
     /** Where the last checkpoint record begins. */
     long checkpoint;

@@ -49,8 +49,12 @@ final class LivenessChecker {
                 .map(each -> each.log.status().configuration())
                 .max(Comparator.comparingLong(Configuration::id))
                 .orElseThrow();
-        List<NodeProcess> current = processes.stream().filter(each -> each.log.snapshotRequired() <= each.log.status().decidedIndex()).toList();
-        long voters = current.stream().filter(each -> latest.replicas().contains(each.node.id)).count();
+        List<NodeProcess> current = processes.stream()
+                .filter(each -> each.log.snapshotRequired() <= each.log.status().decidedIndex())
+                .toList();
+        long voters = current.stream()
+                .filter(each -> latest.replicas().contains(each.node.id))
+                .count();
         return voters < latest.quorum().prepare() && current.stream().noneMatch(each -> each.database.isRunning());
     }
 
@@ -69,9 +73,11 @@ final class LivenessChecker {
     private void bringBackRemovedData() {
         for (NodeProcess leader : cluster.processes()) {
             List<NodeId> members = leader.log.status().configuration().replicas();
-            boolean hasData = cluster.processes().stream().anyMatch(each -> members.contains(each.node.id) && hasUsableData(each));
+            boolean hasData = cluster.processes().stream()
+                    .anyMatch(each -> members.contains(each.node.id) && hasUsableData(each));
             if (leader.log.status().isLeading() && !hasData && members.size() < cluster.nodes.size()) {
-                cluster.faults.propose(leader, cluster.nodes.stream().map(node -> node.id).toList());
+                cluster.faults.propose(
+                        leader, cluster.nodes.stream().map(node -> node.id).toList());
             }
         }
     }
@@ -92,16 +98,20 @@ final class LivenessChecker {
         return hasAllRoles()
                 && term.equals(term())
                 && clients.acknowledged() > acknowledged
-                && cluster.processes().stream().allMatch(each -> each.log.progress().applied().point().end() > end);
+                && cluster.processes().stream()
+                        .allMatch(each -> each.log.progress().applied().point().end() > end);
     }
 
     private List<NodeProcess> in(Activity activity) {
-        return cluster.processes().stream().filter(each -> each.machine.activity() == activity).toList();
+        return cluster.processes().stream()
+                .filter(each -> each.machine.activity() == activity)
+                .toList();
     }
 
     private boolean hasAllRoles() {
         List<NodeProcess> primaries = in(Activity.PRIMARY);
-        PrimaryRun primary = primaries.size() == 1 ? primaries.getFirst().database.primary() : null;
+        PrimaryRun primary =
+                primaries.size() == 1 ? primaries.getFirst().database.primary() : null;
         return primary != null && primary.term() != null && in(Activity.STANDBY).size() == cluster.nodes.size() - 1;
     }
 
@@ -153,27 +163,38 @@ final class LivenessChecker {
 
     private void termSurvivesChangeOfMembers() {
         Term before = term();
-        cluster.faults.propose(leader(), cluster.nodes.stream().map(node -> node.id).toList());
+        cluster.faults.propose(
+                leader(), cluster.nodes.stream().map(node -> node.id).toList());
         awaitRecovery();
-        check(!term().node().equals(before.node()) || term().equals(before), "A change of members ends the term of a leader that stays");
+        check(
+                !term().node().equals(before.node()) || term().equals(before),
+                "A change of members ends the term of a leader that stays");
     }
 
     private void isolatedLeaderKeepsItsPrimary() {
         NodeProcess leader = leader();
-        cluster.nodes.stream().filter(other -> !other.id.equals(leader.node.id)).forEach(other -> cluster.cut(leader.node.id, other.id));
+        cluster.nodes.stream()
+                .filter(other -> !other.id.equals(leader.node.id))
+                .forEach(other -> cluster.cut(leader.node.id, other.id));
         scheduler.pass(2_000);
-        check(leader.machine.activity() == Activity.PRIMARY, "A leader that has only lost its majority stops serving reads");
+        check(
+                leader.machine.activity() == Activity.PRIMARY,
+                "A leader that has only lost its majority stops serving reads");
         leader.steps.clear();
         cluster.healLinks();
         awaitRecovery();
-        check(!cluster.scenario.canRewind() || !leader.steps.contains(Step.SNAPSHOT_FETCHED), "A former primary is not rewound");
+        check(
+                !cluster.scenario.canRewind() || !leader.steps.contains(Step.SNAPSHOT_FETCHED),
+                "A former primary is not rewound");
     }
 
     private void handoverNeedsNoCopy(NodeId successor) {
         NodeProcess leader = leader();
         leader.steps.clear();
         leader.machine.handOver(successor);
-        check(scheduler.await(REACTION_MILLIS_MAX, () -> leader.steps.contains(Step.HANDOVER_STOPPED)), "A handover does not begin");
+        check(
+                scheduler.await(REACTION_MILLIS_MAX, () -> leader.steps.contains(Step.HANDOVER_STOPPED)),
+                "A handover does not begin");
         awaitRecovery();
         check(term().node().equals(successor), "A handover does not reach its successor");
         check(leader.steps.contains(Step.REJOINED_DIRECTLY), "A planned handover needs a rewind or a snapshot");

@@ -48,11 +48,14 @@ final class LogDisk {
 
     /** The entries [from, until); none if the first one is trimmed. */
     List<Entry> read(long from, long until) {
-        return from < compactedIndex || from >= until ? List.of() : List.copyOf(entries.subList(place(from), place(until)));
+        return from < compactedIndex || from >= until
+                ? List.of()
+                : List.copyOf(entries.subList(place(from), place(until)));
     }
 
     DurableState recover() {
-        return new DurableState(configuration, promise, acceptedRound, decidedIndex, compactedIndex, compactedIndex, entries);
+        return new DurableState(
+                configuration, promise, acceptedRound, decidedIndex, compactedIndex, compactedIndex, entries);
     }
 
     private int place(long slot) {

@@ -16,13 +16,21 @@ final class Node {
     final LogDisk log;
     Copy copy = Copy.MISSING;
     LogPoint base = LogPoint.ORIGIN;
-    @Nullable SnapshotMark baseSnapshot;
-    @Nullable Folder folder;
-    @Nullable NodeProcess process;
+
+    @Nullable
+    SnapshotMark baseSnapshot;
+
+    @Nullable
+    Folder folder;
+
+    @Nullable
+    NodeProcess process;
 
     Node(NodeId id, Configuration initial) {
         this.id = id;
-        this.first = initial.replicas().contains(id) ? ConfigurationState.initial(initial) : ConfigurationState.joining(id, initial);
+        this.first = initial.replicas().contains(id)
+                ? ConfigurationState.initial(initial)
+                : ConfigurationState.joining(id, initial);
         this.log = new LogDisk(DurableState.empty(initial.id()));
     }
 

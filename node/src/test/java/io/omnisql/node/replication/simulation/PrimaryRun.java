@@ -131,7 +131,8 @@ final class PrimaryRun implements PostgresRun {
             bytes[(int) (checksum - to.sent)] ^= 1;
         }
         cluster.checker.streamed(to.epoch, inserted);
-        process.log.append(to.ballot, new LogEntry.Wal(to.epoch, to.sent, cluster.scheduler.now(), ByteBuffer.wrap(bytes)));
+        process.log.append(
+                to.ballot, new LogEntry.Wal(to.epoch, to.sent, cluster.scheduler.now(), ByteBuffer.wrap(bytes)));
         to.sent = until;
     }
 
@@ -143,7 +144,9 @@ final class PrimaryRun implements PostgresRun {
     }
 
     Database.@Nullable Identity identify() {
-        return recovered == null ? null : new Database.Identity(branch.systemId(), branch.timeline(), branch.history(), folder.checkpoint);
+        return recovered == null
+                ? null
+                : new Database.Identity(branch.systemId(), branch.timeline(), branch.history(), folder.checkpoint);
     }
 
     void stream(Ballot ballot, long epoch, long from) {
@@ -201,7 +204,8 @@ final class PrimaryRun implements PostgresRun {
     }
 
     /** The term in which clients are admitted; null if they are not. */
-    @Nullable Term term() {
+    @Nullable
+    Term term() {
         return term;
     }
 

@@ -21,6 +21,8 @@ class ReplicationSimulationTest {
 
     @Test
     void aSeedReplaysItsRun() {
-        SimulatedLog.seeds(5).limit(5).forEach(seed -> assertThat(Simulation.run(seed)).isEqualTo(Simulation.run(seed)));
+        SimulatedLog.seeds(5)
+                .limit(5)
+                .forEach(seed -> assertThat(Simulation.run(seed)).isEqualTo(Simulation.run(seed)));
     }
 }

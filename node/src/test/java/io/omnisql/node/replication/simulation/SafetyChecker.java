@@ -61,7 +61,8 @@ final class SafetyChecker {
             reference.add(slot, List.of(entry));
             LogPoint point = reference.decided().point();
             pointsByIndex.add(point);
-            hadSingleMember |= entry instanceof Entry.StopSign stop && stop.next().quorum().accept() == 1;
+            hadSingleMember |=
+                    entry instanceof Entry.StopSign stop && stop.next().quorum().accept() == 1;
             if (point.end() != before.end()) {
                 extend(before.epoch(), point);
             }
@@ -69,7 +70,8 @@ final class SafetyChecker {
     }
 
     private void extend(long epoch, LogPoint point) {
-        WalRecord last = Objects.requireNonNull(streamedByEpoch.get(epoch), "The WAL grows in an epoch without a stream");
+        WalRecord last =
+                Objects.requireNonNull(streamedByEpoch.get(epoch), "The WAL grows in an epoch without a stream");
         last = last.completeAt(point.end());
         check(last.end() == point.end(), "The decided WAL ends within a record of its primary");
         checkTimelines(point.timelines(), last.branch());
@@ -83,7 +85,10 @@ final class SafetyChecker {
             decided.add(record);
             Write write = commits.get(record);
             if (write != null) {
-                check(!(write.outcome instanceof Outcome.RolledBack), "%s is decided after it was reported as rolled back", write);
+                check(
+                        !(write.outcome instanceof Outcome.RolledBack),
+                        "%s is decided after it was reported as rolled back",
+                        write);
                 check(committedNumbers.add(write.number), "%s is decided twice", write);
             }
         }
@@ -92,28 +97,37 @@ final class SafetyChecker {
     private static void checkTimelines(List<Timeline> timelines, Branch actual) {
         check(!timelines.isEmpty(), "WAL is decided without a timeline");
         List<WalEnd> history = IntStream.range(1, timelines.size())
-                .mapToObj(i -> new WalEnd(timelines.get(i - 1).id(), timelines.get(i).start()))
+                .mapToObj(i ->
+                        new WalEnd(timelines.get(i - 1).id(), timelines.get(i).start()))
                 .toList();
-        var logged = new Branch(timelines.getFirst().systemId(), timelines.getLast().id(), history);
+        var logged =
+                new Branch(timelines.getFirst().systemId(), timelines.getLast().id(), history);
         check(logged.equals(actual), "WAL of %s is decided as part of %s", actual, logged);
     }
 
     boolean isDecided(@Nullable WalRecord record) {
-        return record != null && record.number() < decided.size() && decided.get(record.number()).equals(record);
+        return record != null
+                && record.number() < decided.size()
+                && decided.get(record.number()).equals(record);
     }
 
     /** The entries right after a node's base may add nothing to it. */
     void derived(Node node, WalProgress progress) {
         WalProgress.Stage stage = progress.decided();
         LogPoint expected = pointsByIndex.get((int) stage.index());
-        boolean isAtBase = stage.point().end() == progress.base().end() && expected.end() <= stage.point().end();
+        boolean isAtBase = stage.point().end() == progress.base().end()
+                && expected.end() <= stage.point().end();
         check(isAtBase || stage.point().equals(expected), "%s derives %s instead of %s", node, stage.point(), expected);
     }
 
     /** A standby has received these bytes. Returns the last record that is complete with them. */
     WalRecord received(Node node, long position, byte[] bytes) {
-        check(decided.getLast().has(position, bytes), "The standby of %s gets bytes that are not the decided WAL", node);
-        return decided.getLast().completeAt(Math.max(position + bytes.length, decided.getFirst().end()));
+        check(
+                decided.getLast().has(position, bytes),
+                "The standby of %s gets bytes that are not the decided WAL",
+                node);
+        return decided.getLast()
+                .completeAt(Math.max(position + bytes.length, decided.getFirst().end()));
     }
 
     /** A primary that has recovered up to this record admits clients. */
@@ -136,12 +150,15 @@ final class SafetyChecker {
             case Outcome.Committed committed -> {
                 WalRecord commit = write.commit;
                 check(isDecided(commit), "%s is reported as committed, but is not decided", write);
-                String result = StandardCharsets.US_ASCII.decode(committed.result().duplicate()).toString();
+                String result = StandardCharsets.US_ASCII
+                        .decode(committed.result().duplicate())
+                        .toString();
                 check(result.equals(Integer.toString(write.number)), "%s gets the result %s", write, result);
                 long shown = pointsByIndex.get((int) committed.index()).end();
                 check(commit != null && shown >= commit.end(), "%s gets an index that does not cover it", write);
             }
-            case Outcome.RolledBack _ -> check(!isDecided(write.commit), "%s is reported as rolled back, but is decided", write);
+            case Outcome.RolledBack _ ->
+                check(!isDecided(write.commit), "%s is reported as rolled back, but is decided", write);
             case Outcome.Unknown _ -> {}
         }
     }

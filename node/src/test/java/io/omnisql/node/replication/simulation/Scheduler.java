@@ -77,6 +77,8 @@ final class Scheduler {
     }
 
     String lastEvents() {
-        return trace.stream().map(line -> "%7d %s: %s".formatted(line.at, line.subject, line.event)).collect(Collectors.joining("\n"));
+        return trace.stream()
+                .map(line -> "%7d %s: %s".formatted(line.at, line.subject, line.event))
+                .collect(Collectors.joining("\n"));
     }
 }

@@ -59,7 +59,10 @@ final class SimulatedConsensus implements Consensus {
             core.snapshotInstalled(mark);
             checkStandbyIsCovered(node.base);
         } else {
-            check(node.base.slot() <= recovered.acceptedIndex(), "The log of %s has lost entries that were applied", node);
+            check(
+                    node.base.slot() <= recovered.acceptedIndex(),
+                    "The log of %s has lost entries that were applied",
+                    node);
             var accepted = new WalProgress(node.base, WalProgress.Events.NONE);
             accepted.add(node.base.slot(), written.read(node.base.slot(), recovered.acceptedIndex()));
             checkStandbyIsCovered(accepted.decided().point());
@@ -151,7 +154,9 @@ final class SimulatedConsensus implements Consensus {
 
     /** The power fails. The disk may have finished some batches. */
     void crash() {
-        pending.stream().limit(cluster.random.nextInt(pending.size() + 1)).forEach(batch -> node.log.write(batch.output.writes()));
+        pending.stream()
+                .limit(cluster.random.nextInt(pending.size() + 1))
+                .forEach(batch -> node.log.write(batch.output.writes()));
     }
 
     /** A few of the entries [from, until). */
@@ -173,7 +178,8 @@ final class SimulatedConsensus implements Consensus {
     }
 
     /** The mark for a snapshot of this many entries; null if there is none. */
-    @Nullable SnapshotMark mark(long index) {
+    @Nullable
+    SnapshotMark mark(long index) {
         return index > status.decidedIndex() ? null : core.mark(index);
     }
 
@@ -205,9 +211,13 @@ final class SimulatedConsensus implements Consensus {
         process.interruptible();
         input(each -> {
             boolean isAccepted = !cluster.faults.strikes(cluster.scenario.refusal())
-                    && each.append(ballot, cluster.random.nextLong(), LogEntryCodec.encode(entry)) instanceof ProposeResult.Accepted;
+                    && each.append(ballot, cluster.random.nextLong(), LogEntryCodec.encode(entry))
+                            instanceof ProposeResult.Accepted;
             if (!(entry instanceof LogEntry.Wal)) {
-                cluster.scheduler.trace(node, (isAccepted ? "appends " : "cannot append ") + entry.getClass().getSimpleName());
+                cluster.scheduler.trace(
+                        node,
+                        (isAccepted ? "appends " : "cannot append ")
+                                + entry.getClass().getSimpleName());
             }
             if (!isAccepted && status.promise().equals(ballot)) {
                 refusals++;
@@ -231,7 +241,8 @@ final class SimulatedConsensus implements Consensus {
         List<NodeId> members = status.configuration().replicas().stream()
                 .filter(member -> !member.equals(node.id) && (wanted == null || member.equals(wanted)))
                 .toList();
-        return process.engine.mostAdvanced(members, progress.decided().point().timelines().isEmpty() ? 0 : 1, cluster.scheduler.nanos());
+        return process.engine.mostAdvanced(
+                members, progress.decided().point().timelines().isEmpty() ? 0 : 1, cluster.scheduler.nanos());
     }
 
     @Override

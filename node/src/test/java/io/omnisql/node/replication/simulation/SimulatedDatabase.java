@@ -61,7 +61,8 @@ final class SimulatedDatabase implements Database {
         return folder();
     }
 
-    @Nullable PrimaryRun primary() {
+    @Nullable
+    PrimaryRun primary() {
         return run instanceof PrimaryRun primary ? primary : null;
     }
 
@@ -114,11 +115,17 @@ final class SimulatedDatabase implements Database {
     public void record(Copy copy) throws IOException {
         change(() -> {
             if (copy.equals(Copy.STANDBY)) {
-                check(cluster.checker.isDecided(folder().last), "The data of %s count as a standby's, but have undecided WAL", node);
+                check(
+                        cluster.checker.isDecided(folder().last),
+                        "The data of %s count as a standby's, but have undecided WAL",
+                        node);
             }
             boolean isNeeded = cluster.checker.timeline() > 0 && node.copy.mayContinue(cluster.checker.point());
             boolean hasCause = fetched != null || cluster.faults.hasDamaged();
-            check(!copy.equals(Copy.MISSING) || !isNeeded || hasCause, "%s gives up data that may run the primary", node);
+            check(
+                    !copy.equals(Copy.MISSING) || !isNeeded || hasCause,
+                    "%s gives up data that may run the primary",
+                    node);
             node.copy = copy;
         });
     }
@@ -214,7 +221,8 @@ final class SimulatedDatabase implements Database {
 
     @Override
     public void startPrimary() throws IOException {
-        change(() -> run = new PrimaryRun(cluster, process, stoppedFolder(), folder().last.branch()));
+        change(() -> run =
+                new PrimaryRun(cluster, process, stoppedFolder(), folder().last.branch()));
     }
 
     @Override
@@ -230,22 +238,29 @@ final class SimulatedDatabase implements Database {
 
     @Override
     public CompletableFuture<Void> barrier() {
-        return run instanceof PrimaryRun primary ? primary.barrier() : CompletableFuture.failedFuture(new IOException("No primary"));
+        return run instanceof PrimaryRun primary
+                ? primary.barrier()
+                : CompletableFuture.failedFuture(new IOException("No primary"));
     }
 
     @Override
     public void admit(Term term) {
         process.interruptible();
         if (run instanceof PrimaryRun primary) {
-            boolean hasSecondCopy = cluster.nodes.stream().anyMatch(other -> !other.id.equals(node.id) && hasSameOrigin(other.folder));
-            check(hasSecondCopy || cluster.checker.hadSingleMember(cluster.scenario), "Clients are admitted while only %s has the data", node);
+            boolean hasSecondCopy =
+                    cluster.nodes.stream().anyMatch(other -> !other.id.equals(node.id) && hasSameOrigin(other.folder));
+            check(
+                    hasSecondCopy || cluster.checker.hadSingleMember(cluster.scenario),
+                    "Clients are admitted while only %s has the data",
+                    node);
             primary.admit(term);
         }
         process.interruptible();
     }
 
     private boolean hasSameOrigin(@Nullable Folder other) {
-        return other != null && other.last.branch().systemId() == folder().last.branch().systemId();
+        return other != null
+                && other.last.branch().systemId() == folder().last.branch().systemId();
     }
 
     @Override
@@ -295,7 +310,10 @@ final class SimulatedDatabase implements Database {
                 .findFirst()
                 .orElseThrow(() -> new IOException("pg_rewind found nothing to rewind"));
         WalRecord common = own.completeAt(fork.position());
-        check(common.equals(source.completeAt(fork.position())), "The rewind of %s keeps changes of another timeline", node);
+        check(
+                common.equals(source.completeAt(fork.position())),
+                "The rewind of %s keeps changes of another timeline",
+                node);
         return common;
     }
 
@@ -303,16 +321,20 @@ final class SimulatedDatabase implements Database {
     public boolean fetchSnapshot(long minimumIndex) throws IOException {
         change(() -> fetched = fetchFrom(cluster.anyOf(cluster.processes()), minimumIndex));
         Snapshot snapshot = fetched;
-        return snapshot != null && snapshot.point.slot() >= process.log.progress().applied().point().slot();
+        return snapshot != null
+                && snapshot.point.slot()
+                        >= process.log.progress().applied().point().slot();
     }
 
     private @Nullable Snapshot fetchFrom(NodeProcess peer, long minimumIndex) {
         PostgresRun source = peer.database.run;
         LogPoint point = peer.log.progress().applied().point();
-        boolean serves = !peer.equals(process) && cluster.isLinked(node.id, peer.node.id) && point.slot() >= minimumIndex;
+        boolean serves =
+                !peer.equals(process) && cluster.isLinked(node.id, peer.node.id) && point.slot() >= minimumIndex;
         WalRecord last = serves ? peer.database.backUp() : null;
         process.block(cluster.random.nextInt(last == null ? 40 : 300));
-        SnapshotMark mark = last != null && Objects.equals(source, peer.database.run) ? peer.log.mark(point.slot()) : null;
+        SnapshotMark mark =
+                last != null && Objects.equals(source, peer.database.run) ? peer.log.mark(point.slot()) : null;
         return last == null || mark == null ? null : new Snapshot(last, point, mark);
     }
 
@@ -320,7 +342,10 @@ final class SimulatedDatabase implements Database {
     private @Nullable WalRecord backUp() {
         UUID creator = node.copy.creator();
         LogPoint applied = process.log.progress().applied().point();
-        if (run instanceof PrimaryRun primary && primary.isStreaming() && creator != null && applied.hasTimelineOf(creator)) {
+        if (run instanceof PrimaryRun primary
+                && primary.isStreaming()
+                && creator != null
+                && applied.hasTimelineOf(creator)) {
             if (folder().isShutDown) {
                 return null;
             }

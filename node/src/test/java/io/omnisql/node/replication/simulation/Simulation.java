@@ -22,8 +22,14 @@ public final class Simulation {
         try {
             return run(cluster);
         } catch (AssertionError | InvariantViolation | RuntimeException failure) {
-            String report = "%s%nReplay: ./run-tests.sh simulate -Dtest=ReplicationSimulationTest -Dseed=%d%n%s%n%s%nLast events:%n%s"
-                    .formatted(failure, seed, cluster.scenario, cluster.describe(), cluster.scheduler.lastEvents());
+            String report =
+                    "%s%nReplay: ./run-tests.sh simulate -Dtest=ReplicationSimulationTest -Dseed=%d%n%s%n%s%nLast events:%n%s"
+                            .formatted(
+                                    failure,
+                                    seed,
+                                    cluster.scenario,
+                                    cluster.describe(),
+                                    cluster.scheduler.lastEvents());
             throw new AssertionError(report, failure);
         } finally {
             ENGINE_LOG.setLevel(level);
@@ -39,7 +45,11 @@ public final class Simulation {
         cluster.faults.stop();
         clients.pace(50);
         new LivenessChecker(cluster, clients).run();
-        return new Result(cluster.scheduler.planned(), cluster.checker.terms(), cluster.checker.timeline(), clients.acknowledged());
+        return new Result(
+                cluster.scheduler.planned(),
+                cluster.checker.terms(),
+                cluster.checker.timeline(),
+                clients.acknowledged());
     }
 
     /** What the run of this seed violates; empty if it passes. {@link MutantsTest} calls this in another class loader. */

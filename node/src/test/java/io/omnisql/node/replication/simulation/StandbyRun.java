@@ -26,7 +26,10 @@ final class StandbyRun implements PostgresRun {
         this.process = process;
         this.folder = folder;
         this.replayed = folder.present.containing(folder.present.end() - 1 - cluster.random.nextInt(40 << 10));
-        check(folder.unfinished == null, "The standby of %s follows the history file of an unfinished promotion", process.node);
+        check(
+                folder.unfinished == null,
+                "The standby of %s follows the history file of an unfinished promotion",
+                process.node);
         folder.torn = new byte[0];
         folder.isShutDown = false;
     }
@@ -45,7 +48,8 @@ final class StandbyRun implements PostgresRun {
             receive(source);
         }
         if (!cluster.faults.stallsReplay()) {
-            replayed = folder.present.completeAt(Math.max(replayed.end(), folder.present.end() - cluster.random.nextInt(2) * 9_000L));
+            replayed = folder.present.completeAt(
+                    Math.max(replayed.end(), folder.present.end() - cluster.random.nextInt(2) * 9_000L));
         }
         if (cursor != null && !lacksWal) {
             reported = replayed.end();
@@ -94,7 +98,10 @@ final class StandbyRun implements PostgresRun {
 
     /** A promotion replays all that has arrived, and then writes the history file. */
     private void chooseTimeline() {
-        check(folder.present.end() == folder.last.end(), "The standby of %s is promoted before it is consistent", process.node);
+        check(
+                folder.present.end() == folder.last.end(),
+                "The standby of %s is promoted before it is consistent",
+                process.node);
         int next = folder.last.branch().timeline() + 1;
         if (cluster.faults.damages(process.node)) {
             cluster.scheduler.trace(process.node, "cannot read its last record");

@@ -72,7 +72,11 @@ public final class WalWriter {
         byte[] text = (WatchedWrite.PREFIX + "\0" + content).getBytes(StandardCharsets.US_ASCII);
         var body = new byte[2 + 24 + text.length];
         ByteBuffer data = littleEndian(body).put((byte) 255).put((byte) (body.length - 2));
-        data.putInt(1).putInt(1).putLong(WatchedWrite.PREFIX.length() + 1L).putLong(content.length()).put(text);
+        data.putInt(1)
+                .putInt(1)
+                .putLong(WatchedWrite.PREFIX.length() + 1L)
+                .putLong(content.length())
+                .put(text);
         write(21, 0, transaction, body);
     }
 
@@ -84,7 +88,8 @@ public final class WalWriter {
 
     private void write(int resourceManager, int operation, int transaction, byte[] body) {
         var record = new byte[HEADER_BYTES + body.length];
-        ByteBuffer fields = littleEndian(record).putInt(record.length).putInt(transaction).putLong(lastRecord);
+        ByteBuffer fields =
+                littleEndian(record).putInt(record.length).putInt(transaction).putLong(lastRecord);
         fields.put((byte) operation).put((byte) resourceManager).putShort((short) 0);
         var checksum = new CRC32C();
         checksum.update(body);
@@ -106,7 +111,12 @@ public final class WalWriter {
     private void writePageHeader(int missing) {
         var header = new byte[end() % Lsn.SEGMENT_BYTES == 0 ? 40 : 24];
         int flags = nextPageFlags | (missing == 0 ? 0 : CONTINUES_RECORD);
-        littleEndian(header).putShort((short) 0xD116).putShort((short) flags).putInt(1).putLong(end()).putInt(missing);
+        littleEndian(header)
+                .putShort((short) 0xD116)
+                .putShort((short) flags)
+                .putInt(1)
+                .putLong(end())
+                .putInt(missing);
         out.writeBytes(header);
         nextPageFlags = 0;
     }

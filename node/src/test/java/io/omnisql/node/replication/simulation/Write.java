@@ -12,7 +12,8 @@ final class Write {
     final WatchedWrite watch;
 
     /** Its commit record, once a primary has written one. */
-    @Nullable WalRecord commit;
+    @Nullable
+    WalRecord commit;
 
     /** What the log of the client's node has said about it. */
     WatchedWrite.@Nullable Outcome outcome;
