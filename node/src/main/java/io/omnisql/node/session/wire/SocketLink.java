@@ -82,6 +82,7 @@ public final class SocketLink implements Link {
     }
 
     private void ended() {
+        isClosed = true;
         Listener last = listener;
         listener = null;
         if (last != null) {
