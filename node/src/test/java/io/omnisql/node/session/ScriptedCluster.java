@@ -62,6 +62,7 @@ final class ScriptedCluster implements AutoCloseable {
     private final AtomicInteger terms = new AtomicInteger();
     private volatile @Nullable Primary primary;
     private volatile @Nullable Term known;
+    private volatile @Nullable Standby standby;
 
     ScriptedCluster(PlainPostgres postgres, @Nullable Encryption encryption) throws SQLException {
         try (Connection superuser = postgres.connectAsSuperuser("postgres")) {
@@ -70,6 +71,7 @@ final class ScriptedCluster implements AutoCloseable {
             socket = UnixDomainSocketAddress.of(folder + "/.s.PGSQL." + postgres.port());
         }
         nodes = List.of(new Node(1, encryption), new Node(2, encryption));
+        restartStandby();
         beginTerm();
     }
 
@@ -124,6 +126,12 @@ final class ScriptedCluster implements AutoCloseable {
         listeners.forEach(Runnable::run);
     }
 
+    /** Replaces the follower's standby. */
+    void restartStandby() {
+        standby = () -> socket;
+        listeners.forEach(Runnable::run);
+    }
+
     void announceTerm() {
         known = primary().term();
         listeners.forEach(Runnable::run);
@@ -173,7 +181,6 @@ final class ScriptedCluster implements AutoCloseable {
         private final int port = FreePorts.next();
         private final int peerPort;
         private final PgServer server;
-        private final Standby standby = () -> socket;
 
         Node(int id, @Nullable Encryption encryption) {
             this.id = id;

@@ -418,6 +418,21 @@ class ScriptedClusterTest {
         }
 
         @Test
+        void sessionsSurviveTheirStandbyButItsBlocksDoNot() throws IOException {
+            WireClient idle = open(FOLLOWER, "omnisql.read_level=local");
+            WireClient inBlock = open(FOLLOWER, "omnisql.read_level=local");
+            idle.run("SET work_mem = '7MB'");
+            inBlock.run("BEGIN READ ONLY", "TABLE t");
+            String backend = idle.value("SELECT pg_backend_pid()");
+
+            cluster.restartStandby();
+
+            assertThat(idle.value("SELECT pg_backend_pid() <> " + backend + ", current_setting('work_mem')"))
+                    .isEqualTo("t|7MB");
+            assertThat(inBlock.query("TABLE t")).startsWith("E[40001").endsWith("Z[E]");
+        }
+
+        @Test
         void leaderRefusesTheSessionsOfAnotherTerm() throws IOException {
             WireClient client = open(FOLLOWER);
             cluster.beginTermUnnoticed();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Script {
     private static final String STATEMENT = "omnisql:node";
-    private static final List<Integer> BINARY = List.of(1);
+    static final List<Integer> BINARY = List.of(1);
     private static final Buffer CLOSE = Messages.close('S', STATEMENT);
 
     private final Buffer messages = Buffer.buffer();
@@ -26,8 +26,8 @@ public final class Script {
     }
 
     /** Appends a statement with a raw text. */
-    public Script add(String sql, byte @Nullable []... parameters) {
-        return prepare(sql, List.of()).execute(BINARY, Arrays.asList(parameters), BINARY);
+    public Script add(String sql, byte[]... parameters) {
+        return prepare(sql, List.of()).execute(BINARY, Arrays.<byte @Nullable []>asList(parameters), BINARY);
     }
 
     /** Prepares a statement for {@link #execute}. */

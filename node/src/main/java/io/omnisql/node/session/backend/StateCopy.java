@@ -31,7 +31,7 @@ final class StateCopy {
         if (present.equals(wanted)) {
             return Future.succeededFuture();
         }
-        Script script = Script.readCommitted();
+        Script script = Script.readCommitted().prepare(SET, List.of());
         boolean changesRole = !Objects.equals(present.get(Survey.ROLE), wanted.get(Survey.ROLE));
         if (changesRole) {
             set(script, Survey.ROLE, null); // Other settings may need the rights of the login role.
@@ -94,6 +94,9 @@ final class StateCopy {
     }
 
     private static void set(Script script, String name, @Nullable String value) {
-        script.add(SET, Script.utf8(name), value == null ? null : Script.utf8(value));
+        List<byte @Nullable []> parameters = new ArrayList<>();
+        parameters.add(Script.utf8(name));
+        parameters.add(value == null ? null : Script.utf8(value));
+        script.execute(Script.BINARY, parameters, Script.BINARY);
     }
 }

@@ -124,9 +124,9 @@ public record ClientSettings(
 
     /** The query that stands for {@code SHOW omnisql.*}, with these settings as the defaults. */
     String showAllQuery() {
-        String row = "('omnisql.%1$s', coalesce(nullif(pg_catalog.current_setting('omnisql.%1$s', true), ''), '%2$s'))";
         return NAMES.stream()
-                .map(name -> row.formatted(name, text(name)))
+                .map(name -> "('%1$s', coalesce(nullif(pg_catalog.current_setting('%1$s', true), ''), '%2$s'))"
+                        .formatted(PREFIX + name, text(name)))
                 .collect(Collectors.joining(", ", "SELECT * FROM (VALUES ", ") AS settings (name, setting)"));
     }
 
