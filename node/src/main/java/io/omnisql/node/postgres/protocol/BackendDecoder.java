@@ -1,34 +1,13 @@
 package io.omnisql.node.postgres.protocol;
 
-import io.omnisql.node.postgres.protocol.BackendMessage.Authentication;
-import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationOk;
-import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationOther;
-import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationSASL;
-import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationSASLContinue;
-import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationSASLFinal;
-import io.omnisql.node.postgres.protocol.BackendMessage.BackendKeyData;
-import io.omnisql.node.postgres.protocol.BackendMessage.BindComplete;
-import io.omnisql.node.postgres.protocol.BackendMessage.CloseComplete;
 import io.omnisql.node.postgres.protocol.BackendMessage.Column;
 import io.omnisql.node.postgres.protocol.BackendMessage.CommandComplete;
-import io.omnisql.node.postgres.protocol.BackendMessage.CopyInResponse;
-import io.omnisql.node.postgres.protocol.BackendMessage.CopyOutResponse;
 import io.omnisql.node.postgres.protocol.BackendMessage.DataRow;
-import io.omnisql.node.postgres.protocol.BackendMessage.EmptyQueryResponse;
 import io.omnisql.node.postgres.protocol.BackendMessage.ErrorResponse;
-import io.omnisql.node.postgres.protocol.BackendMessage.NegotiateProtocolVersion;
-import io.omnisql.node.postgres.protocol.BackendMessage.NoData;
 import io.omnisql.node.postgres.protocol.BackendMessage.NoticeResponse;
-import io.omnisql.node.postgres.protocol.BackendMessage.NotificationResponse;
-import io.omnisql.node.postgres.protocol.BackendMessage.ParameterDescription;
-import io.omnisql.node.postgres.protocol.BackendMessage.ParameterStatus;
-import io.omnisql.node.postgres.protocol.BackendMessage.ParseComplete;
-import io.omnisql.node.postgres.protocol.BackendMessage.PortalSuspended;
 import io.omnisql.node.postgres.protocol.BackendMessage.ReadyForQuery;
 import io.omnisql.node.postgres.protocol.BackendMessage.RowDescription;
 import io.omnisql.node.postgres.protocol.BackendMessage.TransactionStatus;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyData;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyDone;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -55,61 +34,15 @@ public record BackendDecoder(Charset charset) {
 
     private static BackendMessage decode(byte type, WireReader in) {
         return switch (type) {
-            case 'R' -> authentication(in);
-            case 'K' -> new BackendKeyData(in.int32(), in.rest());
-            case '2' -> new BindComplete();
-            case '3' -> new CloseComplete();
+            case 'K' -> new BackendMessage.BackendKeyData(in.int32(), in.rest());
             case 'C' -> new CommandComplete(in.string());
-            case 'G' -> new CopyInResponse(in.int8(), in.int16s());
-            case 'H' -> new CopyOutResponse(in.int8(), in.int16s());
             case 'D' -> new DataRow(in.values());
-            case 'I' -> new EmptyQueryResponse();
             case 'E' -> new ErrorResponse(fields(in));
-            case 'v' -> negotiation(in);
-            case 'n' -> new NoData();
             case 'N' -> new NoticeResponse(fields(in));
-            case 'A' -> new NotificationResponse(in.int32(), in.string(), in.string());
-            case 't' -> new ParameterDescription(in.int32s());
-            case 'S' -> new ParameterStatus(in.string(), in.string());
-            case '1' -> new ParseComplete();
-            case 's' -> new PortalSuspended();
             case 'Z' -> new ReadyForQuery(TransactionStatus.of(in.int8()));
             case 'T' -> rowDescription(in);
-            case 'd' -> new CopyData(in.rest());
-            case 'c' -> new CopyDone();
-            default -> throw new ProtocolViolation("Unknown message type " + (type & 0xFF));
+            default -> new BackendMessage.Other((char) type, in.rest());
         };
-    }
-
-    private static Authentication authentication(WireReader in) {
-        int code = in.int32();
-        return switch (code) {
-            case 0 -> new AuthenticationOk();
-            case 10 -> new AuthenticationSASL(strings(in));
-            case 11 -> new AuthenticationSASLContinue(in.rest());
-            case 12 -> new AuthenticationSASLFinal(in.rest());
-            default -> new AuthenticationOther(code, in.rest());
-        };
-    }
-
-    private static List<String> strings(WireReader in) {
-        List<String> strings = new ArrayList<>();
-        String next = in.string();
-        while (!next.isEmpty()) {
-            strings.add(next);
-            next = in.string();
-        }
-        return strings;
-    }
-
-    private static NegotiateProtocolVersion negotiation(WireReader in) {
-        int minor = in.int32();
-        int count = in.count32(1);
-        List<String> names = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            names.add(in.string());
-        }
-        return new NegotiateProtocolVersion(minor, names);
     }
 
     private static ErrorFields fields(WireReader in) {

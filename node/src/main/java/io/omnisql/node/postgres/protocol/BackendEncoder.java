@@ -1,32 +1,17 @@
 package io.omnisql.node.postgres.protocol;
 
 import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationOk;
-import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationOther;
 import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationSASL;
 import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationSASLContinue;
 import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationSASLFinal;
-import io.omnisql.node.postgres.protocol.BackendMessage.BackendKeyData;
-import io.omnisql.node.postgres.protocol.BackendMessage.BindComplete;
-import io.omnisql.node.postgres.protocol.BackendMessage.CloseComplete;
 import io.omnisql.node.postgres.protocol.BackendMessage.Column;
 import io.omnisql.node.postgres.protocol.BackendMessage.CommandComplete;
-import io.omnisql.node.postgres.protocol.BackendMessage.CopyInResponse;
-import io.omnisql.node.postgres.protocol.BackendMessage.CopyOutResponse;
 import io.omnisql.node.postgres.protocol.BackendMessage.DataRow;
-import io.omnisql.node.postgres.protocol.BackendMessage.EmptyQueryResponse;
 import io.omnisql.node.postgres.protocol.BackendMessage.ErrorResponse;
 import io.omnisql.node.postgres.protocol.BackendMessage.NegotiateProtocolVersion;
-import io.omnisql.node.postgres.protocol.BackendMessage.NoData;
 import io.omnisql.node.postgres.protocol.BackendMessage.NoticeResponse;
-import io.omnisql.node.postgres.protocol.BackendMessage.NotificationResponse;
-import io.omnisql.node.postgres.protocol.BackendMessage.ParameterDescription;
-import io.omnisql.node.postgres.protocol.BackendMessage.ParameterStatus;
-import io.omnisql.node.postgres.protocol.BackendMessage.ParseComplete;
-import io.omnisql.node.postgres.protocol.BackendMessage.PortalSuspended;
 import io.omnisql.node.postgres.protocol.BackendMessage.ReadyForQuery;
 import io.omnisql.node.postgres.protocol.BackendMessage.RowDescription;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyData;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyDone;
 
 /** Encodes the messages of a server. Texts are in UTF-8. */
 public final class BackendEncoder {
@@ -43,31 +28,16 @@ public final class BackendEncoder {
     public static void encode(BackendMessage message, WireWriter out) {
         switch (message) {
             case BackendMessage.Authentication step -> authentication(step, out);
-            case BackendKeyData key -> out.begin('K').int32(key.processId()).bytes(key.secretKey());
-            case BindComplete ignored -> out.begin('2');
-            case CloseComplete ignored -> out.begin('3');
+            case BackendMessage.BackendKeyData key ->
+                out.begin('K').int32(key.processId()).bytes(key.secretKey());
             case CommandComplete complete -> out.begin('C').string(complete.tag());
-            case CopyInResponse copy -> out.begin('G').int8(copy.format()).int16s(copy.columnFormats());
-            case CopyOutResponse copy -> out.begin('H').int8(copy.format()).int16s(copy.columnFormats());
             case DataRow row -> out.begin('D').values(row.values());
-            case EmptyQueryResponse ignored -> out.begin('I');
             case ErrorResponse error -> fields(out.begin('E'), error.fields());
             case NegotiateProtocolVersion negotiation -> negotiation(negotiation, out);
-            case NoData ignored -> out.begin('n');
             case NoticeResponse notice -> fields(out.begin('N'), notice.fields());
-            case NotificationResponse notification ->
-                out.begin('A')
-                        .int32(notification.processId())
-                        .string(notification.channel())
-                        .string(notification.payload());
-            case ParameterDescription described -> out.begin('t').int32s(described.types());
-            case ParameterStatus status -> out.begin('S').string(status.name()).string(status.value());
-            case ParseComplete ignored -> out.begin('1');
-            case PortalSuspended ignored -> out.begin('s');
             case ReadyForQuery ready -> out.begin('Z').int8(ready.status().code());
             case RowDescription description -> rowDescription(description, out);
-            case CopyData data -> out.begin('d').bytes(data.data());
-            case CopyDone ignored -> out.begin('c');
+            case BackendMessage.Other other -> out.begin(other.type()).bytes(other.body());
         }
         out.finish();
     }
@@ -83,7 +53,6 @@ public final class BackendEncoder {
             }
             case AuthenticationSASLContinue next -> out.int32(11).bytes(next.data());
             case AuthenticationSASLFinal last -> out.int32(12).bytes(last.data());
-            case AuthenticationOther other -> out.int32(other.code()).bytes(other.data());
         }
     }
 

@@ -5,32 +5,9 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that a PostgreSQL server sends to a client. */
+/** The messages of a PostgreSQL server that the node writes or reads itself. */
 @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
-public sealed interface BackendMessage
-        permits BackendMessage.Authentication,
-                BackendMessage.BackendKeyData,
-                BackendMessage.BindComplete,
-                BackendMessage.CloseComplete,
-                BackendMessage.CommandComplete,
-                BackendMessage.CopyInResponse,
-                BackendMessage.CopyOutResponse,
-                BackendMessage.DataRow,
-                BackendMessage.EmptyQueryResponse,
-                BackendMessage.ErrorResponse,
-                BackendMessage.NegotiateProtocolVersion,
-                BackendMessage.NoData,
-                BackendMessage.NoticeResponse,
-                BackendMessage.NotificationResponse,
-                BackendMessage.ParameterDescription,
-                BackendMessage.ParameterStatus,
-                BackendMessage.ParseComplete,
-                BackendMessage.PortalSuspended,
-                BackendMessage.ReadyForQuery,
-                BackendMessage.RowDescription,
-                FrontendMessage.CopyData,
-                FrontendMessage.CopyDone {
-
+public sealed interface BackendMessage {
     /** A step of the authentication. */
     sealed interface Authentication extends BackendMessage {}
 
@@ -50,34 +27,11 @@ public sealed interface BackendMessage
     /** The server's last step in a SASL exchange. */
     record AuthenticationSASLFinal(byte[] data) implements Authentication {}
 
-    /** A method that OmniSQL does not support (Kerberos, GSSAPI, SSPI). The message can still be relayed. */
-    record AuthenticationOther(int code, byte[] data) implements Authentication {}
-
     /** The key that a CancelRequest for this session must contain. */
     record BackendKeyData(int processId, byte[] secretKey) implements BackendMessage {}
 
-    /** The answer to Bind. */
-    record BindComplete() implements BackendMessage {}
-
-    /** The answer to Close. */
-    record CloseComplete() implements BackendMessage {}
-
     /** A statement has completed. The tag contains the command and the number of rows. */
     record CommandComplete(String tag) implements BackendMessage {}
-
-    /** The client may send COPY data. */
-    record CopyInResponse(int format, List<Integer> columnFormats) implements BackendMessage {
-        public CopyInResponse {
-            columnFormats = List.copyOf(columnFormats);
-        }
-    }
-
-    /** COPY data follows. */
-    record CopyOutResponse(int format, List<Integer> columnFormats) implements BackendMessage {
-        public CopyOutResponse {
-            columnFormats = List.copyOf(columnFormats);
-        }
-    }
 
     /** A row of a result. */
     record DataRow(List<byte @Nullable []> values) implements BackendMessage {
@@ -85,9 +39,6 @@ public sealed interface BackendMessage
             values = Collections.unmodifiableList(new ArrayList<>(values));
         }
     }
-
-    /** The answer to an empty query string, instead of CommandComplete. */
-    record EmptyQueryResponse() implements BackendMessage {}
 
     /** A statement failed, or the connection ends. */
     record ErrorResponse(ErrorFields fields) implements BackendMessage {}
@@ -99,33 +50,14 @@ public sealed interface BackendMessage
         }
     }
 
-    /** The answer to Describe when there are no rows. */
-    record NoData() implements BackendMessage {}
-
     /** A notice or a warning. */
     record NoticeResponse(ErrorFields fields) implements BackendMessage {}
 
-    /** A notification on a channel for which the session has executed LISTEN. */
-    record NotificationResponse(int processId, String channel, String payload) implements BackendMessage {}
-
-    /** The parameter types of a statement. */
-    record ParameterDescription(List<Integer> types) implements BackendMessage {
-        public ParameterDescription {
-            types = List.copyOf(types);
-        }
-    }
-
-    /** The current value of a setting that clients must know. */
-    record ParameterStatus(String name, String value) implements BackendMessage {}
-
-    /** The answer to Parse. */
-    record ParseComplete() implements BackendMessage {}
-
-    /** Execute stopped at its row limit. */
-    record PortalSuspended() implements BackendMessage {}
-
     /** The server is ready for the next statement. */
     record ReadyForQuery(TransactionStatus status) implements BackendMessage {}
+
+    /** A message whose content the node does not need. */
+    record Other(char type, byte[] body) implements BackendMessage {}
 
     /** The transaction status of the session. */
     enum TransactionStatus {

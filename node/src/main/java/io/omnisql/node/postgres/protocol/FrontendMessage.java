@@ -98,11 +98,11 @@ public sealed interface FrontendMessage {
     /** Closes the connection. */
     record Terminate() implements FrontendMessage {}
 
-    /** A piece of COPY data; either side may send it. */
-    record CopyData(byte[] data) implements FrontendMessage, BackendMessage {}
+    /** A piece of COPY data. */
+    record CopyData(byte[] data) implements FrontendMessage {}
 
-    /** The end of COPY data; either side may send it. */
-    record CopyDone() implements FrontendMessage, BackendMessage {}
+    /** The end of COPY data. */
+    record CopyDone() implements FrontendMessage {}
 
     /** The client aborts its COPY. */
     record CopyFail(String reason) implements FrontendMessage {}

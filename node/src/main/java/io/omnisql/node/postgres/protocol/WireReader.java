@@ -37,14 +37,6 @@ final class WireReader {
         return count;
     }
 
-    int count32(int bytesEach) {
-        int count = int32();
-        if (count < 0 || count > body.remaining() / bytesEach) {
-            throw new ProtocolViolation("A message's count " + count + " does not fit its length");
-        }
-        return count;
-    }
-
     int int32() {
         need(4);
         return body.getInt();
@@ -100,24 +92,6 @@ final class WireReader {
             throw new ProtocolViolation("A value's length is " + length);
         }
         return bytes(length);
-    }
-
-    List<Integer> int16s() {
-        int count = count16(2);
-        List<Integer> numbers = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            numbers.add(int16());
-        }
-        return numbers;
-    }
-
-    List<Integer> int32s() {
-        int count = count16(4);
-        List<Integer> numbers = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            numbers.add(int32());
-        }
-        return numbers;
     }
 
     List<byte @Nullable []> values() {

@@ -77,7 +77,7 @@ class FrameSplitterTest {
         assertThat(bytesOf(splitter.next())).isEqualTo(header);
         splitter.push(new byte[65_532]);
         assertThat(bytesOf(splitter.next())).hasSize(65_532);
-        splitter.push(BackendEncoder.encode(new BackendMessage.NoData()));
+        splitter.push(BackendEncoder.encode(new BackendMessage.Other('n', new byte[0])));
 
         assertThat(splitter.next()).isInstanceOf(Piece.Frame.class);
     }
