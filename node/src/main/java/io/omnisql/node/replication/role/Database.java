@@ -62,7 +62,7 @@ public interface Database {
 
     /**
      * Appends the primary's WAL from this position on to the log, and acknowledges what is decided in this epoch. Replaces an earlier
-     * stream.
+     * stream. What the log has decided before counts at once, because no further entry may follow.
      */
     void stream(Ballot ballot, long epoch, long from) throws IOException;
 

@@ -42,6 +42,8 @@ public final class RoleMachine {
     /** How long a former primary waits for the result of an election before it becomes a standby, and for a successor to take over. */
     private static final long ELECTION_NANOS = Duration.ofSeconds(3).toNanos();
 
+    private static final long TRANSFER_RETRY_NANOS = Duration.ofMillis(100).toNanos();
+
     private final Consensus log;
     private final Database database;
     private final RandomGenerator random;
@@ -59,8 +61,13 @@ public final class RoleMachine {
 
     private sealed interface State {}
 
-    /** PostgreSQL does not run. Nothing is started before {@code retryNanos}, and no primary before {@code primaryNanos}. */
-    private record Stopped(long sinceNanos, long retryNanos, long primaryNanos) implements State {}
+    /**
+     * PostgreSQL does not run. Nothing is started before {@code retryNanos}.
+     *
+     * @param successor the member that should take over after a planned handover
+     */
+    private record Stopped(
+            long sinceNanos, long retryNanos, @Nullable NodeId successor) implements State {}
 
     /** PostgreSQL is a standby; clients may read at it if it is offered. */
     private record Following(boolean isOffered) implements State {}
@@ -94,7 +101,7 @@ public final class RoleMachine {
         this.epochs = new Epochs(log, random);
         this.rejoin = new Rejoin(log, database, steps);
         this.timelines = new Timelines(log, database, rejoin);
-        this.state = new Stopped(nowNanos, nowNanos, nowNanos);
+        this.state = new Stopped(nowNanos, nowNanos, null);
     }
 
     /** What PostgreSQL does now. */
@@ -178,7 +185,9 @@ public final class RoleMachine {
                 && database.walEnd().position() < decided.point().end()) {
             rejoin.proceed(status); // The data have lost WAL that the log has; a standby gets it back.
         } else if (leads && copy.mayLead(decided.point())) {
-            if (!yields && now - stopped.primaryNanos >= 0) {
+            if (stopped.successor != null && now - stopped.sinceNanos < ELECTION_NANOS) {
+                transferLeadership(stopped.successor, stopped.sinceNanos, now);
+            } else if (!yields) {
                 startPrimary(copy, decided.point());
             }
         } else if (!copy.mayContinue(decided.point())
@@ -312,15 +321,20 @@ public final class RoleMachine {
         database.shutDown();
         stop(clock);
         steps.accept(Step.HANDOVER_STOPPED);
-        log.transferLeadership(successor);
         long now = clock.getAsLong();
-        state = new Stopped(now, now, now + ELECTION_NANOS);
+        transferLeadership(successor, now, now);
+    }
+
+    /** The request is repeated, because it may be lost or find the successor out of step with the log. */
+    private void transferLeadership(NodeId successor, long sinceNanos, long now) {
+        log.transferLeadership(successor);
+        state = new Stopped(sinceNanos, now + TRANSFER_RETRY_NANOS, successor);
     }
 
     private void stop(LongSupplier clock) throws IOException {
         epochs.forget();
         long now = clock.getAsLong();
-        state = new Stopped(now, now, now);
+        state = new Stopped(now, now, null);
         database.kill();
     }
 
@@ -336,7 +350,7 @@ public final class RoleMachine {
 
         epochs.forget();
         long retry = now + (PAUSE_MIN_NANOS << Math.min(failures - 1, PAUSE_DOUBLINGS_MAX));
-        state = new Stopped(now, retry, retry);
+        state = new Stopped(now, retry, null);
         try {
             database.kill();
         } catch (IOException e) {
