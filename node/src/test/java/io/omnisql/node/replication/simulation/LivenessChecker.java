@@ -14,8 +14,9 @@ import java.util.Optional;
 
 /** Checks that a cluster recovers after its faults have ended, and how it behaves when it is healthy. */
 final class LivenessChecker {
-    private static final int RECOVERY_MILLIS_MAX = 60_000;
+    private static final int RECOVERY_MILLIS_MAX = 40_000;
     private static final int REACTION_MILLIS_MAX = 5_000;
+    private static final int CALM_WRITE_MILLIS = 100;
 
     private final Cluster cluster;
     private final Scheduler scheduler;
@@ -29,19 +30,22 @@ final class LivenessChecker {
 
     /** Expects a recovery unless the faults have made it impossible, and then runs one of the checks of a healthy cluster. */
     void run() {
-        while (!scheduler.await(REACTION_MILLIS_MAX, this::hasAllRoles) && scheduler.now() < RECOVERY_MILLIS_MAX) {
+        clients.pace(CALM_WRITE_MILLIS);
+        long deadline = scheduler.now() + RECOVERY_MILLIS_MAX;
+        while (!scheduler.await(REACTION_MILLIS_MAX, this::staysHealthy)) {
             if (hasNoQuorumWithoutSnapshot()) {
                 return;
             }
+            check(scheduler.now() < deadline, "The cluster does not recover");
             bringBackRemovedData();
         }
-        awaitRecovery();
+        checkOutcomes();
         probe();
     }
 
     /**
      * New members that are behind the trimmed log cannot vote before they have a snapshot. If they are needed for a quorum and the only
-     * current copy is that of a stopped primary, nobody can provide it. Only the recovery from a lost quorum helps then.
+     * current copy is that of a restarted primary, nobody can provide it. Only the recovery from a lost quorum helps then.
      */
     private boolean hasNoQuorumWithoutSnapshot() {
         List<NodeProcess> processes = cluster.processes();
@@ -55,16 +59,17 @@ final class LivenessChecker {
         long voters = current.stream()
                 .filter(each -> latest.replicas().contains(each.node.id))
                 .count();
-        return voters < latest.quorum().prepare() && current.stream().noneMatch(each -> each.database.isRunning());
+        return voters < latest.quorum().prepare()
+                && current.stream().noneMatch(each -> each.database.servesSnapshots());
     }
 
     /** A term opens, every other node becomes a standby, writes succeed, and the writes of earlier terms get their outcomes. */
     private void awaitRecovery() {
-        long deadline = scheduler.now() + RECOVERY_MILLIS_MAX;
-        while (!scheduler.await(REACTION_MILLIS_MAX, this::staysHealthy)) {
-            check(scheduler.now() < deadline, "The cluster does not recover");
-            bringBackRemovedData();
-        }
+        check(scheduler.await(RECOVERY_MILLIS_MAX, this::staysHealthy), "The cluster does not recover");
+        checkOutcomes();
+    }
+
+    private void checkOutcomes() {
         Optional<Write> unresolved = clients.unresolved(term());
         check(unresolved.isEmpty(), "%s gets no outcome", unresolved.orElse(null));
     }
@@ -191,10 +196,13 @@ final class LivenessChecker {
     private void handoverNeedsNoCopy(NodeId successor) {
         NodeProcess leader = leader();
         leader.steps.clear();
+        clients.pace(2);
+        scheduler.pass(100);
         leader.machine.handOver(successor);
         check(
                 scheduler.await(REACTION_MILLIS_MAX, () -> leader.steps.contains(Step.HANDOVER_STOPPED)),
                 "A handover does not begin");
+        clients.pace(CALM_WRITE_MILLIS);
         awaitRecovery();
         check(term().node().equals(successor), "A handover does not reach its successor");
         check(leader.steps.contains(Step.REJOINED_DIRECTLY), "A planned handover needs a rewind or a snapshot");

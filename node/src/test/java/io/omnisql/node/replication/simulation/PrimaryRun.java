@@ -138,7 +138,8 @@ final class PrimaryRun implements PostgresRun {
 
     @Override
     public void crash() {
-        if (cluster.random.nextBoolean()) {
+        if (recovered != null && !folder.isShutDown && cluster.random.nextInt(3) == 0) {
+            insert(0, wal -> wal.change(WalWriter.PAGE_BYTES)); // A large record is half written.
             flushSome();
         }
     }

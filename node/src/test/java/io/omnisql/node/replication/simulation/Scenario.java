@@ -41,7 +41,7 @@ record Scenario(
                 oneOf(random, 0, 0.02, 0.05, 0.15),
                 oneOf(random, 0, 0, 0.03),
                 oneOf(random, 0, 0, 0.01, 0.1),
-                oneOf(random, 0, 0, 0, 0.005),
+                oneOf(random, 0, 0, 0, 0.03),
                 oneOf(random, 0, 0.05, 0.5),
                 (int) oneOf(random, 3, 20, 150),
                 (int) oneOf(random, 40, 100, 1_000));

@@ -233,7 +233,10 @@ final class SimulatedDatabase implements Database {
 
     @Override
     public void stream(Ballot ballot, long epoch, long from) throws IOException {
-        change(() -> runningPrimary().stream(ballot, epoch, from));
+        change(() -> {
+            runningPrimary().stream(ballot, epoch, from);
+            decided(process.log.progress().decided());
+        });
     }
 
     @Override
@@ -331,28 +334,33 @@ final class SimulatedDatabase implements Database {
         LogPoint point = peer.log.progress().applied().point();
         boolean serves =
                 !peer.equals(process) && cluster.isLinked(node.id, peer.node.id) && point.slot() >= minimumIndex;
-        WalRecord last = serves ? peer.database.backUp() : null;
+        WalRecord last = serves && peer.database.servesSnapshots() ? peer.database.backUp() : null;
         process.block(cluster.random.nextInt(last == null ? 40 : 300));
         SnapshotMark mark =
                 last != null && Objects.equals(source, peer.database.run) ? peer.log.mark(point.slot()) : null;
         return last == null || mark == null ? null : new Snapshot(last, point, mark);
     }
 
-    /** Returns the last record of a base backup; null if this PostgreSQL provides none. */
-    private @Nullable WalRecord backUp() {
+    /** Whether a base backup now has WAL of a decided timeline only. */
+    boolean servesSnapshots() {
         UUID creator = node.copy.creator();
-        LogPoint applied = process.log.progress().applied().point();
-        if (run instanceof PrimaryRun primary
-                && primary.isStreaming()
-                && creator != null
-                && applied.hasTimelineOf(creator)) {
-            if (folder().isShutDown) {
-                return null;
+        return isOffered
+                || (run instanceof PrimaryRun primary
+                        && primary.isStreaming()
+                        && !folder().isShutDown
+                        && creator != null
+                        && process.log.progress().applied().point().hasTimelineOf(creator));
+    }
+
+    /** Returns the last record of a base backup. */
+    private WalRecord backUp() {
+        return switch (Objects.requireNonNull(run)) {
+            case StandbyRun standby -> standby.replayed();
+            case PrimaryRun primary -> {
+                primary.checkpoint();
+                yield folder().last;
             }
-            primary.checkpoint();
-            return folder().last;
-        }
-        return run instanceof StandbyRun standby && isOffered ? standby.replayed() : null;
+        };
     }
 
     @Override

@@ -43,7 +43,7 @@ public final class Simulation {
         cluster.faults.start();
         cluster.scheduler.pass(FAULT_MILLIS);
         cluster.faults.stop();
-        clients.pace(50);
+
         new LivenessChecker(cluster, clients).run();
         return new Result(
                 cluster.scheduler.planned(),

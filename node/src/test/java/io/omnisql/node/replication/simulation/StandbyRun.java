@@ -14,6 +14,7 @@ final class StandbyRun implements PostgresRun {
     private final Cluster cluster;
     private final NodeProcess process;
     private final Folder folder;
+    private final boolean isSlow;
     private WalRecord replayed;
     private long reported;
     private @Nullable WalCursor cursor;
@@ -25,6 +26,7 @@ final class StandbyRun implements PostgresRun {
         this.cluster = cluster;
         this.process = process;
         this.folder = folder;
+        this.isSlow = cluster.faults.strikes(0.25);
         this.replayed = folder.present.containing(folder.present.end() - 1 - cluster.random.nextInt(40 << 10));
         check(
                 folder.unfinished == null,
@@ -44,7 +46,8 @@ final class StandbyRun implements PostgresRun {
             return;
         }
         LogPoint source = process.log.progress().durable().point();
-        if (source.timeline() >= folder.present.branch().timeline()) {
+        boolean isDelayed = isSlow && cluster.faults.strikes(0.95);
+        if (!isDelayed && source.timeline() >= folder.present.branch().timeline()) {
             receive(source);
         }
         if (!cluster.faults.stallsReplay()) {
@@ -103,7 +106,7 @@ final class StandbyRun implements PostgresRun {
                 "The standby of %s is promoted before it is consistent",
                 process.node);
         int next = folder.last.branch().timeline() + 1;
-        if (cluster.faults.damages(process.node)) {
+        if (folder.last.number() > 0 && cluster.faults.damages(process.node)) {
             cluster.scheduler.trace(process.node, "cannot read its last record");
             folder.endWith(folder.last.previous());
         }

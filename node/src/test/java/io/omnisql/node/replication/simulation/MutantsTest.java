@@ -1,0 +1,311 @@
+package io.omnisql.node.replication.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.omnisql.node.replication.role.RoleMachine;
+import io.omnisql.omnipaxos.OmniPaxos;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Mutation tests: each mutant breaks one rule of replication in the real source, and the simulation must detect it. */
+@Tag("long")
+class MutantsTest {
+    /** Most mutants need fewer than ten seeds, the rarest about a hundred. */
+    private static final int SEEDS_MAX = 2_000;
+
+    private static final Path SOURCES = Path.of("src/main/java/io/omnisql/node/replication");
+
+    @TempDir
+    Path folder;
+
+    /** The replacement of a piece of code that occurs once in its file. White space in that piece does not matter. */
+    record Mutant(String fault, String file, String code, String replacement) {
+        @Override
+        public String toString() {
+            return fault;
+        }
+    }
+
+    static Stream<Mutant> mutants() {
+        return Stream.of(
+                        inTheLog(),
+                        inTheFeedOfStandbys(),
+                        inPromotions(),
+                        inTerms(),
+                        inRejoins(),
+                        inSnapshots(),
+                        inOutcomes())
+                .flatMap(List::stream);
+    }
+
+    private static List<Mutant> inTheLog() {
+        return List.of(
+                new Mutant(
+                        "the end of the log includes an incomplete record",
+                        "decided/DecidedWal",
+                        "timelines, parser.end(),",
+                        "timelines, parser.position(),"),
+                new Mutant(
+                        "WAL counts outside its epoch",
+                        "decided/DecidedWal",
+                        "wal.epoch() == point.epoch()",
+                        "wal.epoch() != 0"),
+                new Mutant(
+                        "WAL counts at any position",
+                        "decided/DecidedWal",
+                        "long known = parser.position() - wal.start();",
+                        "long known = 0;"),
+                new Mutant(
+                        "a refused entry needs no new epoch", "role/Epochs", "&& last.refusals == log.refusals()", ""),
+                new Mutant(
+                        "checksums are not verified",
+                        "wal/WalParser",
+                        "(int) checksum.getValue() != header.getInt(CHECKSUM_OFFSET)",
+                        "false"),
+                new Mutant(
+                        "a record that a crash has cut off is not cancelled",
+                        "wal/WalParser",
+                        "(flags & OVERWRITES_RECORD) != 0",
+                        "false"));
+    }
+
+    private static List<Mutant> inTheFeedOfStandbys() {
+        return List.of(
+                new Mutant(
+                        "a standby gets bytes that do not count",
+                        "decided/WalCursor",
+                        "progress.countsUntil(wal.epoch(), durable.point())",
+                        "limit"),
+                new Mutant(
+                        "a standby gets WAL that is not durable in its log",
+                        "decided/WalProgress",
+                        "&& notDurable.element().index() <= index",
+                        ""),
+                new Mutant(
+                        "the log is trimmed ahead of the standby",
+                        "decided/WalProgress",
+                        "&& notApplied.element().point().end() <= position",
+                        ""),
+                new Mutant(
+                        "the lag of the standbys has no bound",
+                        "engine/StandbyReports",
+                        "sample.end > replayed",
+                        "false"),
+                new Mutant(
+                        "vacuum ignores the oldest query at a standby", "engine/StandbyReports", ".min()", ".max()"));
+    }
+
+    private static List<Mutant> inPromotions() {
+        return List.of(
+                new Mutant(
+                        "a standby is promoted before it has the end of the log",
+                        "role/RoleMachine",
+                        "database.replayed() >= point.end()",
+                        "true"),
+                new Mutant(
+                        "a timeline may begin anywhere",
+                        "role/Timelines",
+                        "!history.equals(primary.history())",
+                        "false"),
+                new Mutant(
+                        "WAL is streamed before its timeline is decided",
+                        "role/Timelines",
+                        "log.progress().hasAnnouncedTimeline(last.epoch)",
+                        "true"),
+                new Mutant(
+                        "any former primary may continue",
+                        "role/Copy",
+                        "point.timelines().getLast().creator().equals(creator)",
+                        "true"),
+                new Mutant(
+                        "a promotion is recorded after it has begun",
+                        "role/RoleMachine",
+                        "steps.accept(Step.STANDBY_CAUGHT_UP);",
+                        "database.promote();"),
+                new Mutant(
+                        "an unfinished promotion keeps its history file",
+                        "role/Rejoin",
+                        "database.undoPromotion(promotedAt.timeline());",
+                        ""));
+    }
+
+    private static List<Mutant> inTerms() {
+        return List.of(
+                new Mutant(
+                        "clients are admitted before the barrier",
+                        "role/RoleMachine",
+                        "&& streaming.barrier.isDone()",
+                        ""),
+                new Mutant(
+                        "clients are admitted while one node has the data",
+                        "role/RoleMachine",
+                        "&& hasSecondCopy(status, point)",
+                        ""),
+                new Mutant(
+                        "a deposed leader keeps its primary",
+                        "role/RoleMachine",
+                        "isDeposed(status, decided.point())",
+                        "false"),
+                new Mutant(
+                        "a node without usable data keeps the leadership",
+                        "role/RoleMachine",
+                        "return !rejoin.isCopying() &&",
+                        "return true ||"),
+                new Mutant(
+                        "a planned handover does not shut the primary down",
+                        "role/RoleMachine",
+                        "database.shutDown();",
+                        ""),
+                new Mutant(
+                        "a node does not notice that its PostgreSQL has failed",
+                        "role/RoleMachine",
+                        "database.checkRunning();",
+                        ""));
+    }
+
+    private static List<Mutant> inRejoins() {
+        return List.of(
+                new Mutant(
+                        "an undecided timeline passes for the decided one with its id",
+                        "role/Rejoin",
+                        "!point.hasTimelineOf(Objects.requireNonNull(copy.creator()))",
+                        "false"),
+                new Mutant(
+                        "a former primary rejoins with undecided WAL",
+                        "role/Rejoin",
+                        "case DIVERGED -> rewind(status);",
+                        "case DIVERGED -> database.record(Copy.STANDBY);"),
+                new Mutant(
+                        "a rewind is not recorded before it begins",
+                        "role/Rejoin",
+                        "database.record(Copy.MISSING); steps.accept(Step.REWIND_RECORDED);",
+                        ""));
+    }
+
+    private static List<Mutant> inSnapshots() {
+        return List.of(
+                new Mutant(
+                        "a snapshot counts before its WAL is decided",
+                        "role/Rejoin",
+                        "database.record(Copy.FOREIGN); database.skipToSnapshot();",
+                        "database.record(Copy.STANDBY); database.skipToSnapshot();"),
+                new Mutant(
+                        "a damaged standby is never replaced",
+                        "role/RoleMachine",
+                        "failures >= STANDBY_FAILURES_MAX",
+                        "false"));
+    }
+
+    private static List<Mutant> inOutcomes() {
+        return List.of(
+                new Mutant(
+                        "writes of earlier terms get no outcome", "decided/DecidedWal", "listener.opened(opened);", ""),
+                new Mutant(
+                        "a node that skips entries reports writes as rolled back",
+                        "decided/WalProgress",
+                        "events.skipped();",
+                        ""));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mutants")
+    void simulationFindsTheMutant(Mutant mutant) throws Exception {
+        compile(mutate(mutant));
+
+        long seed = 0;
+        String violation = "";
+        try (var loader =
+                new MutantClassLoader(folder.toUri().toURL(), origin(Simulation.class), origin(RoleMachine.class))) {
+            Method run = loader.loadClass(Simulation.class.getName()).getMethod("violation", long.class);
+            while (violation.isEmpty() && seed < SEEDS_MAX) {
+                seed++;
+                violation = String.valueOf(run.invoke(null, seed));
+            }
+        }
+
+        System.out.printf("Mutant: %s: seed %d: %s%n", mutant, seed, violation);
+        assertThat(violation).as("violation by the mutant").isNotEmpty();
+        assertThat(Simulation.violation(seed))
+                .as("violation by the real code with seed " + seed)
+                .isEmpty();
+    }
+
+    private Path mutate(Mutant mutant) throws IOException {
+        Path original = SOURCES.resolve(mutant.file + ".java");
+        String source = Files.readString(original);
+        String tokens = Pattern.compile("\\w+|\\S")
+                .matcher(mutant.code)
+                .results()
+                .map(MatchResult::group)
+                .map(Pattern::quote)
+                .collect(Collectors.joining("\\s*"));
+        Pattern code = Pattern.compile(tokens);
+        assertThat(code.matcher(source).results())
+                .as("occurrences of the code in " + original)
+                .hasSize(1);
+        Path changed = folder.resolve(original.getFileName());
+        Files.writeString(changed, code.matcher(source).replaceFirst(Matcher.quoteReplacement(mutant.replacement)));
+        return changed;
+    }
+
+    private void compile(Path source) throws URISyntaxException {
+        List<String> path = new ArrayList<>();
+        for (Class<?> used :
+                List.of(RoleMachine.class, OmniPaxos.class, Logger.class, Nullable.class, CanIgnoreReturnValue.class)) {
+            path.add(Path.of(origin(used).toURI()).toString());
+        }
+        String[] arguments = {
+            "-proc:none",
+            "-nowarn",
+            "-d",
+            folder.toString(),
+            "-cp",
+            String.join(File.pathSeparator, path),
+            source.toString()
+        };
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
+                .as("result of the compiler")
+                .isZero();
+    }
+
+    private static URL origin(Class<?> type) {
+        return type.getProtectionDomain().getCodeSource().getLocation();
+    }
+
+    /** Loads its own copy of replication and of the simulator. All other classes are shared. */
+    private static final class MutantClassLoader extends URLClassLoader {
+        MutantClassLoader(URL... path) {
+            super(path, MutantsTest.class.getClassLoader());
+        }
+
+        @Override
+        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (!name.startsWith("io.omnisql.node.replication.")) {
+                return super.loadClass(name, resolve);
+            }
+            Class<?> loaded = findLoadedClass(name);
+            return loaded == null ? findClass(name) : loaded;
+        }
+    }
+}
