@@ -193,7 +193,7 @@ class ReadReplicaIT {
                             .isInstanceOfSatisfying(
                                     SQLException.class,
                                     e -> assertThat(e.getSQLState()).isEqualTo("25006"))
-                            .hasMessageContaining("read replica");
+                            .hasMessageContaining("read-only transaction");
                 }
                 connection.setAutoCommit(false);
                 assertThat(TestCluster.query(connection, "SELECT count(*) > 49 FROM item"))
@@ -207,7 +207,7 @@ class ReadReplicaIT {
         }
         for (String write : writes) {
             HttpResponse<String> answer = cluster.node(READER).sql("{\"sql\": \"" + write + "\"}");
-            assertThat(answer.body()).contains("25006").contains("read replica");
+            assertThat(answer.body()).contains("25006").contains("read-only transaction");
         }
         HttpResponse<String> read = cluster.node(READER).sql("{\"sql\": \"SELECT count(*) FROM item\"}");
         assertThat(read.statusCode()).as(read.body()).isEqualTo(200);
