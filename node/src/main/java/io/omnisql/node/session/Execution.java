@@ -55,8 +55,8 @@ final class Execution {
     /** A server gets this long for the node's own statements, however short the session's timeout is. */
     private static final Duration CALL_MIN = Duration.ofSeconds(5);
 
-    /** A request that makes every server fail must not be repeated forever. */
-    private static final int LOSSES_MAX = 5;
+    /** The request itself may be what crashes PostgreSQL. One failover can cost two attempts. */
+    private static final int LOSSES_MAX = 2;
 
     private sealed interface Step {}
 

@@ -10,7 +10,6 @@ import io.omnisql.node.cluster.TestNode;
 import io.omnisql.node.postgres.protocol.FrontendMessage.Parse;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,9 +36,9 @@ class LostAnswerIT {
                     WireClient large = open(follower);
                     WireClient keyed = open(follower);
                     WireClient undecided = open(follower);
-                    Connection locks = leader.connectToPostgres()) {
+                    WireClient locks = open(leader)) {
                 keyed.run("SET omnisql.idempotency_key = 'k'");
-                TestCluster.execute(locks, "SELECT pg_advisory_lock(1), pg_advisory_lock(2)");
+                locks.run("SELECT pg_advisory_lock(1), pg_advisory_lock(2)");
                 simple.start("INSERT INTO t (v, lock) VALUES ('simple', 1) RETURNING id; SELECT 'more'");
                 var insert = new Parse("kept", "INSERT INTO t (v, lock) VALUES ($1, 1) RETURNING v", List.of());
                 pipeline.send(insert, bind("kept", "one"), EXECUTE, bind("kept", "two"), EXECUTE, SYNC);
@@ -69,10 +68,10 @@ class LostAnswerIT {
     }
 
     /** Lets the writes that wait for lock 1 commit, and stops their backends before they can learn that they are decided. */
-    private static void decideWithoutAnswers(TestCluster cluster, TestNode leader, Connection locks) throws Exception {
+    private static void decideWithoutAnswers(TestCluster cluster, TestNode leader, WireClient locks) throws Exception {
         String waiting = "wait_event = 'SyncRep' AND usename = 'app'";
         try (var _ = leader.pauseSessions("backend_type = 'walsender'")) {
-            TestCluster.execute(locks, "SELECT pg_advisory_unlock(1)");
+            locks.run("SELECT pg_advisory_unlock(1)");
             leader.awaitInPostgres("count(*) = 4 FROM pg_stat_activity WHERE " + waiting);
             AutoCloseable _ = leader.pauseSessions(waiting);
         }

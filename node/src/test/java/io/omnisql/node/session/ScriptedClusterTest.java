@@ -382,6 +382,22 @@ class ScriptedClusterTest {
         }
 
         @Test
+        void requestThatLosesEveryServerIsGivenUp() throws Exception {
+            WireClient client = open(FOLLOWER);
+            startBlocked(client, "TABLE slow");
+
+            for (int attempts = 1; attempts <= 3; attempts++) {
+                String waiting = "SELECT count(*) FROM pg_locks WHERE NOT granted";
+                String expected = Integer.toString(attempts);
+                await().until(() -> direct(waiting).equals(expected));
+                cluster.beginTerm();
+            }
+
+            assertThat(client.answer()).startsWith("E[40001");
+            failOver();
+        }
+
+        @Test
         void writeWhoseOutcomeTheLogDoesNotTellIsNotRepeated() throws Exception {
             WireClient client = open(FOLLOWER);
             cluster.outcome = CompletableFuture.completedFuture(new WatchedWrite.Outcome.Unknown());
