@@ -67,6 +67,9 @@ final class LocalDatabase implements Database {
         /** The primary or the standby that clients may use has changed. */
         void offerChanged();
 
+        /** The primary streams in a new epoch. The last WAL of the previous one may have been decided together with that epoch. */
+        void streamStarted();
+
         /** The standby has replayed up to this position. */
         void replayed(long position);
 
@@ -302,6 +305,7 @@ final class LocalDatabase implements Database {
             running = current;
         }
         current.stream(epoch, from, entry -> log.append(ballot, entry));
+        listener.streamStarted();
     }
 
     @Override

@@ -183,18 +183,24 @@ public final class Replicator
         LogPoint before = progress.decided().point();
         progress.add(from, entries);
         WalProgress.Stage decided = progress.decided();
+        releaseDecided();
+        if (!Objects.equals(before.term(), decided.point().term())) {
+            changed();
+        }
+        if (before.epoch() != decided.point().epoch()) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /** Lets the primary's commits return as far as the log is decided. */
+    private synchronized void releaseDecided() {
+        WalProgress.Stage decided = progress.decided();
         RunningPrimary primary = database.running();
         if (primary != null && primary.owns(decided)) {
             // First the index: a session that learns of its commit must find it covered.
             progress.appliedUntil(decided.point().end());
             appliedIndex.advance(decided.index());
             primary.decided(decided);
-        }
-        if (!Objects.equals(before.term(), decided.point().term())) {
-            changed();
-        }
-        if (before.epoch() != decided.point().epoch()) {
-            LockSupport.unpark(thread);
         }
     }
 
@@ -270,6 +276,11 @@ public final class Replicator
         public void offerChanged() {
 
             changed();
+        }
+
+        @Override
+        public void streamStarted() {
+            releaseDecided();
         }
 
         @Override

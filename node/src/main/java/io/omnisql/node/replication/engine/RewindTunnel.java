@@ -8,7 +8,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -71,15 +70,21 @@ final class RewindTunnel implements AutoCloseable {
 
     private NetSocket forwardTo(SocketChannel local, NetSocket peer) {
         OutputStream out = Channels.newOutputStream(local);
-        peer.closeHandler(closed -> write(out::close, peer));
-        return peer.handler(bytes -> write(() -> out.write(bytes.getBytes()), peer.pause()));
+        peer.closeHandler(closed -> onWriter(peer, () -> out.close()));
+        return peer.handler(bytes -> onWriter(peer.pause(), () -> out.write(bytes.getBytes())));
     }
 
-    private void write(Closeable action, NetSocket peer) {
+    @FunctionalInterface
+    private interface Blocking {
+        void run() throws IOException;
+    }
+
+    /** Runs the action outside the event loop, after the earlier ones, and then lets the peer send more. */
+    private void onWriter(NetSocket peer, Blocking action) {
         try {
             writer.execute(() -> {
                 try {
-                    action.close();
+                    action.run();
                     peer.resume();
                 } catch (IOException e) {
                     var _ = peer.close();

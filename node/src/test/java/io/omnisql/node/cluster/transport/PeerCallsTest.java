@@ -86,13 +86,13 @@ class PeerCallsTest {
     @Test
     void failedHandlerFailsTheCall() throws Exception {
         PeerTransport one = connectTo((from, kind, payload) -> switch (kind) {
-            case DIGESTS -> CompletableFuture.failedStage(new IllegalStateException("no digests yet"));
+            case PROGRESS -> CompletableFuture.failedStage(new IllegalStateException("no progress yet"));
             default -> throw new IllegalArgumentException("cannot read this");
         });
 
         assertThat(failureOf(one.call(TWO, PeerCalls.Kind.PROGRESS, new byte[0], LONG)))
                 .isInstanceOf(IOException.class)
-                .hasMessage("The peer failed: no digests yet");
+                .hasMessage("The peer failed: no progress yet");
         assertThat(failureOf(one.call(TWO, PeerCalls.Kind.READ_INDEX, new byte[0], LONG)))
                 .isInstanceOf(IOException.class)
                 .hasMessage("The peer failed: cannot read this");
