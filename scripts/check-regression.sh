@@ -3,7 +3,7 @@
 # their output. Prints the counts, and writes the differences to results/regression. Fails if a test that passes on PostgreSQL with the same rights
 # does not pass through the cluster.
 # Usage: scripts/check-regression.sh FOLDER [NAME...]
-#   FOLDER  PostgreSQL's sources (Debian: apt-get source postgresql-17)
+#   FOLDER  PostgreSQL's sources (Debian: apt-get source postgresql-17). Scripts of a newer minor version than the server's may crash it
 #   NAME    a script of src/test/regress/sql, or a test of src/test/isolation/specs; default: all
 # WHERE=leader or WHERE=follower uses only this node. SUITE=regress or SUITE=isolation runs only this suite.
 set -euo pipefail

@@ -15,7 +15,7 @@ LEFT_OUT = {"tablespace", "event_trigger", "publication", "subscription", "misc"
 # \copy does not replace variables, and COPY FROM a file of the server needs a superuser.
 LOAD = re.compile(r"\\set filename :abs_srcdir '([^']*)'\nCOPY ([^;]*?) FROM :'filename'([^;]*);", re.IGNORECASE)
 # Numbers that differ from run to run.
-NUMBERS = re.compile(r"(?<=<unnamed portal )\d+|(?<=ConstraintTrigger_[ac]_)\d+|(?<=pg_temp_)\d+")
+NUMBERS = re.compile(r"(?<=<unnamed portal )\d+|(?<=ConstraintTrigger_[ac]_)\d+|(?<=pg_temp_)\d+|(?<=pg_toast_)\d+")
 SETTINGS = {"PGTZ": "America/Los_Angeles", "PGDATESTYLE": "Postgres, MDY", "PGOPTIONS": "-c intervalstyle=postgres_verbose"}
 # The tester cancels a step after twice this time.
 ISOLATION_SETTINGS = {"PG_TEST_TIMEOUT_DEFAULT": "3"}
@@ -87,7 +87,8 @@ def run_isolation(sources, results, url, names):
 
 def lines(file, sources):
     """The expected outputs echo the original COPY statements, so they need the same replacement as the scripts."""
-    return NUMBERS.sub("N", with_client_loads(file.read_text(errors="replace"), sources)).splitlines()
+    text = file.read_text(errors="replace").replace(str(file.parent), "RESULTS")
+    return NUMBERS.sub("N", with_client_loads(text, sources)).splitlines()
 
 
 def is_expected(sources, output):
