@@ -262,9 +262,13 @@ public final class RoleMachine {
                 || (status.leader() != null && !status.node().equals(status.leader()));
     }
 
-    /** The log also shows a leader that came and went between two steps. A leader that has only lost its majority is not deposed. */
+    /**
+     * The log also shows a leader that came and went between two steps. A leader that has missed a change of members may learn of its
+     * successors only by their demand for a snapshot. A leader that has only lost its majority is not deposed.
+     */
     private boolean isDeposed(Status status, LogPoint point) {
         return isLedByOther(status)
+                || rejoin.logNeedsSnapshot(status)
                 || !database.copy().mayContinue(point)
                 || (state instanceof Streaming streaming
                         && streaming.admission == Admission.ADMITTED

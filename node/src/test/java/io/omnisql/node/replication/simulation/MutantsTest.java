@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Mutation tests: each mutant breaks one rule of replication in the real source, and the simulation must detect it. */
 @Tag("long")
 class MutantsTest {
-    /** Most mutants need fewer than ten seeds, the rarest about a hundred. */
+    /** Most mutants need fewer than twenty seeds, the rarest one or two hundred. */
     private static final int SEEDS_MAX = 2_000;
 
     private static final Path SOURCES = Path.of("src/main/java/io/omnisql/node/replication");
@@ -155,8 +155,8 @@ class MutantsTest {
                 new Mutant(
                         "clients are admitted before the barrier",
                         "role/RoleMachine",
-                        "&& streaming.barrier.isDone()",
-                        ""),
+                        "streaming.barrier.isDone()",
+                        "!point.timelines().isEmpty()"),
                 new Mutant(
                         "clients are admitted while one node has the data",
                         "role/RoleMachine",

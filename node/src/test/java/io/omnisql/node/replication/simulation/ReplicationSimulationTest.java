@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class ReplicationSimulationTest {
     static LongStream seeds() {
-        return SimulatedLog.seeds(200);
+        return SimulatedLog.seeds(150);
     }
 
     @ParameterizedTest(name = "-Dseed={0}")

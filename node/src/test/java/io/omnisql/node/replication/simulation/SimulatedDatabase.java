@@ -322,23 +322,29 @@ final class SimulatedDatabase implements Database {
 
     @Override
     public boolean fetchSnapshot(long minimumIndex) throws IOException {
-        change(() -> fetched = fetchFrom(cluster.anyOf(cluster.processes()), minimumIndex));
+        change(() -> {
+            List<NodeProcess> sources = cluster.processes().stream()
+                    .filter(peer -> !peer.equals(process) && cluster.isLinked(node.id, peer.node.id))
+                    .filter(peer -> peer.database.servesSnapshots())
+                    .filter(peer -> peer.log.progress().applied().point().slot() >= minimumIndex)
+                    .toList();
+            fetched = sources.isEmpty() ? null : fetchFrom(cluster.anyOf(sources));
+            process.block(cluster.random.nextInt(100));
+        });
         Snapshot snapshot = fetched;
         return snapshot != null
                 && snapshot.point.slot()
                         >= process.log.progress().applied().point().slot();
     }
 
-    private @Nullable Snapshot fetchFrom(NodeProcess peer, long minimumIndex) {
+    /** A peer deletes its snapshot when its PostgreSQL stops. */
+    private @Nullable Snapshot fetchFrom(NodeProcess peer) {
         PostgresRun source = peer.database.run;
         LogPoint point = peer.log.progress().applied().point();
-        boolean serves =
-                !peer.equals(process) && cluster.isLinked(node.id, peer.node.id) && point.slot() >= minimumIndex;
-        WalRecord last = serves && peer.database.servesSnapshots() ? peer.database.backUp() : null;
-        process.block(cluster.random.nextInt(last == null ? 40 : 300));
-        SnapshotMark mark =
-                last != null && Objects.equals(source, peer.database.run) ? peer.log.mark(point.slot()) : null;
-        return last == null || mark == null ? null : new Snapshot(last, point, mark);
+        WalRecord last = peer.database.backUp();
+        process.block(cluster.random.nextInt(300));
+        SnapshotMark mark = Objects.equals(source, peer.database.run) ? peer.log.mark(point.slot()) : null;
+        return mark == null ? null : new Snapshot(last, point, mark);
     }
 
     /** Whether a base backup now has WAL of a decided timeline only. */
