@@ -242,8 +242,7 @@ class SameAsPostgresIT {
         String[] values = random.ints(parameters, 0, 12)
                 .mapToObj(n -> n == 0 ? "no number" : "" + n)
                 .toArray(String[]::new);
-        messages.add(new Bind(
-                portal, statement, List.of(), WireClient.bind("", values).parameters(), List.of()));
+        messages.add(new Bind(portal, statement, List.of(), WireClient.parameters(values), List.of()));
         if (random.nextBoolean()) {
             messages.add(new Describe(Target.PORTAL, portal));
         }

@@ -112,9 +112,11 @@ final class WireClient implements AutoCloseable {
     }
 
     static Bind bind(String statement, String... values) {
-        List<byte @Nullable []> parameters = new ArrayList<>();
-        Arrays.stream(values).forEach(value -> parameters.add(value.getBytes(UTF_8)));
-        return new Bind("", statement, List.of(), parameters, List.of());
+        return new Bind("", statement, List.of(), parameters(values), List.of());
+    }
+
+    static List<byte[]> parameters(String... values) {
+        return Arrays.stream(values).map(value -> value.getBytes(UTF_8)).toList();
     }
 
     /** The value of a setting that the server has reported at the login. */
