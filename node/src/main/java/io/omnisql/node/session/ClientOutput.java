@@ -59,9 +59,9 @@ final class ClientOutput {
         isWithinMessage = !frame.isLast();
     }
 
-    /** A notice may report progress, so it overtakes held messages unless it would change its statement. */
-    void notice(Frames frame, boolean followsCompletion) {
-        if (isHolding && !followsCompletion && frame.isLast()) {
+    /** Adds a notice. It may report progress, so it can overtake the held messages of its own statement. */
+    void notice(Frames frame, boolean mayOvertake) {
+        if (isHolding && mayOvertake && frame.isLast()) {
             client.write(frame.bytes());
         } else {
             pass(frame);

@@ -176,7 +176,7 @@ final class Exchange {
         switch (frame.type()) {
             case 'Z' -> ready(frame.firstByte());
             case 'D' -> row(frame);
-            case 'N' -> output.notice(frame, hasCompletion);
+            case 'N' -> output.notice(frame, !hasCompletion && target.site() == Site.LEADER);
             case 'S' -> output.report(frame.bytes());
             default -> {
                 track(frame);
@@ -204,7 +204,10 @@ final class Exchange {
         switch (frame.type()) {
             case '1', '2', '3' -> defined(expected.remove());
             case 'T', 'n' -> removeIf(askedType == 'D');
-            case 'I', 's' -> removeIf(askedType == 'E');
+            case 'I', 's' -> {
+                hasCompletion = true;
+                removeIf(askedType == 'E');
+            }
             case 'C' -> {
                 completed(frame);
                 removeIf(askedType == 'E');

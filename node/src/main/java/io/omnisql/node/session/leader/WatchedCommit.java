@@ -125,7 +125,7 @@ final class WatchedCommit {
             phase = Phase.COMMITTING;
             return;
         }
-        hasCompleted |= type == 'C';
+        hasCompleted |= type == 'C' || type == 'I' || type == 's';
         keepLastCompletion();
         if (type == 'C' && isQuery) {
             lastCompletion = frame.bytes();
