@@ -92,8 +92,7 @@ class QuorumLossRecoveryTest {
     }
 
     private void makeSurvivor() throws Exception {
-        ConfigurationState first =
-                ConfigurationState.initial(first().configuration());
+        ConfigurationState first = ConfigurationState.initial(first().configuration());
         IdentityFile.open(folder).join(CLUSTER, 2, first());
         Ballot ballot = new Ballot(1, 4, 0, 3);
         write(List.of(
@@ -102,7 +101,6 @@ class QuorumLossRecoveryTest {
                 new LogWrite.SetAcceptedRound(ballot),
                 new LogWrite.AppendEntries(0, ENTRIES),
                 new LogWrite.SetDecidedIndex(2)));
-        
     }
 
     @Test
@@ -112,7 +110,8 @@ class QuorumLossRecoveryTest {
                 {"point": {"slot": 0, "epoch": 0, "term": null, "end": 200, "lastRecord": 100,
                  "timelines": [{"id": 1, "start": 100, "creator": "00000000-0000-0000-0000-000000000001", "systemId": 1}]}}""");
 
-        assertThatThrownBy(() -> new QuorumLossRecovery(SETTINGS, folder).recover(CLUSTER.toString())).hasMessageContaining("no usable data");
+        assertThatThrownBy(() -> new QuorumLossRecovery(SETTINGS, folder).recover(CLUSTER.toString()))
+                .hasMessageContaining("no usable data");
         assertThat(IdentityFile.open(folder).get().clusterUid()).isEqualTo(CLUSTER);
     }
 
