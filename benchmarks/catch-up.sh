@@ -42,7 +42,7 @@ field() {
   echo "${found:-0}"
 }
 http_of() { cluster http "$1" | sed 's,/*$,,; /^http/!s,^,http://,' >"$work/http-$1"; }
-installed() { cat "$work/cluster/node-$1"/*.log 2>/dev/null | grep -c 'Snapshot installed:' || true; }
+installed() { cat "$work/cluster/node-$1"/*.log 2>/dev/null | grep -c 'Snapshot fetched:' || true; }
 
 watch_disks() {
   local max=0 node bytes
