@@ -241,8 +241,8 @@ class CodecTest {
     void invalidHelloIsRefused() {
         Buffer hello = hello(4).encode();
 
-        Buffer newer = hello.copy().setShort(Long.BYTES, (short) 3);
-        assertThatThrownBy(() -> Handshake.decode(newer)).hasMessage("protocol version 3 is not 2");
+        Buffer older = hello.copy().setShort(Long.BYTES, (short) 2);
+        assertThatThrownBy(() -> Handshake.decode(older)).hasMessage("protocol version 2 is not 3");
         Buffer invalidHello = hello.copy().setByte(0, (byte) 'X');
         assertThatThrownBy(() -> Handshake.decode(invalidHello)).isInstanceOf(Handshake.UnknownProtocolException.class);
         for (int cut = 0; cut < hello.length(); cut++) {

@@ -66,7 +66,7 @@ class PeerCallsTest {
             }
             for (byte i = 0; i < 8; i++) {
                 assertThat(calls.get(i).toCompletableFuture().get(10, TimeUnit.SECONDS))
-                        .containsExactly(1, 7, i * 2);
+                        .containsExactly(1, PeerCalls.Kind.PROGRESS.name().length(), i * 2);
             }
         }
     }
