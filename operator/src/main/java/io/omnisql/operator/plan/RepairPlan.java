@@ -31,11 +31,15 @@ final class RepairPlan {
 
     /**
      * Recreates an outdated pod that is not ready before other changes. So a corrected template always replaces a broken one, whatever
-     * the number of voters. While a node of the newest template does not start, the others keep their template, which may be the only
-     * one that can read their data.
+     * the number of voters. While a voter of the newest template does not start, the others keep their template, which may be the only
+     * one that can read their data. {@link RolloutPlan} waits for the same voter.
      */
     static Optional<Action> pods(ClusterView view) {
-        boolean newestStarts = view.pods().stream().allMatch(pod -> view.isOutdated(pod) || pod.answer() != null);
+        boolean newestStarts = view.pods().stream()
+                .filter(pod -> view.voters()
+                        .map(voters -> voters.at(pod.ordinal()).isPresent())
+                        .orElse(true))
+                .allMatch(pod -> view.isOutdated(pod) || pod.answer() != null);
         return view.pods().stream()
                 .filter(pod -> view.isOutdated(pod) && !pod.ready() && !pod.terminating())
                 .filter(pod -> (newestStarts && isNotNeededForQuorum(view, pod)) || isBlocked(view, pod))

@@ -53,6 +53,17 @@ class OutdatedPodTest {
         assertThat(NextStep.of(view)).isInstanceOf(Action.Await.class);
     }
 
+    /** The rollout does not wait for such a pod, and would stop a second voter. */
+    @Test
+    void startingPodWithoutAVoteDoesNotDelayARepair() {
+        var view = ClusterViews.change(
+                withUnready(ClusterViews.healthy(3, 5), 1, ClusterViews.NOW, null),
+                3,
+                pod -> ClusterViews.pod(3, null));
+
+        assertThat(RepairPlan.pods(view)).containsInstanceOf(Action.DeletePod.class);
+    }
+
     /** Readiness follows a few seconds later, so the answer of the node must count. */
     @Test
     void leaderStaysWhileAnotherVoterHasNoUsablePostgres() {
