@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -35,11 +36,11 @@ public final class ConsistencyRun {
     private final long beginNanos = System.nanoTime();
     private volatile boolean isStopped;
 
-    /** Creates a run. Start time and seed distinguish its rows from those of other runs. */
+    /** Creates a run. A random name separates its rows and idempotency keys from those of other runs. */
     public ConsistencyRun(WorkloadKind kind, ConsistencySettings settings) {
         this.kind = kind;
         this.settings = settings;
-        this.run = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-" + settings.seed();
+        this.run = UUID.randomUUID().toString();
         this.workload = kind.workload(run);
     }
 

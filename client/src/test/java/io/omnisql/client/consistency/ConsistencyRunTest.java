@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,6 +48,27 @@ class ConsistencyRunTest {
         assertThat(verdict.unknown()).isZero();
         assertThat(verdict.ok()).isGreaterThan(1000);
         assertThat(kind.violations(recorded(), true)).isEmpty();
+    }
+
+    @Test
+    void runsWithTheSameSeedAndStartDoNotShareData() throws IOException {
+        List<ConsistencyRun> runs = new ArrayList<>();
+        for (int number = 0; number < 4; number++) {
+            var settings = new ConsistencySettings(
+                    POSTGRES.settings(),
+                    2,
+                    Duration.ofSeconds(20),
+                    0,
+                    50,
+                    11,
+                    Duration.ofSeconds(90),
+                    folder.resolve("run-" + number));
+            runs.add(new ConsistencyRun(WorkloadKind.SET, settings));
+        }
+
+        for (ConsistencyRun run : runs) {
+            assertThat(run.run().violations()).isEmpty();
+        }
     }
 
     @Test
