@@ -22,7 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes whose logs are trimmed or damaged. */
 @Tag("long")
 class SnapshotIT {
-    private static final int LOG_RETAINED_BYTES = 1 << 20;
+    /** Must hold what the load writes during one snapshot, or the member needs one snapshot after the other. */
+    private static final int LOG_RETAINED_BYTES = 6 << 20;
+
     private static final long LOG_FILE_BYTES = 64L << 20;
     private static final long DISK_BYTES_MAX = 2 * LOG_FILE_BYTES + LOG_RETAINED_BYTES;
     private static final long WAL_SEGMENT_BYTES = 16L << 20;
