@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -23,6 +24,7 @@ import org.tukaani.xz.XZInputStream;
  */
 public record PostgresBinaries(Path folder) {
     private static final int EXECUTABLE = 0100;
+    private static final Duration CHECK_MAX = Duration.ofMinutes(1);
 
     /**
      * The default folder for the programs. If the node is root, it is not in root's home, because the user that runs PostgreSQL has no
@@ -56,8 +58,12 @@ public record PostgresBinaries(Path folder) {
         try {
             Process version =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
+            if (!version.waitFor(CHECK_MAX)) {
+                version.destroyForcibly();
+                throw new IOException("no answer within " + CHECK_MAX.toSeconds() + " s");
+            }
             said = new String(version.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            if (version.waitFor() == 0 && said.contains(" 17.")) {
+            if (version.exitValue() == 0 && said.contains(" 17.")) {
                 return;
             }
         } catch (InterruptedException e) {

@@ -88,7 +88,7 @@ class SameAsPostgresIT {
                     "omnisql.read_level=" + level);
         }
 
-        /** Creates the objects anew. */
+        /** Creates the objects again. */
         WireClient openWithTable() throws IOException {
             WireClient owner = open();
             owner.run("""

@@ -2,7 +2,6 @@ package io.omnisql.node.api.http;
 
 /** Maps SQLSTATEs to HTTP statuses. The response body has the details. */
 final class HttpStatus {
-    static final int OK = 200;
     static final int BAD_REQUEST = 400;
     static final int UNAUTHORIZED = 401;
     static final int FORBIDDEN = 403;

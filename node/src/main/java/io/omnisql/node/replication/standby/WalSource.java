@@ -31,6 +31,7 @@ public final class WalSource implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(WalSource.class);
     private static final Duration BATCH_PAUSE = Duration.ofMillis(20);
     private static final Duration KEEPALIVE = Duration.ofMillis(250);
+    private static final Duration COPY_DONE_MAX = Duration.ofSeconds(30);
     private static final int FILE_READ_BYTES = 512 << 10;
 
     private final ServerSocketChannel listener;
@@ -137,7 +138,9 @@ public final class WalSource implements AutoCloseable {
             long until = next.map(Timeline::start).orElse(point.end());
             if (next.isPresent() && cursor.position() >= until) {
                 standby.sendCopyDone();
-                reports.join();
+                if (!reports.join(COPY_DONE_MAX)) {
+                    throw new IOException("The standby has not confirmed the end of timeline " + timeline);
+                }
                 standby.sendRow(Integer.toString(next.get().id()), Lsn.text(until));
                 standby.sendComplete("START_STREAMING");
                 return;
