@@ -145,8 +145,14 @@ final class LivenessChecker {
         }
     }
 
+    /** The lag begins with the first record that the standbys do not replay, and the primary may take its time to flush one. */
     private void commitsWaitForLaggingStandbys() {
         cluster.faults.stallReplay(true);
+        long end = cluster.checker.point().end();
+        check(
+                scheduler.await(
+                        RECOVERY_MILLIS_MAX, () -> cluster.checker.point().end() > end),
+                "No WAL is decided");
         scheduler.pass(4_000);
         int acknowledged = clients.acknowledged();
         scheduler.pass(500);
