@@ -3,6 +3,7 @@ package io.omnisql.node.api.admin;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import io.omnisql.node.api.http.JsonProblem;
 import io.omnisql.node.cluster.membership.Change;
 import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.membership.Json;
@@ -178,7 +179,7 @@ public class AdminRoutes {
         } catch (UnrecognizedPropertyException unknown) {
             return error(400, "bad_request", "unknown: " + unknown.getPropertyName(), null);
         } catch (JsonProcessingException malformed) {
-            return error(400, "bad_request", malformed.getOriginalMessage(), null);
+            return error(400, "bad_request", JsonProblem.of(malformed), null);
         } catch (IOException | NullPointerException | IllegalArgumentException incomplete) {
             return incomplete(incomplete);
         } catch (RuntimeException e) {

@@ -117,7 +117,7 @@ final class RequestReader {
             }
             return request;
         } catch (JsonProcessingException e) {
-            throw RequestRefused.malformed("the body is not the JSON of a request: " + e.getOriginalMessage());
+            throw RequestRefused.malformed(JsonProblem.of(e));
         } catch (IOException e) {
             throw RequestRefused.malformed("the body cannot be read: " + e.getMessage());
         }

@@ -24,7 +24,7 @@ public final class Json {
     public static <T> T read(byte[] bytes, Class<T> type) throws IOException {
         T value = MAPPER.readValue(bytes, type);
         if (value == null) {
-            throw new IOException("null");
+            throw new IOException("the JSON is null instead of an object");
         }
         return value;
     }

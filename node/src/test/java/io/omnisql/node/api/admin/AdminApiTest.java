@@ -147,6 +147,23 @@ class AdminApiTest {
     }
 
     @Test
+    void malformedBodiesAreRefusedWithLineAndColumn() throws IOException, InterruptedException {
+        open();
+
+        for (String path : List.of("join", "reconfigure", "leadership", "priorities", "drain", "recover-from-quorum-loss", "cancel-write", "roles", "schemas")) {
+            assertThat(badRequest(path, "{\n]")).isEqualTo("the body is not valid JSON, at line 2, column 1");
+            assertThat(badRequest(path, "[]")).isEqualTo("the body must be one JSON object, at line 1, column 1");
+        }
+        assertThat(badRequest("drain", "{\"drain\":[]}")).isEqualTo("\"drain\" has a wrong type or value, at line 1, column 10");
+    }
+
+    private String badRequest(String path, String body) throws IOException, InterruptedException {
+        HttpResponse<String> refused = post(path, body);
+        assertThat(refused.statusCode()).as(path).isEqualTo(400);
+        return JSON.readTree(refused.body()).at("/error/message").asText();
+    }
+
+    @Test
     void repliesAndErrorsHaveTheDocumentedFormat() throws IOException, InterruptedException {
         open();
 

@@ -154,6 +154,29 @@ class RequestReaderTest {
                         refused -> assertThat(refused.error().sqlState()).isEqualTo("08P01"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"sql": "x"                       | the body ends before its JSON is complete, at line 1, column 12
+            {"statements": ["x"               | the body ends before its JSON is complete, at line 1, column 20
+            {"sql": "x"]                      | the body is not valid JSON, at line 1, column 12
+            '{\n  "sql": "x",\n}'             | the body is not valid JSON, at line 3, column 1
+            {"statements": [{"sql" "x"}]}     | the body is not valid JSON, at line 1, column 24
+            []                                | the body must be one JSON object, at line 1, column 1
+            {"sql": "x"} {}                   | the body must be one JSON object, at line 1, column 14
+            {"not_before": "soon"}            | "not_before" has a wrong type or value, at line 1, column 16
+            {"statements": [{"sql": []}]}     | "statements[0].sql" has a wrong type or value, at line 1, column 25
+            {"statements": [{"text": "x"}]}   | the field "statements[0].text" is unknown
+            """)
+    void saysWhereTheJsonIsWrong(String json, String message) {
+        assertThatThrownBy(() -> read(json)).hasMessage(message);
+    }
+
+    @Test
+    void refusesJsonThatIsNestedTooDeeply() {
+        assertThatThrownBy(() -> read("{\"parameters\": " + "[".repeat(2_000)))
+                .hasMessage("the JSON of the body is nested too deeply, or has a number or a name that is too long");
+    }
+
     @Test
     void refusesMoreStatementsThanAllowed() {
         String many = "\"x\",".repeat(RequestReader.STATEMENTS_MAX) + "\"x\"";
