@@ -18,7 +18,7 @@ final class BatchCodec {
     private static final byte SET_COMPACTED_INDEX = 5;
     private static final byte SET_CONFIGURATION_STATE = 6;
 
-    private static final int BALLOT_BYTES = Long.BYTES + Long.BYTES + Integer.BYTES + Long.BYTES;
+    static final int BALLOT_BYTES = Long.BYTES + Long.BYTES + Integer.BYTES + Long.BYTES;
     private static final int APPEND_HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
 
     private BatchCodec() {}

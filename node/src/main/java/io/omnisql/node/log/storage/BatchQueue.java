@@ -6,19 +6,15 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The batches that the replica has appended and the log's thread has not yet written. Bounded in bytes; {@link #add} waits a
- * limited time for space.
+ * limited time for space. Thread-safe.
  */
 final class BatchQueue {
     /** A write counts as stalled only after at least this many checks. */
     private static final int CHECKS_MIN = 10;
 
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
     private final Deque<GroupWriter.Batch> waiting = new ArrayDeque<>();
     private final WalSettings settings;
     private long waitingBytes;
@@ -38,42 +34,27 @@ final class BatchQueue {
      *
      * @throws IOException when the queue had no space in time, or one group takes longer than {@link WalSettings#stallMillisMax}
      */
-    void add(GroupWriter.Batch batch) throws IOException {
-        lock.lock();
-        try {
-            requireAnswer(System.nanoTime());
-            awaitCapacity();
-            if (finishing) {
-                throw new IllegalStateException("The log is closed");
-            }
-            if (!refusing) {
-                waiting.addLast(batch);
-                waitingBytes += batch.bodyBytes();
-                changed.signalAll();
-            }
-        } finally {
-            lock.unlock();
+    synchronized void add(GroupWriter.Batch batch) throws IOException {
+        requireAnswer(System.nanoTime());
+        awaitCapacity();
+        if (finishing) {
+            throw new IllegalStateException("The log is closed");
+        }
+        if (!refusing) {
+            waiting.addLast(batch);
+            waitingBytes += batch.bodyBytes();
+            notifyAll();
         }
     }
 
     /** Whether {@link #add} would wait now. */
-    boolean isFull() {
-        lock.lock();
-        try {
-            return waitingBytes > settings.queueBytesMax() && !refusing && !finishing;
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean isFull() {
+        return waitingBytes > settings.queueBytesMax() && !refusing && !finishing;
     }
 
     /** Whether a batch waits. */
-    boolean hasWaiting() {
-        lock.lock();
-        try {
-            return !waiting.isEmpty();
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean hasWaiting() {
+        return !waiting.isEmpty();
     }
 
     /**
@@ -94,25 +75,21 @@ final class BatchQueue {
     }
 
     /** The group that {@link #take} returned last is written. */
-    void written() {
-        lock.lock();
-        try {
-            isUnderWay = false;
-        } finally {
-            lock.unlock();
-        }
+    synchronized void written() {
+        isUnderWay = false;
     }
 
     private void awaitCapacity() throws IOException {
-        long nanosLeft = TimeUnit.MILLISECONDS.toNanos(settings.stallMillisMax());
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.stallMillisMax());
         boolean interrupted = false;
-        while (waitingBytes > settings.queueBytesMax() && !refusing && !finishing) {
+        while (isFull()) {
+            long nanosLeft = deadline - System.nanoTime();
             if (nanosLeft <= 0) {
                 throw new IOException("The queue of the log had no space within " + settings.stallMillisMax() + " ms: "
                         + waitingBytes + " bytes wait");
             }
             try {
-                nanosLeft = changed.awaitNanos(nanosLeft);
+                TimeUnit.NANOSECONDS.timedWait(this, nanosLeft);
             } catch (InterruptedException again) {
                 interrupted = true; // An interrupt must not lose a batch; the wait is bounded.
             }
@@ -126,19 +103,10 @@ final class BatchQueue {
      * Returns the waiting batches up to {@link WalSettings#groupBytesMax}, at least one. Waits for the first batch. Returns an
      * empty list when the queue is finished and empty.
      */
-    List<GroupWriter.Batch> take() {
-        lock.lock();
-        try {
-            while (waiting.isEmpty() && !finishing) {
-                changed.awaitUninterruptibly();
-            }
-            return takeGroup();
-        } finally {
-            lock.unlock();
+    synchronized List<GroupWriter.Batch> take() throws InterruptedException {
+        while (waiting.isEmpty() && !finishing) {
+            wait();
         }
-    }
-
-    private List<GroupWriter.Batch> takeGroup() {
         List<GroupWriter.Batch> group = new ArrayList<>();
         long bytes = 0;
         while (!waiting.isEmpty()
@@ -151,31 +119,21 @@ final class BatchQueue {
         isUnderWay = !group.isEmpty();
         underWayNanos = 0;
         seenNanos = System.nanoTime();
-        changed.signalAll();
+        notifyAll();
         return group;
     }
 
     /** Closes the queue: {@link #add} fails from now on. */
-    void finish() {
-        lock.lock();
-        try {
-            finishing = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+    synchronized void finish() {
+        finishing = true;
+        notifyAll();
     }
 
     /** Drops all waiting and all future batches. */
-    void refuseAll() {
-        lock.lock();
-        try {
-            refusing = true;
-            waiting.clear();
-            waitingBytes = 0;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+    synchronized void refuseAll() {
+        refusing = true;
+        waiting.clear();
+        waitingBytes = 0;
+        notifyAll();
     }
 }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes a {@link Configuration} and a {@link ConfigurationState}. Each fits into the header of a segment. */
 final class ConfigurationStateCodec {
-    private static final int BALLOT_BYTES = 3 * Long.BYTES + Integer.BYTES;
     private static final byte NONE = 0;
     private static final byte SOME = 1;
 
@@ -55,7 +54,7 @@ final class ConfigurationStateCodec {
     }
 
     static int encodedBytes(ConfigurationState state) {
-        return encodedBytes(state.configuration()) + 2 * Long.BYTES + BALLOT_BYTES;
+        return encodedBytes(state.configuration()) + 2 * Long.BYTES + BatchCodec.BALLOT_BYTES;
     }
 
     static void encode(ConfigurationState state, ByteBuffer out) {

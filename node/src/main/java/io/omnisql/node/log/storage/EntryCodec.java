@@ -2,6 +2,7 @@ package io.omnisql.node.log.storage;
 
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.Entry;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -9,7 +10,7 @@ import java.util.zip.CRC32C;
  * Encodes one entry as type, length, checksum and content, and decodes it. The checksum covers the slot, so a reader can verify
  * that a single entry is the one that it asked for.
  */
-final class EntryCodec {
+public final class EntryCodec {
     /** Length of type, length and checksum, which precede the content. */
     static final int HEADER_BYTES = 1 + Integer.BYTES + Integer.BYTES;
 
@@ -18,25 +19,42 @@ final class EntryCodec {
 
     private EntryCodec() {}
 
-    static long encodedBytes(Entry entry) {
+    /** The code of the entry's type. */
+    public static byte type(Entry entry) {
         return switch (entry) {
-            case Entry.Command(byte[] content) -> (long) HEADER_BYTES + content.length;
-            case Entry.StopSign(Configuration next) -> (long) HEADER_BYTES + ConfigurationStateCodec.encodedBytes(next);
+            case Entry.Command _ -> COMMAND;
+            case Entry.StopSign _ -> STOP_SIGN;
         };
     }
 
-    static void encode(long slot, Entry entry, ByteBuffer out) {
-        switch (entry) {
-            case Entry.Command(byte[] content) -> encode(slot, COMMAND, content, out);
+    /** The bytes of the entry. The caller must not change them. */
+    public static byte[] content(Entry entry) {
+        return switch (entry) {
+            case Entry.Command(byte[] content) -> content;
             case Entry.StopSign(Configuration next) -> {
                 ByteBuffer content = ByteBuffer.allocate(ConfigurationStateCodec.encodedBytes(next));
                 ConfigurationStateCodec.encode(next, content);
-                encode(slot, STOP_SIGN, content.array(), out);
+                yield content.array();
             }
-        }
+        };
     }
 
-    private static void encode(long slot, byte type, byte[] content, ByteBuffer out) {
+    /** The entry with this type and content. Throws {@link IllegalArgumentException} or {@link BufferUnderflowException} if there is none. */
+    public static Entry of(byte type, byte[] content) {
+        return switch (type) {
+            case COMMAND -> new Entry.Command(content);
+            case STOP_SIGN -> new Entry.StopSign(ConfigurationStateCodec.decodeConfiguration(ByteBuffer.wrap(content)));
+            default -> throw new IllegalArgumentException("unknown type of entry");
+        };
+    }
+
+    static long encodedBytes(Entry entry) {
+        return (long) HEADER_BYTES + content(entry).length;
+    }
+
+    static void encode(long slot, Entry entry, ByteBuffer out) {
+        byte type = type(entry);
+        byte[] content = content(entry);
         out.put(type);
         out.putInt(content.length);
         out.putInt(checksum(slot, type, ByteBuffer.wrap(content)));
@@ -64,9 +82,7 @@ final class EntryCodec {
         require(checksum(slot, type, content.duplicate()) == checksum, "the checksum of an entry is wrong");
         byte[] bytes = new byte[length];
         in.get(bytes);
-        return type == COMMAND
-                ? new Entry.Command(bytes)
-                : new Entry.StopSign(ConfigurationStateCodec.decodeConfiguration(ByteBuffer.wrap(bytes)));
+        return of(type, bytes);
     }
 
     private static int checksum(long slot, byte type, ByteBuffer content) {

@@ -2,6 +2,7 @@ package io.omnisql.node.log.storage;
 
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.ConfigurationState;
+import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.LogWrite;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,47 +34,33 @@ record LogHead(
      *     compacts entries that are not decided
      */
     LogHead after(List<LogWrite> writes) {
-        LogHead head = this;
+        ConfigurationState state = configurationState;
+        Ballot promised = promise;
+        Ballot round = acceptedRound;
+        long decided = decidedIndex;
+        long compacted = compactedIndex;
+        long end = acceptedIndex;
         for (LogWrite write : writes) {
-            head = head.after(write);
+            switch (write) {
+                case LogWrite.SetConfigurationState(ConfigurationState next) -> state = next;
+                case LogWrite.SetPromise(Ballot ballot) -> promised = ballot;
+                case LogWrite.SetAcceptedRound(Ballot ballot) -> round = ballot;
+                case LogWrite.SetDecidedIndex(long index) -> decided = index;
+                case LogWrite.SetCompactedIndex(long index) -> {
+                    compacted = index;
+                    end = Math.max(end, index);
+                }
+                case LogWrite.AppendEntries(long from, List<Entry> entries) -> {
+                    require(
+                            from >= compacted && from <= end,
+                            "entries from slot " + from + " do not join the log's end " + end);
+                    end = from + entries.size();
+                }
+            }
         }
-        require(
-                head.decidedIndex <= head.acceptedIndex,
-                "decided index " + head.decidedIndex + " is beyond the log's end " + head.acceptedIndex);
-        require(
-                head.compactedIndex <= head.decidedIndex,
-                "compacted index " + head.compactedIndex + " is beyond the decided index " + head.decidedIndex);
-        return head;
-    }
-
-    private LogHead after(LogWrite write) {
-        return switch (write) {
-            case LogWrite.SetConfigurationState(ConfigurationState next) ->
-                new LogHead(next, promise, acceptedRound, decidedIndex, compactedIndex, acceptedIndex);
-            case LogWrite.SetPromise(Ballot ballot) ->
-                new LogHead(configurationState, ballot, acceptedRound, decidedIndex, compactedIndex, acceptedIndex);
-            case LogWrite.SetAcceptedRound(Ballot ballot) ->
-                new LogHead(configurationState, promise, ballot, decidedIndex, compactedIndex, acceptedIndex);
-            case LogWrite.SetDecidedIndex(long decided) ->
-                new LogHead(configurationState, promise, acceptedRound, decided, compactedIndex, acceptedIndex);
-            case LogWrite.SetCompactedIndex(long compacted) ->
-                new LogHead(
-                        configurationState,
-                        promise,
-                        acceptedRound,
-                        decidedIndex,
-                        compacted,
-                        Math.max(acceptedIndex, compacted));
-            case LogWrite.AppendEntries append ->
-                new LogHead(configurationState, promise, acceptedRound, decidedIndex, compactedIndex, endOf(append));
-        };
-    }
-
-    private long endOf(LogWrite.AppendEntries append) {
-        require(
-                append.from() >= compactedIndex && append.from() <= acceptedIndex,
-                "entries from slot " + append.from() + " do not join the log's end " + acceptedIndex);
-        return append.from() + append.entries().size();
+        require(decided <= end, "decided index " + decided + " is beyond the log's end " + end);
+        require(compacted <= decided, "compacted index " + compacted + " is beyond the decided index " + decided);
+        return new LogHead(state, promised, round, decided, compacted, end);
     }
 
     private static void require(boolean holds, String otherwise) {

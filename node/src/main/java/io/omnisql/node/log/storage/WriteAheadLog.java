@@ -6,9 +6,9 @@ import io.omnisql.omnipaxos.DurableState;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.InvariantViolation;
 import io.omnisql.omnipaxos.LogWrite;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jboss.logging.Logger;
@@ -35,8 +35,12 @@ public final class WriteAheadLog implements DurableLog, LogActivity {
     private final AtomicBoolean failed = new AtomicBoolean();
     private LogHead appended;
 
-    private WriteAheadLog(FolderLock lock, SegmentFolder folder, Recovery.Recovered found, Opening opening) {
-        WalSettings settings = opening.settings();
+    private WriteAheadLog(
+            FolderLock lock,
+            SegmentFolder folder,
+            Recovery.Recovered found,
+            WalSettings settings,
+            DurableLog.Listener listener) {
         this.lock = lock;
         this.folder = folder;
         this.spare = new SpareSegment(folder, settings.segmentBytes());
@@ -44,12 +48,10 @@ public final class WriteAheadLog implements DurableLog, LogActivity {
         this.index = found.index();
         this.recovered = found.state();
         this.appended = found.head();
-        this.listener = opening.listener();
+        this.listener = listener;
         this.queue = new BatchQueue(settings);
         this.thread = Thread.ofPlatform().name("wal").unstarted(this::run);
     }
-
-    private record Opening(long configurationId, WalSettings settings, DurableLog.Listener listener) {}
 
     /**
      * Opens the log, or creates it. The listener is not called before the first {@link #append}.
@@ -59,43 +61,34 @@ public final class WriteAheadLog implements DurableLog, LogActivity {
      */
     public static WriteAheadLog open(
             Path folder, long configurationId, WalSettings settings, DurableLog.Listener listener) throws IOException {
-        return open(folder, new Opening(configurationId, settings, listener), ChannelFile.OPENER);
+        return open(folder, configurationId, settings, listener, ChannelFile.OPENER);
     }
 
     /** Opens the log on files that a test provides. */
     static WriteAheadLog open(
-            Path folder,
+            Path path,
             long configurationId,
             WalSettings settings,
             DurableLog.Listener listener,
             SegmentFile.Opener opener)
             throws IOException {
-        return open(folder, new Opening(configurationId, settings, listener), opener);
-    }
-
-    private static WriteAheadLog open(Path path, Opening opening, SegmentFile.Opener opener) throws IOException {
         SegmentFolder.create(path);
         FolderLock lock = FolderLock.take(path);
         try {
-            SegmentFolder folder = new SegmentFolder(path, opener);
-            Recovery recovery = new Recovery(
-                    folder, opening.configurationId(), opening.settings().retainedBytes());
-            Recovery.Recovered found = recovery.recover(opening.settings().firstSegmentBytes());
-            WriteAheadLog log = new WriteAheadLog(lock, folder, found, opening);
-            log.start(path);
+            var folder = new SegmentFolder(path, opener);
+            var recovery = new Recovery(folder, configurationId, settings.retainedBytes());
+            var log =
+                    new WriteAheadLog(lock, folder, recovery.recover(settings.firstSegmentBytes()), settings, listener);
+            log.spare.prepare();
+            log.thread.start();
+            LOG.infof(
+                    "Log opened: folder=%s acceptedIndex=%d decidedIndex=%d retainedFrom=%d",
+                    path, log.recovered.acceptedIndex(), log.recovered.decidedIndex(), log.recovered.retainedFrom());
             return log;
         } catch (IOException | RuntimeException failure) {
             lock.close();
             throw failure;
         }
-    }
-
-    private void start(Path path) {
-        spare.prepare();
-        thread.start();
-        LOG.infof(
-                "Log opened: folder=%s acceptedIndex=%d decidedIndex=%d retainedFrom=%d",
-                path, recovered.acceptedIndex(), recovered.decidedIndex(), recovered.retainedFrom());
     }
 
     /** The durable state when the log was opened; it never changes. */
@@ -190,7 +183,7 @@ public final class WriteAheadLog implements DurableLog, LogActivity {
             writer.finish();
         } catch (IOException failure) {
             fail(failure);
-        } catch (RuntimeException | Error failure) {
+        } catch (InterruptedException | RuntimeException | Error failure) {
             fail(new IOException("The log's thread failed", failure));
         }
     }
@@ -209,11 +202,10 @@ public final class WriteAheadLog implements DurableLog, LogActivity {
     public void close() {
         queue.finish();
         joinThread();
-        List<AutoCloseable> parts = new ArrayList<>(List.of(writer, spare, lock));
-        for (AutoCloseable part : parts) {
+        for (Closeable part : List.of(writer, spare, lock)) {
             try {
                 part.close();
-            } catch (Exception failure) {
+            } catch (IOException | RuntimeException failure) {
                 LOG.warn("A file of the log could not be closed", failure);
             }
         }
