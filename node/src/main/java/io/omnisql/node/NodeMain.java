@@ -8,20 +8,21 @@ import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.runtime.settings.EffectiveConfig;
 import io.omnisql.node.runtime.settings.Exposure;
-import io.omnisql.node.runtime.settings.NodeConfig;
-import io.omnisql.node.runtime.tls.Certificates;
 import io.quarkus.runtime.ApplicationLifecycleManager;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
+import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.annotations.QuarkusMain;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.runtime.util.ExceptionUtil;
 import io.smallrye.config.ConfigValidationException;
 import io.smallrye.config.SmallRyeConfig;
-import io.vertx.core.Vertx;
+import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * effective settings. {@code recover-from-quorum-loss CLUSTER-UID} turns the only remaining node into a new cluster.
  */
 @QuarkusMain
+@Singleton
 public final class NodeMain implements QuarkusApplication {
     private static final Logger LOG = Logger.getLogger(NodeMain.class);
 
@@ -39,20 +41,13 @@ public final class NodeMain implements QuarkusApplication {
     private static final String EVENT_LOOPS = "quarkus.vertx.event-loops-pool-size";
     private static final String EVENT_LOOPS_VARIABLE = "QUARKUS_VERTX_EVENT_LOOPS_POOL_SIZE";
 
-    @Inject
-    NodeConfig config;
+    private final NodeParts parts;
+    private volatile @Nullable NodeLifecycle lifecycle;
 
     @Inject
-    Vertx vertx;
-
-    @Inject
-    NodeParts parts;
-
-    @Inject
-    Certificates certificates;
-
-    @Inject
-    NodeShutdown shutdown;
+    NodeMain(NodeParts parts) {
+        this.parts = parts;
+    }
 
     /** Starts the process. */
     public static void main(String... arguments) {
@@ -94,12 +89,13 @@ public final class NodeMain implements QuarkusApplication {
             if (arguments.length > 0 && arguments[0].equals(QuorumLossRecovery.COMMAND)) {
                 return recover(arguments.length > 1 ? arguments[1] : null);
             }
-            Exposure.check(config, ConfigProvider.getConfig());
-            // NodeShutdown closes it. This thread must not: it continues at the first signal, while the node still
+            Exposure.check(parts.config(), ConfigProvider.getConfig());
+            // The shutdown event closes it. This thread must not: it continues at the first signal, while the node
+            // still
             // serves clients.
-            var lifecycle = new NodeLifecycle(config, vertx, parts, certificates);
-            shutdown.register(lifecycle);
-            lifecycle.start();
+            var node = new NodeLifecycle(parts);
+            lifecycle = node;
+            node.start();
             Quarkus.waitForExit();
         } catch (IllegalArgumentException refused) {
             LOG.fatalf("Wrong settings: %s", refused.getMessage());
@@ -108,9 +104,16 @@ public final class NodeMain implements QuarkusApplication {
         return 0;
     }
 
+    /**
+     * Quarkus sends this event before it stops event loops and HTTP, so the node can still use them. The node has been unready for {@code
+     * omnisql.node.stop-delay} by then.
+     */
+    void onShutdown(@Observes ShutdownEvent event) {
+        Optional.ofNullable(lifecycle).ifPresent(NodeLifecycle::close);
+    }
+
     private int recover(@Nullable String typedUid) {
-        var recovery = new QuorumLossRecovery(
-                ClusterSettings.of(config), config.node().dataFolder().toAbsolutePath());
+        var recovery = new QuorumLossRecovery(ClusterSettings.of(parts.config()), parts.folder());
         try {
             System.out.println(recovery.recover(typedUid).text());
             return 0;

@@ -7,7 +7,6 @@ import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.membership.Progress;
 import io.omnisql.node.cluster.transport.PeerTransport;
-import io.omnisql.node.log.replica.FatalError;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.omnipaxos.Configuration;
@@ -31,31 +30,36 @@ final class ConfigurationSwitch implements AutoCloseable {
     private final ClusterSettings settings;
     private final IdentityFile identityFile;
     private final Belonging identity;
-    private final Followers followers;
+    private final ReplicaLoop loop;
+    private final PeerTransport transport;
+    private final Runnable applied;
     private final ExecutorService worker = Executors.newSingleThreadExecutor(
             Thread.ofVirtual().name("configuration-switch").factory());
     private volatile ClusterMembership current;
 
-    /** The components that follow the configuration. */
-    record Followers(
-            ReplicaLoop loop, PeerTransport transport, Runnable shown, Runnable removed, FatalError fatalError) {}
-
-    /** @param first the configuration in force at the start */
-    ConfigurationSwitch(ClusterSettings settings, IdentityFile identityFile, Configuration first, Followers followers) {
+    /**
+     * @param first the configuration in force at the start
+     * @param applied runs when another configuration is in force
+     */
+    ConfigurationSwitch(
+            ClusterSettings settings,
+            IdentityFile identityFile,
+            Configuration first,
+            ReplicaLoop loop,
+            PeerTransport transport,
+            Runnable applied) {
         this.settings = settings;
         this.identityFile = identityFile;
         this.identity = identityFile.get().belonging();
-        this.followers = followers;
-        this.current = settings.membership(first, identity);
+        this.loop = loop;
+        this.transport = transport;
+        this.applied = applied;
+        this.current = ClusterMembership.of(first);
     }
 
     /** The latest configuration that all components of this node have applied. */
     ClusterMembership current() {
         return current;
-    }
-
-    ClusterMembership membership(Configuration configuration) {
-        return settings.membership(configuration, identity);
     }
 
     List<NodeId> others() {
@@ -84,27 +88,21 @@ final class ConfigurationSwitch implements AutoCloseable {
             return;
         }
         try {
-            ClusterMembership membership = membership(next);
+            ClusterMembership membership = ClusterMembership.of(next);
             identityFile.configured(next.id());
-            followers.transport.follow(settings.directory(membership));
+            transport.follow(settings.directory(membership));
             current = membership;
-            boolean _ = followers.loop.setPriority(priority());
-            followers.shown.run();
-            if (isRemoved(membership)) {
-                followers.removed.run();
-            }
+            boolean _ = loop.setPriority(priority());
+            applied.run();
             LOG.infof("Configuration in force: id=%d members=%s", next.id(), membership.members());
         } catch (IOException | RuntimeException e) {
-            followers.fatalError.stop("Configuration " + next.id() + " cannot be applied: " + e.getMessage(), e);
+            new ProcessHalt().stop("Configuration " + next.id() + " cannot be applied: " + e.getMessage(), e);
         }
     }
 
     /** Whether this node was a member once and the configuration in force no longer contains it. */
     boolean isRemoved() {
-        return isRemoved(current);
-    }
-
-    private boolean isRemoved(ClusterMembership membership) {
+        ClusterMembership membership = current;
         long self = identity.self().value();
         return membership.member(self).isEmpty() && self < membership.nextMemberId();
     }

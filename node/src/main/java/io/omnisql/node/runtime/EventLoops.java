@@ -1,24 +1,24 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.node.cluster.transport.Blocking;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Assigns separate event loops to peer messages, heartbeats and client sessions, as far as Vert.x has enough of them. Otherwise Vert.x
  * would run everything that one thread starts on the same event loop.
  */
 public final class EventLoops implements AutoCloseable {
-    private static final long TIMEOUT_SECONDS = 10;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int FOR_PEERS = 2;
     private static final int FOR_OTHERS = 2;
 
@@ -59,21 +59,12 @@ public final class EventLoops implements AutoCloseable {
     public static EventLoops begin(Vertx vertx, int forSessions) throws IOException {
         int count = FOR_PEERS + forSessions;
         Map<Thread, Context> found = new ConcurrentHashMap<>();
-        try {
-            // Vert.x assigns its loops round-robin, also to other callers. Deploying twice as many makes it likely that
-            // enough different ones are among them.
-            String deployment = vertx.deployVerticle(
-                            () -> new Loop(found), new DeploymentOptions().setInstances(2 * count))
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            return new EventLoops(vertx, deployment, shared(List.copyOf(found.values()), count));
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("Vert.x provided no event loops", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted", e);
-        }
+        // Vert.x assigns its loops round-robin, also to other callers. Deploying twice as many makes it likely that
+        // enough different ones are among them.
+        Future<String> deployed =
+                vertx.deployVerticle(() -> new Loop(found), new DeploymentOptions().setInstances(2 * count));
+        String deployment = Blocking.await(deployed.toCompletionStage(), TIMEOUT, "Vert.x provided no event loops");
+        return new EventLoops(vertx, deployment, shared(List.copyOf(found.values()), count));
     }
 
     /** If there are too few loops, sessions share the loop of the heartbeats; with a single loop everything shares it. */
@@ -95,6 +86,16 @@ public final class EventLoops implements AutoCloseable {
         @Override
         public void start() {
             found.putIfAbsent(Thread.currentThread(), context);
+        }
+    }
+
+    /** Runs a task on the calling thread: on an event loop after the event that the loop handles now, on any other thread immediately. */
+    static void defer(Runnable task) {
+        Context loop = Vertx.currentContext();
+        if (loop != null && loop.isEventLoopContext()) {
+            loop.runOnContext(ignored -> task.run());
+        } else {
+            task.run();
         }
     }
 

@@ -1,8 +1,8 @@
 package io.omnisql.node.runtime;
 
 import io.omnisql.node.cluster.membership.ClusterBootstrap;
-import io.omnisql.node.cluster.membership.DiscoveryMessage;
 import io.omnisql.node.cluster.membership.IdentityFile;
+import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.ReaderJoining;
 import io.omnisql.node.cluster.membership.ReaderWatch;
 import io.omnisql.node.cluster.transport.DiscoveryService;
@@ -10,13 +10,9 @@ import io.omnisql.node.cluster.transport.TransportSettings;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.recovery.RecoveryOrder;
 import io.omnisql.node.runtime.settings.ClusterSettings;
-import io.omnisql.node.runtime.settings.NodeConfig;
-import io.omnisql.node.runtime.tls.Certificates;
 import io.omnisql.omnipaxos.InvariantViolation;
 import io.quarkus.runtime.Quarkus;
-import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -40,148 +36,122 @@ public final class NodeLifecycle implements AutoCloseable {
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(10);
     private static final int FAILED = 1;
 
-    private final NodeConfig config;
-    private final Vertx vertx;
     private final NodeParts parts;
-    private final Certificates certificates;
+    private final ClusterSettings settings;
+    private final ComponentSettings componentSettings;
+    private final IdentityFile file;
     private final CountDownLatch closing = new CountDownLatch(1);
-    private @Nullable IdentityFile identityFile;
     private @Nullable ReaderWatch readerWatch;
     private volatile @Nullable NodeRuntime runtime;
 
-    /** Creates the lifecycle of a node that does not run before {@link #start}. */
-    public NodeLifecycle(NodeConfig config, Vertx vertx, NodeParts parts, Certificates certificates) {
-        this.config = config;
-        this.vertx = vertx;
+    /**
+     * Checks the settings, then opens the data folder. The node does not run before {@link #start}.
+     *
+     * @throws IllegalArgumentException if a setting is invalid or does not match the data folder
+     */
+    public NodeLifecycle(NodeParts parts) throws IOException {
         this.parts = parts;
-        this.certificates = certificates;
+        this.settings = ClusterSettings.of(parts.config());
+        this.componentSettings = ComponentSettings.of(parts.config());
+        parts.certificates().check();
+        TransportSettings _ = ComponentSettings.transport(parts.config(), parts.certificates());
+        IdentityFile.checkFormat(parts.folder());
+        PrivateFiles.close(parts.folder());
+        this.file = IdentityFile.open(parts.folder());
+        settings.check(file.get());
     }
 
     /** Starts the node. Returns when the components run, or when the node waits for a cluster. */
     public void start() throws IOException {
-        ClusterSettings settings = ClusterSettings.of(config);
-        ComponentSettings _ = ComponentSettings.of(config);
-        certificates.check();
-        TransportSettings _ = ComponentSettings.transport(config, certificates);
-        IdentityFile.checkFormat(folder(config));
-        PrivateFiles.close(folder(config));
-        IdentityFile file = IdentityFile.open(folder(config));
-        settings.check(file.get());
-        synchronized (this) {
-            identityFile = file;
-        }
-        Optional<RecoveryOrder> unfinished = RecoveryOrder.read(folder(config));
+        Optional<RecoveryOrder> unfinished = RecoveryOrder.read(parts.folder());
         if (unfinished.isPresent() && !file.get().belongs()) {
-            RecoveryOrder.delete(folder(config)); // The log was lost in the meantime: there is nothing to recover.
+            RecoveryOrder.delete(parts.folder()); // The log was lost in the meantime: there is nothing to recover.
         } else if (unfinished.isPresent()) {
-            Optional<QuorumLossRecovery.Outcome> _ = carryOut(settings, file, unfinished.get());
+            Optional<QuorumLossRecovery.Outcome> _ = carryOut(unfinished.get());
         }
-        parts.openAdmin(new NodeMembership(settings, file, new Controls(), FirstRole.of(config), parts.version()));
-        begin(settings, file);
-    }
-
-    private static Path folder(NodeConfig config) {
-        return config.node().dataFolder().toAbsolutePath();
+        var admin = new NodeMembership(settings, file, this, parts.view(), componentSettings.firstRole());
+        parts.adminApi().open(admin, parts.config().admin().tokenFile(), parts.folder());
+        begin();
     }
 
     /** Must be called while no component runs. */
-    private Optional<QuorumLossRecovery.Outcome> carryOut(
-            ClusterSettings settings, IdentityFile file, RecoveryOrder order) throws IOException {
-        Optional<QuorumLossRecovery.Outcome> outcome =
-                new QuorumLossRecovery(settings, folder(config)).carryOut(file, order);
-        RecoveryOrder.delete(folder(config));
+    private Optional<QuorumLossRecovery.Outcome> carryOut(RecoveryOrder order) throws IOException {
+        var outcome = new QuorumLossRecovery(settings, parts.folder()).carryOut(file, order);
+        RecoveryOrder.delete(parts.folder());
         outcome.ifPresent(done -> LOG.warn(done.text()));
         return outcome;
     }
 
-    /** Ends the process if the recovery fails halfway; the next start completes it. */
-    private QuorumLossRecovery.Outcome carryOutOrEnd(ClusterSettings settings, IdentityFile file, RecoveryOrder order)
-            throws IOException {
-        try {
-            return carryOut(settings, file, order).orElseThrow();
-        } catch (IOException | RuntimeException e) {
-            end("The recovery from the quorum loss failed and continues at the next start", e);
-            throw e;
-        }
-    }
-
-    private void begin(ClusterSettings settings, IdentityFile file) throws IOException {
+    private void begin() throws IOException {
         if (file.get().belongs()) {
-            startComponents(settings, file);
+            startComponents();
         } else {
-            Thread.ofPlatform().name("bootstrap").start(() -> awaitCluster(settings, file));
+            Thread.ofPlatform().name("bootstrap").start(this::awaitCluster);
         }
     }
 
-    private synchronized void startComponents(ClusterSettings settings, IdentityFile file) throws IOException {
+    private synchronized void startComponents() throws IOException {
         if (closing.getCount() == 0) {
             return;
         }
-        var cluster = new NodeRuntime.Cluster(settings, file, parts::membersChanged);
-        var fresh = new NodeRuntime(config, vertx, certificates, cluster);
+        var fresh = new NodeRuntime(parts, componentSettings, settings, file);
         runtime = fresh;
-        fresh.start(); // After a failure close() stops what has started.
-        parts.publish(fresh, settings);
+        NodeRuntime.Components running = fresh.start(); // After a failure close() stops what has started.
         if (settings.isReader()) {
-            watch(fresh.components().membership(), settings, file);
+            NodeIdentity.Belonging identity = file.get().belonging();
+            readerWatch = new ReaderWatch(
+                    identity,
+                    running.configuration()::current,
+                    settings.askedMembers(),
+                    running.progress()::hasRecentReport,
+                    this::ask);
+            readerWatch.start(
+                    () -> Thread.ofPlatform().name("reader-rejoins").start(() -> rejoin(identity.incarnation())));
         }
     }
 
-    private void watch(NodeRuntime.Membership membership, ClusterSettings settings, IdentityFile file) {
-        var context = new ReaderWatch.Context(
-                file.get().belonging(),
-                membership.configuration()::current,
-                settings.askedMembers(),
-                membership.progress()::hasRecentReport,
-                this::ask);
-        UUID incarnation = file.get().incarnation();
-        readerWatch = ReaderWatch.start(
-                context, () -> Thread.ofPlatform().name("reader-rejoins").start(() -> rejoin(file, incarnation)));
-    }
-
-    private void rejoin(IdentityFile file, UUID incarnation) {
+    private void rejoin(UUID incarnation) {
         try {
-            if (file.get()
-                    .incarnation()
-                    .equals(incarnation)) { // Otherwise an administrator has retired the node already.
-                new Controls().retire();
+            // Another incarnation means that an administrator has retired the node already.
+            if (file.get().incarnation().equals(incarnation)) {
+                retire();
             }
-        } catch (IOException
-                | RuntimeException
-                | InvariantViolation e) { // This thread has no caller that could report the failure.
+        } catch (IOException | RuntimeException | InvariantViolation e) {
             end("The read replica could not join the cluster again", e);
         }
     }
 
-    private byte[] ask(String address, byte[] request) throws IOException {
-        try (var discovery = new DiscoveryService(vertx, ComponentSettings.transport(config, certificates))) {
+    /** Sends a discovery request to a node that is not a peer. */
+    byte[] ask(String address, byte[] request) throws IOException {
+        try (DiscoveryService discovery = discovery()) {
             return discovery.ask(address, request, ASK_MAX);
         }
+    }
+
+    private DiscoveryService discovery() {
+        return new DiscoveryService(parts.vertx(), ComponentSettings.transport(parts.config(), parts.certificates()));
     }
 
     /**
      * Blocks until this node has bootstrapped a cluster, has been ordered to join one, or is a read replica and has found its cluster.
      */
-    private void awaitCluster(ClusterSettings settings, IdentityFile file) {
+    private void awaitCluster() {
         try {
-            bootstrapOrFindCluster(settings, file);
+            bootstrapOrFindCluster();
             while (!file.get().belongs() && !closing.await(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.tracef(
                         "This node belongs to no cluster yet: incarnation=%s",
                         file.get().incarnation());
             }
-            startComponents(settings, file);
-        } catch (IOException
-                | RuntimeException
-                | InvariantViolation e) { // This thread has no caller that could report the failure.
+            startComponents();
+        } catch (IOException | RuntimeException | InvariantViolation e) {
             end("The node could not start", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void bootstrapOrFindCluster(ClusterSettings settings, IdentityFile file)
-            throws IOException, InterruptedException {
+    private void bootstrapOrFindCluster() throws IOException, InterruptedException {
         if (settings.isReader()) {
             new ReaderJoining(settings.askedMembers(), file, this::ask).run(closing);
             return;
@@ -192,8 +162,7 @@ public final class NodeLifecycle implements AutoCloseable {
                     + " administrator's request to join one");
             return;
         }
-        var transport = ComponentSettings.transport(config, certificates);
-        try (var discovery = new DiscoveryService(vertx, transport)) {
+        try (DiscoveryService discovery = discovery()) {
             var bootstrap = new ClusterBootstrap(
                     plan.get(), file, (address, request) -> discovery.ask(address, request, ASK_MAX));
             discovery.listen(plan.get().members().values(), bootstrap::answer);
@@ -201,70 +170,52 @@ public final class NodeLifecycle implements AutoCloseable {
         }
     }
 
-    /** The node's components and lifecycle operations for the admin API. */
-    private final class Controls implements NodeMembership.Lifecycle {
-        @Override
-        public Optional<NodeRuntime.Components> components() {
-            NodeRuntime running = runtime;
-            return running == null ? Optional.empty() : running.built();
-        }
-
-        @Override
-        public DiscoveryMessage.Asking asking() {
-            return NodeLifecycle.this::ask;
-        }
-
-        @Override
-        public boolean isDraining() {
-            return parts.isDraining();
-        }
-
-        @Override
-        public void drain(boolean drain) {
-            parts.drain(drain);
-        }
-
-        @Override
-        public void awaitStopDelay() throws InterruptedException {
-            boolean _ = closing.await(config.node().stopDelay().toMillis(), TimeUnit.MILLISECONDS);
-        }
-
-        @Override
-        public void retire() throws IOException {
-            IdentityFile file;
-            synchronized (NodeLifecycle.this) {
-                file = identityFile;
-                if (file == null || closing.getCount() == 0) {
-                    return;
-                }
-                stop();
-                file.retire();
-            }
-            parts.drain(false);
-            begin(ClusterSettings.of(config), file);
-        }
-
-        @Override
-        public QuorumLossRecovery.Outcome recoverFromQuorumLoss(long configurationId) throws IOException {
-            IdentityFile file;
-            QuorumLossRecovery.Outcome outcome;
-            ClusterSettings settings = ClusterSettings.of(config);
-            synchronized (NodeLifecycle.this) {
-                file = identityFile;
-                if (file == null || closing.getCount() == 0) {
-                    throw new IOException("the node starts or stops");
-                }
-                RecoveryOrder order =
-                        QuorumLossRecovery.order(file.get().belonging().clusterUid(), configurationId);
-                order.write(folder(config)); // From here on the recovery completes even after a crash.
-                stop();
-                outcome = carryOutOrEnd(settings, file, order);
-            }
-            begin(settings, file);
-            return outcome;
-        }
+    /** The running components; empty while the node starts, stops or waits for a cluster. */
+    Optional<NodeRuntime.Components> components() {
+        return Optional.ofNullable(runtime).flatMap(NodeRuntime::components);
     }
 
+    /** Waits until load balancers have seen that the node is not ready, as when the node stops. */
+    void awaitStopDelay() throws InterruptedException {
+        boolean _ = closing.await(parts.config().node().stopDelay().toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Stops all components, archives the data and waits for a cluster again. */
+    void retire() throws IOException {
+        synchronized (this) {
+            if (closing.getCount() == 0) {
+                return;
+            }
+            stop();
+            file.retire();
+        }
+        parts.view().drain(false);
+        begin();
+    }
+
+    /** Stops all components, turns this node into a new cluster and starts them again. */
+    QuorumLossRecovery.Outcome recoverFromQuorumLoss(long configurationId) throws IOException {
+        QuorumLossRecovery.Outcome outcome;
+        synchronized (this) {
+            if (closing.getCount() == 0) {
+                throw new IOException("the node stops");
+            }
+            RecoveryOrder order =
+                    QuorumLossRecovery.order(file.get().belonging().clusterUid(), configurationId);
+            order.write(parts.folder()); // From here on the recovery completes even after a crash.
+            stop();
+            try {
+                outcome = carryOut(order).orElseThrow();
+            } catch (IOException | RuntimeException e) {
+                end("The recovery from the quorum loss failed and continues at the next start", e);
+                throw e;
+            }
+        }
+        begin();
+        return outcome;
+    }
+
+    /** Ends the process after a failure that no caller can report or repair. */
     private void end(String what, Throwable cause) {
         LOG.fatalf(cause, "%s, the process ends", what);
         Quarkus.asyncExit(cause instanceof IllegalArgumentException ? REFUSED : FAILED);
@@ -276,7 +227,7 @@ public final class NodeLifecycle implements AutoCloseable {
         if (watching != null) {
             watching.close();
         }
-        parts.withdraw();
+
         NodeRuntime running = runtime;
         runtime = null;
         if (running != null) {
@@ -285,12 +236,11 @@ public final class NodeLifecycle implements AutoCloseable {
     }
 
     private void transferLeadership() {
-        NodeRuntime running = runtime;
-        Optional<NodeRuntime.Components> components = running == null ? Optional.empty() : running.built();
+        Optional<NodeRuntime.Components> components = components();
         try {
             if (components.isPresent()) {
                 components.get().replicator().leave();
-                components.get().membership().handOver().transferLeadership(HAND_OVER_MAX);
+                components.get().handOver().transferLeadership(HAND_OVER_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -301,7 +251,7 @@ public final class NodeLifecycle implements AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
-        parts.drain(true);
+        parts.view().drain(true);
 
         transferLeadership();
         synchronized (this) {

@@ -1,5 +1,6 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.node.api.admin.NodeView;
 import io.omnisql.node.api.roles.RoleChanges;
 import io.omnisql.node.cluster.membership.Change;
 import io.omnisql.node.cluster.membership.ClusterMembership;
@@ -13,14 +14,15 @@ import io.omnisql.node.cluster.membership.MembershipView.State;
 import io.omnisql.node.cluster.membership.NewMemberCheck;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.ReaderId;
+import io.omnisql.node.cluster.membership.Reconfiguration;
 import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.membership.RoleRequest;
 import io.omnisql.node.cluster.membership.SchemaRequest;
 import io.omnisql.node.cluster.membership.SurvivorCheck;
 import io.omnisql.node.postgres.Names;
 import io.omnisql.node.replication.snapshot.Snapshots;
-import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.settings.ClusterSettings;
+import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -39,93 +40,61 @@ final class NodeMembership implements MembershipAdmin {
     private static final Logger LOG = Logger.getLogger(NodeMembership.class);
     private static final Duration DRAIN_MAX = Duration.ofSeconds(20);
     private static final Duration TRIM_MAX = Duration.ofSeconds(5);
-    private static final String ASK_A_MEMBER = "ask a member";
 
     private final ClusterSettings settings;
     private final IdentityFile identityFile;
-    private final Lifecycle lifecycle;
-    private final FirstRole firstRole;
-    private final String version;
+    private final NodeLifecycle lifecycle;
+    private final NodeView nodeView;
+    private final String firstRole;
 
-    /** The lifecycle operations that the admin API needs. */
-    interface Lifecycle {
-        /** The running components; empty while the node starts, stops or waits for a cluster. */
-        Optional<NodeRuntime.Components> components();
-
-        /** Sends discovery requests to nodes that are not peers. */
-        DiscoveryMessage.Asking asking();
-
-        /** Makes the node unready, or ready again. */
-        void drain(boolean drain);
-
-        /** Waits until load balancers have seen that the node is not ready, as when the node stops. */
-        void awaitStopDelay() throws InterruptedException;
-
-        /** Whether an administrator has made the node unready. */
-        boolean isDraining();
-
-        /** Stops all components, archives the data and waits for a cluster again. */
-        void retire() throws IOException;
-
-        /** Stops all components, turns this node into a new cluster and starts them again. */
-        QuorumLossRecovery.Outcome recoverFromQuorumLoss(long configurationId) throws IOException;
+    /** A request that needs the running components. */
+    private interface Order {
+        Reply carryOut(NodeRuntime.Components running) throws IOException, InterruptedException;
     }
 
     NodeMembership(
             ClusterSettings settings,
             IdentityFile identityFile,
-            Lifecycle lifecycle,
-            FirstRole firstRole,
-            String version) {
+            NodeLifecycle lifecycle,
+            NodeView nodeView,
+            String firstRole) {
         this.settings = settings;
         this.identityFile = identityFile;
         this.lifecycle = lifecycle;
         this.firstRole = firstRole;
-        this.version = version;
+        this.nodeView = nodeView;
     }
 
     @Override
     public MembershipView view() {
         NodeIdentity identity = identityFile.get();
-        Optional<NodeRuntime.Components> components = lifecycle.components();
-        Status status = components.map(running -> running.loop().status()).orElse(null);
-        ClusterMembership membership = components
-                .map(running -> running.membership().configuration().current())
-                .orElseGet(() -> identity.beginning() == null
-                        ? null
-                        : identity.beginning().configuration());
+        NodeRuntime.Components running = lifecycle.components().orElse(null);
+        NodeIdentity.Beginning beginning = identity.beginning();
+        ClusterMembership first = beginning == null ? null : beginning.configuration();
+        ClusterMembership membership =
+                running == null ? first : running.configuration().current();
+        Status status = running == null ? null : running.watch().current();
+        NodeId leader = status == null ? null : status.leader();
+        boolean votes = status == null || status.role() != Status.Role.LEARNER;
+        Long self = identity.memberId();
         return new MembershipView(
                 identity.clusterUid(),
-                identity.memberId(),
+                self,
                 identity.incarnation(),
-                state(identity, membership, status),
+                self == null || membership == null ? State.Joining : State.of(membership, self, votes),
                 settings.address(),
                 membership,
-                status == null || status.leader() == null
-                        ? null
-                        : status.leader().value(),
+                leader == null ? null : leader.value(),
                 status == null ? 0 : status.acceptedIndex(),
                 status == null ? 0 : status.decidedIndex(),
-                components.map(running -> running.replicator().appliedIndex()).orElse(0L),
+                running == null ? 0 : running.replicator().appliedIndex(),
                 status == null ? 0 : status.compactedIndex(),
-                components
-                        .map(running -> running.membership().progress().isCaughtUp())
-                        .orElse(false),
-                components
-                        .map(running -> running.membership().progress().lagEntries())
-                        .orElse(0L),
-                lifecycle.isDraining(),
+                running != null && running.progress().isCaughtUp(),
+                running == null ? 0 : running.progress().lagEntries(),
+                nodeView.isDraining(),
                 identity.belongs(),
                 status != null && status.isConfigurationConfirmed(),
-                version);
-    }
-
-    private static State state(NodeIdentity identity, @Nullable ClusterMembership membership, @Nullable Status status) {
-        if (identity.memberId() == null || membership == null) {
-            return State.Joining;
-        }
-        boolean votes = status == null || status.role() != Status.Role.LEARNER;
-        return State.of(membership, identity.memberId(), votes);
+                nodeView.version());
     }
 
     @Override
@@ -174,7 +143,7 @@ final class NodeMembership implements MembershipAdmin {
         try {
             Member.checkAddress(address);
             DiscoveryMessage.Answer answer = new DiscoveryMessage(order.clusterUid(), 0, identity.incarnation(), null)
-                    .ask(address, lifecycle.asking());
+                    .ask(address, lifecycle::ask);
             if (answer.clusterUid().equals(order.clusterUid()) && answer.configuration() != null) {
                 return answer.configuration();
             }
@@ -192,15 +161,12 @@ final class NodeMembership implements MembershipAdmin {
 
     @Override
     public Reply reconfigure(Change.Request order) {
-        if (settings.isReader()) {
-            return reads(ASK_A_MEMBER);
-        }
-        return withComponents(components ->
-                guarded(() -> components.membership().reconfiguration().order(order, newMemberCheck())));
+        return asMember(running -> reconfigure(running, order));
     }
 
-    private NewMemberCheck newMemberCheck() {
-        return new NewMemberCheck(discoveryMessage(), lifecycle.asking());
+    private Reply reconfigure(NodeRuntime.Components running, Change.Request order) throws InterruptedException {
+        return new Reconfiguration(running.loop(), running.watch())
+                .order(order, new NewMemberCheck(discoveryMessage(), lifecycle::ask));
     }
 
     private DiscoveryMessage discoveryMessage() {
@@ -210,20 +176,13 @@ final class NodeMembership implements MembershipAdmin {
 
     @Override
     public Reply handOver(@Nullable Long memberId) {
-        if (settings.isReader()) {
-            return reads(ASK_A_MEMBER);
-        }
-        return withComponents(
-                components -> guarded(() -> components.membership().handOver().order(memberId, HandOver.TIMEOUT)));
+        return asMember(running -> running.handOver().order(memberId, HandOver.TIMEOUT));
     }
 
     @Override
     public Reply prioritise(long memberId, int priority) {
-        if (settings.isReader()) {
-            return reads(ASK_A_MEMBER);
-        }
-        return withComponents(components -> guarded(() -> {
-            ClusterMembership current = components.membership().configuration().current();
+        return asMember(running -> {
+            ClusterMembership current = running.configuration().current();
             Optional<Member> known = current.member(memberId);
             if (known.isEmpty()) {
                 return Reply.badRequest("memberId: " + memberId + " is no member");
@@ -236,68 +195,55 @@ final class NodeMembership implements MembershipAdmin {
                             ? new Member(memberId, member.incarnation(), member.address(), priority)
                             : member)
                     .toList();
-            return components
-                    .membership()
-                    .reconfiguration()
-                    .order(
-                            new Change.Request(current.id(), members, current.prepareQuorum(), current.acceptQuorum()),
-                            newMemberCheck());
-        }));
+            return reconfigure(
+                    running,
+                    new Change.Request(current.id(), members, current.prepareQuorum(), current.acceptQuorum()));
+        });
     }
 
     @Override
     public Reply takeSnapshot() {
-        return withComponents(components -> guarded(() -> {
+        return withComponents(running -> {
             try {
-                Snapshots.Progress progress = take(components.replicator().snapshots());
+                running.replicator().snapshots().take();
+                Snapshots.Progress progress = running.replicator().snapshots().progress();
                 return new Reply.Done(Map.of(
-                        "appliedIndex", components.replicator().appliedIndex(),
+                        "appliedIndex", running.replicator().appliedIndex(),
                         "taking", progress.isTaking(),
                         "bytes", progress.servedBytes()));
             } catch (IOException refused) {
                 return Reply.unavailable("no_snapshot", String.valueOf(refused.getMessage()));
             }
-        }));
-    }
-
-    private static Snapshots.Progress take(Snapshots snapshots) throws IOException {
-        snapshots.take();
-        return snapshots.progress();
+        });
     }
 
     @Override
     public Reply trim() {
-        return withComponents(components -> guarded(() -> {
-            long goal = components.replicator().storeApplied();
-            boolean _ = components.loop().trim(goal);
-            Optional<Status> trimmed =
-                    components.membership().watch().await(status -> status.compactedIndex() >= goal, TRIM_MAX);
-            Status now = components.loop().status();
+        return withComponents(running -> {
+            long goal = running.replicator().storeApplied();
+            boolean _ = running.loop().trim(goal);
+            var _ = running.watch().await(status -> status.compactedIndex() >= goal, TRIM_MAX);
+
             return new Reply.Done(Map.of(
-                    "goal",
-                    goal,
-                    "trimmedIndex",
-                    trimmed.or(() -> Optional.ofNullable(now))
-                            .map(Status::compactedIndex)
-                            .orElse(0L)));
-        }));
+                    "goal", goal, "trimmedIndex", running.watch().current().compactedIndex()));
+        });
     }
 
     @Override
     public Reply drain(boolean drain) {
-        lifecycle.drain(drain);
-        return withComponents(components -> guarded(() -> {
+        nodeView.drain(drain);
+        return withComponents(running -> {
             if (drain) {
                 lifecycle.awaitStopDelay();
             }
-            components.sqlServer().drain(drain);
+            running.sqlServer().drain(drain);
             if (drain) {
-                components.membership().handOver().transferLeadership(HandOver.TIMEOUT);
-                components.sqlServer().awaitNoSessions(DRAIN_MAX);
+                running.handOver().transferLeadership(HandOver.TIMEOUT);
+                running.sqlServer().awaitNoSessions(DRAIN_MAX);
             }
             return new Reply.Done(
-                    Map.of("draining", drain, "sessions", components.sqlServer().sessions()));
-        }));
+                    Map.of("draining", drain, "sessions", running.sqlServer().sessions()));
+        });
     }
 
     @Override
@@ -327,53 +273,49 @@ final class NodeMembership implements MembershipAdmin {
         if (view.state() != State.Voting || current == null) {
             return Reply.conflict("no_member", "this node is no member, but " + view.state(), current);
         }
-        return withComponents(components -> guarded(() -> {
-            if (!components.replicator().canLead()) {
+        return withComponents(running -> {
+            if (!running.replicator().canLead()) {
                 return Reply.conflict(
                         "no_usable_data",
                         "this node's PostgreSQL has no usable data: nothing was changed; choose another member",
                         current);
             }
-            var survivorCheck = new SurvivorCheck(discoveryMessage(), lifecycle.asking());
+            var survivorCheck = new SurvivorCheck(discoveryMessage(), lifecycle::ask);
             Optional<Reply> objection = survivorCheck.objection(current, view.acceptedIndex());
             return objection.isPresent()
                     ? objection.get()
                     : new Reply.Done(lifecycle.recoverFromQuorumLoss(current.id()));
-        }));
+        });
     }
 
     /** Writes run only on the primary, where pg_cancel_backend ends them. No entry of the log can take long. */
     @Override
     public Reply cancelWrite(long slot, boolean anyway) {
-        return withComponents(components -> Reply.conflict(
+        return withComponents(running -> Reply.conflict(
                 "not_slow",
                 "slot " + slot
                         + " does not take a long time here, no command does; cancel a statement with pg_cancel_backend",
-                components.membership().configuration().current()));
+                running.configuration().current()));
     }
 
     @Override
     public Reply changeRole(RoleRequest wanted) {
-        if (settings.isReader()) {
-            return reads(ASK_A_MEMBER);
-        }
-        return withComponents(
-                components -> guarded(() -> new RoleChanges(components.sqlServer(), firstRole.name()).apply(wanted)));
+        return asMember(running -> new RoleChanges(running.sqlServer(), firstRole).apply(wanted));
     }
 
     @Override
     public Reply changeSchema(SchemaRequest wanted) {
-        if (settings.isReader()) {
-            return reads(ASK_A_MEMBER);
-        }
-        return withComponents(components ->
-                guarded(() -> new RoleChanges(components.sqlServer(), firstRole.name()).apply(wanted, Names.DATABASE)));
+        return asMember(running -> new RoleChanges(running.sqlServer(), firstRole).apply(wanted, Names.DATABASE));
     }
 
-    private Reply withComponents(Function<NodeRuntime.Components, Reply> order) {
+    private Reply asMember(Order order) {
+        return settings.isReader() ? reads("ask a member") : withComponents(order);
+    }
+
+    private Reply withComponents(Order order) {
         return lifecycle
                 .components()
-                .map(order)
+                .map(running -> guarded(() -> order.carryOut(running)))
                 .orElseGet(() -> Reply.unavailable("not_running", "this node belongs to no cluster, or is starting"));
     }
 

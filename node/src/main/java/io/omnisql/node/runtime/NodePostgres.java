@@ -28,14 +28,14 @@ final class NodePostgres {
     }
 
     /** PostgreSQL does not run yet. */
-    static PostgresServer open(NodeConfig.Postgres config, Map<String, String> parameters, Limits limits, Path folder)
+    static PostgresServer open(NodeConfig.Postgres config, Map<String, String> parameters, Path folder)
             throws IOException {
         Path sockets = config.socketFolder().isPresent()
                 ? config.socketFolder().get()
                 : PostgresServer.defaultSocketFolder(folder);
         // A client that is still authenticating may also have a PostgreSQL session.
         var settings = new PostgresServer.Settings(
-                folder, sockets, limits.clientConnectionsMax() + limits.unauthenticatedConnectionsMax(), parameters);
+                folder, sockets, Limits.CLIENTS_MAX + Limits.UNAUTHENTICATED_MAX, parameters);
         return switch (config.mode()) {
             case EMBEDDED -> PostgresServer.embedded(settings, binaries(config));
             case EXTERNAL -> PostgresServer.sidecar(settings, needed("control-folder", config.controlFolder()));

@@ -1,16 +1,21 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.node.api.admin.NodeFacts;
+import io.omnisql.node.api.admin.NodeWatch;
+import io.omnisql.node.api.http.SqlService;
 import io.omnisql.node.cluster.membership.HandOver;
 import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.membership.Progress;
-import io.omnisql.node.cluster.membership.Reconfiguration;
 import io.omnisql.node.cluster.membership.StatusWatch;
+import io.omnisql.node.cluster.transport.Blocking;
 import io.omnisql.node.cluster.transport.Identity;
+import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.cluster.transport.Traffic;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.node.log.replica.LogTrimmer;
-import io.omnisql.node.log.replica.PeerTraffic;
+import io.omnisql.node.log.replica.ReplicaListener;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;
@@ -23,16 +28,16 @@ import io.omnisql.node.replication.engine.StoredReplication;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.runtime.settings.Limits;
 import io.omnisql.node.runtime.settings.NodeConfig;
-import io.omnisql.node.runtime.tls.Certificates;
 import io.omnisql.node.session.PgServer;
-import io.omnisql.node.session.SqlServer;
+import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.ConfigurationState;
 import io.omnisql.omnipaxos.DurableState;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.OmniPaxos;
+import io.omnisql.omnipaxos.Output.ReadOutcome;
 import io.omnisql.omnipaxos.Settings;
-import io.vertx.core.Vertx;
+import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,163 +46,156 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Creates and starts the components of a node in this order: log, replica, peers, replication, client port. Stops them in reverse order. */
+/** Creates and starts the components of a node in this order: log, replica, peers, replication, client ports. Stops them in reverse order. */
 final class NodeRuntime implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(NodeRuntime.class);
     private static final int INITIAL_LEADER_PRIORITY = 10;
     private static final long FIRST_CONFIGURATION_ID = 1;
+    private static final int INPUTS_MAX = 65_536;
+    private static final long INPUT_BYTES_MAX = 256L << 20;
+    private static final long HTTP_BYTES_MAX = 256L << 20;
     private static final Duration PORT_MAX = Duration.ofSeconds(30);
     private static final Duration STOP_GRACE = Duration.ofSeconds(5);
 
+    private final NodeParts parts;
     private final NodeConfig config;
     private final ComponentSettings settings;
-    private final Vertx vertx;
-    private final Certificates certificates;
-    private final Cluster cluster;
-    private final Path folder;
-    private final Limits limits = Limits.defaults();
+    private final ClusterSettings cluster;
+    private final IdentityFile identityFile;
+    private final Belonging identity;
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private volatile @Nullable Components components;
 
     /** For a node that belongs to a cluster. */
-    NodeRuntime(NodeConfig config, Vertx vertx, Certificates certificates, Cluster cluster) {
-        this.config = config;
-        this.settings = ComponentSettings.of(config);
-        this.vertx = vertx;
-        this.certificates = certificates;
+    NodeRuntime(NodeParts parts, ComponentSettings settings, ClusterSettings cluster, IdentityFile identityFile) {
+        this.parts = parts;
+        this.config = parts.config();
+        this.settings = settings;
         this.cluster = cluster;
-        this.folder = config.node().dataFolder().toAbsolutePath();
+        this.identityFile = identityFile;
+        this.identity = identityFile.get().belonging();
     }
 
-    /**
-     * The parts that remain when the components are restarted.
-     *
-     * @param membersChanged called when another configuration is in force
-     */
-    record Cluster(ClusterSettings settings, IdentityFile identityFile, Runnable membersChanged) {
-        Belonging identity() {
-            return identityFile.get().belonging();
+    /** The components that the admin API uses. Passes the replica's events and the peers' requests to the right ones. */
+    record Components(
+            ReplicaLoop loop,
+            Replicator replicator,
+            PgServer sqlServer,
+            ConfigurationSwitch configuration,
+            StatusWatch watch,
+            HandOver handOver,
+            Progress progress)
+            implements ReplicaListener, PeerCalls.Handler {
+        @Override
+        public void notAppended(Ballot ballot) {
+            replicator.notAppended(ballot);
+        }
+
+        @Override
+        public void read(ReadOutcome outcome) {
+            replicator.read(outcome);
+        }
+
+        @Override
+        public void changed(Status status) {
+            replicator.changed(status);
+            configuration.changed(status);
+            watch.changed();
+        }
+
+        @Override
+        public CompletionStage<byte[]> handle(NodeId from, PeerCalls.Kind kind, byte[] payload) {
+            return switch (kind) {
+                case SNAPSHOT_OPEN, SNAPSHOT_READ, READ_INDEX, STANDBY_REPORT -> replicator.handle(from, kind, payload);
+                case HAND_OVER -> CompletableFuture.completedFuture(handOver.answer(payload));
+                case PROGRESS -> CompletableFuture.completedFuture(progress.answer());
+            };
         }
     }
 
-    /** The components that handle membership and leadership. */
-    record Membership(
-            ConfigurationSwitch configuration,
-            StatusWatch watch,
-            Reconfiguration reconfiguration,
-            HandOver handOver,
-            Progress progress) {}
-
-    /** The components that status, metrics, HTTP and the admin API use. */
-    record Components(
-            Membership membership,
-            PostgresServer postgres,
-            ReplicaLoop loop,
-            Replicator replicator,
-            SqlServer sqlServer,
-            LogActivity log,
-            PeerTraffic traffic) {}
-
-    Belonging identity() {
-        return cluster.identity();
-    }
-
     /** The components; empty until they run. */
-    Optional<Components> built() {
+    Optional<Components> components() {
         return Optional.ofNullable(components);
-    }
-
-    Components components() {
-        return built().orElseThrow(() -> new IllegalStateException("The node has not started"));
     }
 
     /**
      * Starts all components. Returns when the ports are open; PostgreSQL starts in the background. {@link #close} also stops the
      * components that were started before a failure.
      */
-    void start() throws IOException {
-        var loop = new ReplicaLoop(limits.inputsMax(), Limits.inputBytesMax(), new ProcessHalt());
+    Components start() throws IOException {
+        Path folder = parts.folder();
+        var loop = new ReplicaLoop(INPUTS_MAX, Limits.shareOfHeap(INPUT_BYTES_MAX), new ProcessHalt());
         WriteAheadLog log = closing(
                 WriteAheadLog.open(folder.resolve("log"), FIRST_CONFIGURATION_ID, WalSettings.defaults(), loop));
         closing(loop); // Is closed before the log, because it writes to the log.
-        cluster.identityFile.logBegun(); // Must be durable before the log contains a promise.
+        identityFile.logBegun(); // Must be durable before the log contains a promise.
         var stored = new StoredReplication(folder, log, log.recovered());
         stored.check();
         OmniPaxos core = core(log.recovered());
         stored.installedSnapshot().ifPresent(core::snapshotInstalled);
-        EventLoops loops = closing(EventLoops.begin(vertx));
+        EventLoops loops = closing(EventLoops.begin(parts.vertx()));
         PeerTransport transport = closing(transport(loops));
-        var followers = new ConfigurationSwitch.Followers(
-                loop, transport, cluster.membersChanged, this::removed, new ProcessHalt());
         var configuration = closing(new ConfigurationSwitch(
-                cluster.settings, cluster.identityFile, core.status().configuration(), followers));
-        PostgresServer postgres = closing(NodePostgres.open(
-                config.postgres(), settings.postgresParameters(), limits, folder.resolve("postgresql")));
-        var parts = new Replicator.Parts(
-                identity().self(),
+                cluster, identityFile, core.status().configuration(), loop, transport, this::membersChanged));
+        PostgresServer postgres = closing(
+                NodePostgres.open(config.postgres(), settings.postgresParameters(), folder.resolve("postgresql")));
+        var replication = new Replicator.Parts(
+                identity.self(),
                 folder,
                 postgres,
                 loop,
                 log,
                 transport,
                 loops.sessions().getFirst(),
-                cluster.settings.isReader() ? configuration::others : null,
+                cluster.isReader() ? configuration::others : null,
                 config.cluster().initialLeader().map(NodeId::new),
                 bootstrap(),
                 settings.snapshotRateKib(),
                 new ProcessHalt());
-        Replicator replicator = closing(new Replicator(parts, stored));
-        var built = new Components(
-                membership(loop, transport, configuration, replicator),
-                postgres,
-                loop,
-                replicator,
-                sqlServer(replicator),
-                log,
-                transport.traffic());
+        Replicator replicator = closing(new Replicator(replication, stored));
+        var watch = new StatusWatch(loop);
+        var handOver = new HandOver(watch, transport, new Primaries(replicator));
+        Progress progress =
+                closing(new Progress(watch, transport, replicator::appliedIndex, replicator::hasUsableData));
+        var built = new Components(loop, replicator, sqlServer(replicator), configuration, watch, handOver, progress);
         run(built, log, transport, core);
         closing(LogTrimmer.start(loop, log, replicator::storeApplied, settings.trimPolicy()));
-        open(built.sqlServer, loops);
+        started.push(() -> built.sqlServer.stop(STOP_GRACE));
+        Blocking.await(
+                built.sqlServer.start(loops.sessions()),
+                PORT_MAX,
+                "The SQL port " + config.sql().port() + " cannot be opened");
+        openHttp(built, log, transport.traffic(), closing(NodeWatch.start(postgres, replicator, log)));
+        return built;
     }
 
     private Bootstrap bootstrap() throws IOException {
         Optional<Path> file = config.bootstrap()
                 .passwordFile()
-                .filter(present -> identity().beginning().initialMember());
+                .filter(present -> identity.beginning().initialMember());
         Optional<String> password = file.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Files.readString(file.get()).strip());
         return new Bootstrap(
-                settings.firstRole().name(), password, config.bootstrap().sql().orElse(List.of()));
+                settings.firstRole(), password, config.bootstrap().sql().orElse(List.of()));
     }
 
-    private SqlServer sqlServer(Replication replication) {
+    private PgServer sqlServer(Replication replication) {
         NodeConfig.Sql sql = config.sql();
         var port = new PgServer.Settings(
                 sql.host(),
                 sql.port(),
                 sql.defaultReadLevel(),
                 sql.timeout(),
-                limits.clientConnectionsMax(),
-                limits.unauthenticatedConnectionsMax());
-        return new PgServer(vertx, port, certificates.ofSqlPort().orElse(null), replication);
-    }
-
-    private Membership membership(
-            ReplicaLoop loop, PeerTransport transport, ConfigurationSwitch configuration, Replicator replicator) {
-        var watch = new StatusWatch(loop);
-        return new Membership(
-                configuration,
-                watch,
-                new Reconfiguration(loop, watch, configuration::membership),
-                new HandOver(loop, watch, transport, new Primaries(replicator)),
-                closing(Progress.start(loop, transport, replicator::appliedIndex, replicator::hasUsableData)));
+                Limits.CLIENTS_MAX,
+                Limits.UNAUTHENTICATED_MAX);
+        return new PgServer(
+                parts.vertx(), port, parts.certificates().ofSqlPort().orElse(null), replication);
     }
 
     private record Primaries(Replicator replicator) implements HandOver.Primaries {
@@ -214,53 +212,63 @@ final class NodeRuntime implements AutoCloseable {
     }
 
     private void run(Components built, WriteAheadLog log, PeerTransport transport, OmniPaxos core) throws IOException {
-        Membership membership = built.membership;
         Replicator replicator = built.replicator;
-        if (membership.configuration.isRemoved()) {
-            replicator
-                    .reads()
-                    .startedRemoved(); // No member notifies this node again: its own log contains the removal.
+        if (built.configuration.isRemoved()) {
+            // No member notifies this node again: its own log contains the removal.
+            replicator.reads().startedRemoved();
         }
-        var events = new ReplicaEvents(replicator, membership.configuration, membership.watch);
         built.loop.start(new ReplicaLoop.Parts(
                 core,
                 log,
                 transport,
                 replicator,
-                events,
+                built,
                 replicator.snapshotNeeds(),
-                new DeferringExecutor(),
-                settings.tick()));
+                EventLoops::defer,
+                settings.timing().tick()));
         replicator.start(built.sqlServer);
+        built.progress.start();
         components = built;
         transport.start(
-                cluster.settings.directory(membership.configuration.current()),
+                cluster.directory(built.configuration.current()),
                 new PeerTransport.Handlers(
                         built.loop,
-                        new PeerRequestRouter(built),
-                        request -> membership.configuration.answerDiscovery(request, membership.progress),
+                        built,
+                        request -> built.configuration.answerDiscovery(request, built.progress),
                         built.sqlServer::acceptRelayed,
                         replicator::acceptRewind));
         if (!isInitialLeader(log.recovered())) {
-            built.loop.setPriority(membership.configuration.priority());
+            built.loop.setPriority(built.configuration.priority());
         }
     }
 
-    private void open(SqlServer server, EventLoops loops) throws IOException {
-        started.push(() -> server.stop(STOP_GRACE));
-        try {
-            server.start(loops.sessions()).toCompletableFuture().get(PORT_MAX.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("The SQL port " + config.sql().port() + " cannot be opened: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted at the start", e);
-        }
+    /** Connects status, health, metrics and SQL over HTTP with the components. */
+    private void openHttp(Components built, LogActivity log, Traffic traffic, NodeWatch watch) {
+        String name = cluster.name().orElse(identity.clusterUid().toString());
+        parts.view()
+                .open(new NodeFacts(
+                        config.node().location(),
+                        name,
+                        built.configuration::others,
+                        built.loop,
+                        built.replicator,
+                        built.sqlServer,
+                        log,
+                        traffic,
+                        built.progress,
+                        watch));
+        started.push(parts.view()::close);
+        NodeConfig.Sql sql = config.sql();
+        var service = new SqlService(
+                built.sqlServer, sql.defaultReadLevel(), sql.timeout(), Limits.shareOfHeap(HTTP_BYTES_MAX));
+        parts.sqlApi().serve(closing(service));
+        started.push(() -> parts.sqlApi().serve(null));
     }
 
-    /** The cluster has removed this node: reads will be refused, and client sessions end after their current transaction. */
-    private void removed() {
-        built().ifPresent(running -> {
+    /** If the cluster has removed this node, reads will be refused, and client sessions end after their current transaction. */
+    private void membersChanged() {
+        parts.view().membersChanged();
+        components().filter(running -> running.configuration.isRemoved()).ifPresent(running -> {
             running.replicator.reads().removed();
             running.sqlServer.drain(true);
         });
@@ -272,30 +280,24 @@ final class NodeRuntime implements AutoCloseable {
     }
 
     private PeerTransport transport(EventLoops loops) {
-        Belonging identity = identity();
         return new PeerTransport(
-                vertx,
+                parts.vertx(),
                 new PeerTransport.Loops(loops.messages(), loops.heartbeats()),
-                new Identity(
-                        identity.clusterUid(), identity.self(), identity.incarnation(), cluster.settings.address()),
-                ComponentSettings.transport(config, certificates));
+                new Identity(identity.clusterUid(), identity.self(), identity.incarnation(), cluster.address()),
+                ComponentSettings.transport(config, parts.certificates()));
     }
 
     /** Whether this node should win the first election. The setting applies only to a new cluster. */
     private boolean isInitialLeader(DurableState recovered) {
-        Belonging identity = identity();
         return recovered.promise().isNone()
                 && identity.beginning().initialMember()
                 && config.cluster()
                         .initialLeader()
-                        .filter(id -> id == identity.self().value())
-                        .isPresent();
+                        .equals(Optional.of(identity.self().value()));
     }
 
     private OmniPaxos core(DurableState recovered) {
-        Belonging identity = identity();
-        Settings protocol =
-                isInitialLeader(recovered) ? settings.protocol(INITIAL_LEADER_PRIORITY) : settings.protocol();
+        Settings protocol = settings.protocol(isInitialLeader(recovered) ? INITIAL_LEADER_PRIORITY : 0);
         Configuration first = identity.beginning().configuration().configuration();
         ConfigurationState state = identity.beginning().initialMember()
                 ? ConfigurationState.initial(first)

@@ -43,8 +43,8 @@ class ComponentSettingsTest {
                 ComponentSettings.of(TestConfig.of(Map.of("omnisql.postgres.parameters.work_mem", "8MB")));
 
         assertThat(settings.postgresParameters()).isEqualTo(Map.of("work_mem", "8MB"));
-        assertThat(settings.tick()).isEqualTo(Duration.ofMillis(50));
-        assertThat(settings.protocol().priority()).isZero();
+        assertThat(settings.timing().tick()).isEqualTo(Duration.ofMillis(50));
+        assertThat(settings.protocol(0).electionTimeoutTicks()).isEqualTo(10);
         assertThat(settings.protocol(7).priority()).isEqualTo(7);
     }
 }

@@ -20,13 +20,13 @@ class FirstRoleTest {
                 "0123456789012345678901234567890123456789012345678901234567890123"
             })
     void invalidRoleNameIsRefusedWithItsKey(String name) {
-        assertThatThrownBy(() -> new FirstRole(name))
+        assertThatThrownBy(() -> ComponentSettings.firstRole(name))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("omnisql.bootstrap.role: ");
     }
 
     @Test
     void otherRoleNamesAreAccepted() {
-        assertThat(new FirstRole("Jürgen's role").name()).isEqualTo("Jürgen's role");
+        assertThat(ComponentSettings.firstRole("Jürgen's role")).isEqualTo("Jürgen's role");
     }
 }

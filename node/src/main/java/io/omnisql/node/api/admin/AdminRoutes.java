@@ -1,5 +1,8 @@
 package io.omnisql.node.api.admin;
 
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
@@ -14,7 +17,6 @@ import io.omnisql.node.cluster.membership.SchemaRequest;
 import io.omnisql.node.session.admission.HttpConnections;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
@@ -24,9 +26,11 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -38,16 +42,31 @@ import org.jspecify.annotations.Nullable;
 public class AdminRoutes {
     private static final Logger LOG = Logger.getLogger(AdminRoutes.class);
     private static final String ROOT = "/admin/v1/";
+    private static final String GENERATED_TOKEN_FILE = "admin-header";
     private static final int BODY_BYTES_MAX = 64 << 10;
     private static final String NO_BODY = "{}";
 
-    private final AdminApiContext api;
     private final HttpConnections connections;
+    private volatile @Nullable Open open; // Null until the node begins to start.
+
+    private record Open(MembershipAdmin membership, AdminToken token) {}
 
     @Inject
-    AdminRoutes(AdminApiContext api, HttpConnections connections) {
-        this.api = api;
+    AdminRoutes(HttpConnections connections) {
         this.connections = connections;
+    }
+
+    /**
+     * Accepts requests from now on.
+     *
+     * @param tokenFile contains the token that callers must send
+     * @param dataFolder where a token is generated when no token file is configured
+     */
+    public void open(MembershipAdmin membership, Optional<Path> tokenFile, Path dataFolder) throws IOException {
+        AdminToken token = tokenFile.isPresent()
+                ? new AdminToken(tokenFile.get())
+                : AdminToken.generated(dataFolder.resolve(GENERATED_TOKEN_FILE));
+        open = new Open(membership, token);
     }
 
     /** An operation of the admin API. Its arguments are in the body. */
@@ -74,83 +93,54 @@ public class AdminRoutes {
     /** An error in a response. */
     record ErrorBody(String code, String message) {}
 
-    void register(@Observes ManagementInterface management, Vertx vertx) {
+    /** The response to a request that failed. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record RefusalBody(@Nullable ClusterMembership configuration, ErrorBody error) {}
+
+    void register(@Observes ManagementInterface management) {
         Router router = management.router();
-        route(router, vertx, HttpMethod.GET, "membership", (membership, body) -> new Reply.Done(membership.view()));
-        route(
+        route(router, HttpMethod.GET, "membership", (admin, body) -> new Reply.Done(admin.view()));
+        route(router, HttpMethod.POST, "retire", (admin, body) -> admin.retire());
+        route(router, HttpMethod.POST, "snapshot", (admin, body) -> admin.takeSnapshot());
+        route(router, HttpMethod.POST, "trim", (admin, body) -> admin.trim());
+        post(router, "join", MembershipAdmin.Join.class, MembershipAdmin::join);
+        post(router, "reconfigure", Change.Request.class, MembershipAdmin::reconfigure);
+        post(router, "roles", RoleRequest.class, MembershipAdmin::changeRole);
+        post(router, "schemas", SchemaRequest.class, MembershipAdmin::changeSchema);
+        post(router, "leadership", LeadershipBody.class, (admin, body) -> admin.handOver(body.memberId));
+        post(router, "drain", DrainBody.class, (admin, body) -> admin.drain(requireNonNull(body.drain, "drain")));
+        post(
                 router,
-                vertx,
-                HttpMethod.POST,
-                "join",
-                (membership, body) -> membership.join(Json.read(body, MembershipAdmin.Join.class)));
-        route(
+                "priorities",
+                PriorityBody.class,
+                (admin, body) -> admin.prioritise(
+                        requireNonNull(body.memberId, "memberId"), requireNonNull(body.priority, "priority")));
+        post(
                 router,
-                vertx,
-                HttpMethod.POST,
-                "reconfigure",
-                (membership, body) -> membership.reconfigure(Json.read(body, Change.Request.class)));
-        route(
-                router,
-                vertx,
-                HttpMethod.POST,
-                "leadership",
-                (membership, body) -> membership.handOver(Json.read(body, LeadershipBody.class).memberId));
-        route(router, vertx, HttpMethod.POST, "priorities", (membership, body) -> {
-            PriorityBody order = Json.read(body, PriorityBody.class);
-            return membership.prioritise(
-                    Objects.requireNonNull(order.memberId, "memberId"),
-                    Objects.requireNonNull(order.priority, "priority"));
-        });
-        route(
-                router,
-                vertx,
-                HttpMethod.POST,
-                "drain",
-                (membership, body) ->
-                        membership.drain(Objects.requireNonNull(Json.read(body, DrainBody.class).drain, "drain")));
-        route(router, vertx, HttpMethod.POST, "retire", (membership, body) -> membership.retire());
-        route(
-                router,
-                vertx,
-                HttpMethod.POST,
                 "recover-from-quorum-loss",
-                (membership, body) -> membership.recoverFromQuorumLoss(
-                        Objects.requireNonNull(Json.read(body, RecoveryBody.class).clusterUid, "clusterUid")));
-        registerDatabase(router, vertx);
+                RecoveryBody.class,
+                (admin, body) -> admin.recoverFromQuorumLoss(requireNonNull(body.clusterUid, "clusterUid")));
+        post(
+                router,
+                "cancel-write",
+                CancelWriteBody.class,
+                (admin, body) ->
+                        admin.cancelWrite(requireNonNull(body.slot, "slot"), Boolean.TRUE.equals(body.anyway)));
     }
 
-    /** Requests about the log and the database. */
-    private void registerDatabase(Router router, Vertx vertx) {
-        route(router, vertx, HttpMethod.POST, "snapshot", (membership, body) -> membership.takeSnapshot());
-        route(router, vertx, HttpMethod.POST, "trim", (membership, body) -> membership.trim());
-        route(router, vertx, HttpMethod.POST, "cancel-write", (membership, body) -> {
-            CancelWriteBody order = Json.read(body, CancelWriteBody.class);
-            return membership.cancelWrite(
-                    Objects.requireNonNull(order.slot, "slot"), Boolean.TRUE.equals(order.anyway));
-        });
-        route(
-                router,
-                vertx,
-                HttpMethod.POST,
-                "roles",
-                (membership, body) -> membership.changeRole(Json.read(body, RoleRequest.class)));
-        route(
-                router,
-                vertx,
-                HttpMethod.POST,
-                "schemas",
-                (membership, body) -> membership.changeSchema(Json.read(body, SchemaRequest.class)));
+    private <T> void post(Router router, String path, Class<T> bodyType, BiFunction<MembershipAdmin, T, Reply> order) {
+        route(router, HttpMethod.POST, path, (admin, body) -> order.apply(admin, Json.read(body, bodyType)));
     }
 
-    private void route(Router router, Vertx vertx, HttpMethod method, String path, Order order) {
+    private void route(Router router, HttpMethod method, String path, Order order) {
         router.route(method, ROOT + path)
                 .handler(BodyHandler.create(false).setBodyLimit(BODY_BYTES_MAX))
                 .handler(call -> {
-                    Context context = vertx.getOrCreateContext();
+                    Context context = call.vertx().getOrCreateContext();
                     byte[] bytes = body(call.body().buffer());
                     Thread.ofVirtual().name("admin-" + path).start(() -> {
-                        Answer answer = answer(call, order, bytes);
-                        context.runOnContext(ignored -> send(call, answer));
+                        Reply reply = answer(call, order, bytes);
+                        context.runOnContext(ignored -> send(call, reply));
                     });
                 });
     }
@@ -160,69 +150,59 @@ public class AdminRoutes {
         return body.getBytes();
     }
 
-    private record Answer(int status, Object body) {}
-
-    private Answer answer(RoutingContext call, Order order, byte[] body) {
-        AdminApiContext.Open open = api.get();
-        if (open == null) {
-            return error(503, "starting", "the node has not begun to start", null);
+    private Reply answer(RoutingContext call, Order order, byte[] body) {
+        Open api = open;
+        if (api == null) {
+            return Reply.unavailable("starting", "the node has not begun to start");
         }
-        String refusal = open.token().refusal(call.request().getHeader("Authorization"));
+        String refusal = api.token.refusal(call.request().getHeader("Authorization"));
         if (refusal != null) {
-            return error(401, "unauthorized", refusal, null);
+            return new Reply.Refused(Reply.Reason.UNAUTHORIZED, "unauthorized", refusal, null);
         }
         connections.authenticated(call.request());
         try {
-            return answer(order.carryOut(open.membership(), body));
+            return order.carryOut(api.membership, body);
         } catch (ValueInstantiationException refused) { // Thrown by the record's constructor, with a clear message.
             return incomplete(Objects.requireNonNullElse(refused.getCause(), refused));
         } catch (UnrecognizedPropertyException unknown) {
-            return error(400, "bad_request", "unknown: " + unknown.getPropertyName(), null);
+            return Reply.badRequest("unknown: " + unknown.getPropertyName());
         } catch (JsonProcessingException malformed) {
-            return error(400, "bad_request", JsonProblem.of(malformed), null);
+            return Reply.badRequest(JsonProblem.of(malformed));
         } catch (IOException | NullPointerException | IllegalArgumentException incomplete) {
             return incomplete(incomplete);
         } catch (RuntimeException e) {
             LOG.error("A request to the admin API failed", e);
-            return error(503, "failed", String.valueOf(e.getMessage()), null);
+            return Reply.unavailable("failed", String.valueOf(e.getMessage()));
         }
     }
 
-    private static Answer incomplete(Throwable why) {
-        return error(400, "bad_request", "missing or wrong: " + why.getMessage(), null);
-    }
-
-    private static Answer answer(Reply reply) {
-        return switch (reply) {
-            case Reply.Done(Object body) -> new Answer(200, body);
-            case Reply.Refused(Reply.Reason reason, String code, String message, @Nullable ClusterMembership current) ->
-                error(status(reason), code, message, current);
-        };
+    private static Reply incomplete(Throwable why) {
+        return Reply.badRequest("missing or wrong: " + why.getMessage());
     }
 
     private static int status(Reply.Reason reason) {
         return switch (reason) {
             case BAD_REQUEST -> 400;
+            case UNAUTHORIZED -> 401;
             case CONFLICT -> 409;
             case UNAVAILABLE -> 503;
         };
     }
 
-    private static Answer error(int status, String code, String message, @Nullable ClusterMembership current) {
-        var body = new TreeMap<String, Object>();
-        body.put("error", new ErrorBody(code, message));
-        if (current != null) {
-            body.put("configuration", current);
+    private static void send(RoutingContext call, Reply reply) {
+        switch (reply) {
+            case Reply.Done(Object body) -> send(call, 200, body);
+            case Reply.Refused(Reply.Reason reason, String code, String message, @Nullable ClusterMembership current) ->
+                send(call, status(reason), new RefusalBody(current, new ErrorBody(code, message)));
         }
-        return new Answer(status, body);
     }
 
-    private static void send(RoutingContext call, Answer answer) {
+    private static void send(RoutingContext call, int status, Object body) {
         if (!call.response().ended()) {
             call.response()
-                    .setStatusCode(answer.status)
+                    .setStatusCode(status)
                     .putHeader("Content-Type", "application/json")
-                    .end(Buffer.buffer(Json.write(answer.body)));
+                    .end(Buffer.buffer(Json.write(body)));
         }
     }
 }

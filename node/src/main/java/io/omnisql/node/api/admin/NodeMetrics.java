@@ -2,236 +2,255 @@ package io.omnisql.node.api.admin;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.omnisql.node.cluster.transport.Traffic;
 import io.omnisql.node.log.replica.ReplicaLoop;
-import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.ReplicationState;
+import io.omnisql.node.replication.engine.Replicator;
+import io.omnisql.node.replication.snapshot.Snapshots;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** The node's metrics. */
-@Singleton
-public class NodeMetrics {
+/** The metrics of a running node. */
+final class NodeMetrics {
     private final MeterRegistry registry;
+    private final NodeFacts facts;
+    private final ReplicaLoop loop;
+    private final Replicator replicator;
 
-    @Inject
-    NodeMetrics(MeterRegistry registry) {
+    private NodeMetrics(MeterRegistry registry, NodeFacts facts) {
         this.registry = registry;
+        this.facts = facts;
+        this.loop = facts.loop();
+        this.replicator = facts.replicator();
     }
 
-    /**
-     * Registers the metrics of a node. Removes those of an earlier node in this process, so that counters start at 0 as after a restart.
-     */
-    void bind(NodeFacts facts) {
-        registry.getMeters().stream()
-                .filter(meter -> meter.getId().getName().startsWith("omnisql."))
-                .toList()
-                .forEach(registry::remove);
-        replica(facts.loop());
-        if (!facts.replication()
-                .isReadReplica()) { // A reader never knows a quorum; the value 0 would trigger an alert.
+    /** Registers the metrics. Removes those of an earlier node in this process, so that counters start at 0 as after a restart. */
+    static NodeMetrics bind(MeterRegistry registry, NodeFacts facts) {
+        var metrics = new NodeMetrics(registry, facts);
+        metrics.remove(id -> id.getName().startsWith("omnisql."));
+        metrics.replica();
+        metrics.bindPeers();
+        metrics.replication();
+        metrics.requests();
+        metrics.storage();
+        metrics.unused();
+        facts.sqlServer().setListener(new RequestMetrics(registry));
+        facts.log().setListener(new LogMetrics(registry));
+        return metrics;
+    }
+
+    /** Removes the metrics of former members and registers those of new ones. */
+    void bindPeers() {
+        List<NodeId> peers = facts.peers().get();
+        List<String> names = peers.stream().map(NodeId::toString).toList();
+        remove(id -> id.getName().startsWith("omnisql.peer.")
+                && id.getTag("peer") != null
+                && !names.contains(id.getTag("peer")));
+        peers.forEach(this::peer);
+    }
+
+    private void remove(Predicate<Meter.Id> condition) {
+        registry.getMeters().stream().map(Meter::getId).filter(condition).forEach(registry::remove);
+    }
+
+    private void replica() {
+        status("omnisql.leader", "1 when this node leads", status -> number(status.isLeading()));
+        status("omnisql.accepted.index", "Entries in this node's log", Status::acceptedIndex);
+        status("omnisql.compacted.index", "Entries trimmed from the log", Status::compactedIndex);
+        status("omnisql.decided.index", "Decided entries that this node knows", Status::decidedIndex);
+        status(
+                "omnisql.ballot.number",
+                "Number of the greatest ballot promised",
+                status -> status.promise().number());
+        if (!replicator.isReadReplica()) { // A reader never knows a quorum; the value 0 would trigger an alert.
             status(
-                    facts.loop(),
                     "omnisql.happy",
                     "1 when a quorum is connected that agrees on a leader",
                     status -> number(status.happy()));
         }
-        bindPeers(facts);
-        gauge("omnisql.sql.connections", "SQL clients that are connected", facts.sqlServer()::sessions);
-        gauge(
-                "omnisql.reader",
-                "1 when this node is a read replica",
-                () -> number(facts.replication().isReadReplica()));
+        flag("omnisql.reader", "1 when this node is a read replica", replicator::isReadReplica);
         gauge(
                 "omnisql.lag.entries",
                 "Decided entries, as far as known here or reported by members, that are not applied here",
-                facts.outside()::lagEntries);
-        replication(facts);
-        requests(facts.state());
-        storage(facts.outside());
-        snapshots(facts.outside());
-        unused(facts.replication());
-        facts.sqlServer().setListener(new RequestMetrics(registry));
-        facts.log().setListener(new LogMetrics(registry));
-    }
-
-    /** Removes the metrics of former members and registers those of new ones. */
-    void bindPeers(NodeFacts facts) {
-        List<NodeId> peers = facts.peers().get();
-        List<String> names = peers.stream().map(NodeId::toString).toList();
-        registry.getMeters().stream()
-                .filter(meter -> meter.getId().getName().startsWith("omnisql.peer."))
-                .filter(meter ->
-                        !names.contains(Objects.requireNonNullElse(meter.getId().getTag("peer"), "")))
-                .toList()
-                .forEach(registry::remove);
-        peers.forEach(peer -> peer(facts.loop(), peer));
-        new PeerMetrics(registry, facts.traffic()).bind(peers);
-    }
-
-    private void replication(NodeFacts facts) {
-        ReplicationState state = facts.state();
-        for (ReplicationState.Activity activity : ReplicationState.Activity.values()) {
-            Gauge.builder("omnisql.postgres.activity", () -> number(state.activity() == activity))
-                    .description("1 for what this node's PostgreSQL does now")
-                    .tag("activity", StatusReport.text(activity))
-                    .register(registry);
-        }
-        gauge(
-                "omnisql.postgres.ready",
-                "1 when PostgreSQL accepts sessions and the node has no problem",
-                () -> number(facts.isPostgresReady()));
-        gauge(
-                "omnisql.applier.running",
-                "1 while decided WAL reaches PostgreSQL",
-                () -> number(facts.applierState() == NodeFacts.ApplierState.RUNNING));
-        gauge(
-                "omnisql.problem",
-                "1 while this node cannot do its job; its status says why",
-                () -> number(state.problem().isPresent()));
-        gauge("omnisql.can.lead", "1 when this node's data allow it to run the primary", () -> number(state.canLead()));
-        gauge("omnisql.timeline", "Last timeline of the decided WAL", state::timeline);
-        gauge("omnisql.wal.decided.bytes", "End of the decided WAL", state::decidedPosition);
-        gauge(
-                "omnisql.wal.applied.bytes",
-                "Position up to which PostgreSQL has applied the decided WAL",
-                state::appliedPosition);
-        gauge(
-                "omnisql.applied.index",
-                "Entries whose WAL this node's PostgreSQL has applied",
-                facts.replication()::appliedIndex);
-        gauge(
-                "omnisql.durable.applied.index",
-                "Applied entries whose effect survives power loss",
-                state::durableAppliedIndex);
-        gauge(
-                "omnisql.diverged.data.kept",
-                "1 while data that a snapshot has replaced are still on disk",
-                () -> number(state.hasKeptData()));
-    }
-
-    private void requests(ReplicationState state) {
-        gauge(
-                "omnisql.writes.waiting",
-                "Writes of this node's clients that wait for their result",
-                state::writesWaiting);
-        gauge("omnisql.reads.waiting", "Reads that wait until they may be executed", state::readsWaiting);
-        FunctionCounter.builder("omnisql.staleness.checks", state, ReplicationState::stalenessChecks)
-                .description("Read indexes requested to measure the staleness of local reads")
-                .register(registry);
-    }
-
-    /** Dashboards and alerts of users may name these metrics, so they have the values of a healthy node. */
-    private void unused(Replication replication) {
-        gauge("omnisql.divergences", "Always 0: nodes are physical copies", () -> 0);
-        gauge("omnisql.compared.slots", "The applied index: nodes are physical copies", replication::appliedIndex);
-        gauge(
-                "omnisql.tables.confirmed.slot",
-                "The applied index: nodes are physical copies",
-                replication::appliedIndex);
-        Gauge.builder("omnisql.slow", () -> 0)
-                .baseUnit("seconds")
-                .description("Always 0: a slow write does not hold up the log")
-                .register(registry);
-    }
-
-    private void storage(NodeFacts.Outside outside) {
-        gauge("omnisql.database.bytes", "Size of the databases on this node's disk", outside::databaseBytes);
-        gauge(
-                "omnisql.postgres.sessions",
-                "Sessions of PostgreSQL, including the node's own",
-                outside::postgresSessions);
-        gauge(
-                "omnisql.log.segments",
-                "Files of the log",
-                () -> outside.logDiskUse().segments());
-        gauge(
-                "omnisql.log.disk.bytes",
-                "Size of the log's files",
-                () -> outside.logDiskUse().bytes());
-        gauge(
-                "omnisql.log.retained.bytes",
-                "Approximate size of the entries that the log still holds",
-                () -> outside.logRetained().bytes());
-    }
-
-    private void snapshots(NodeFacts.Outside outside) {
-        gauge(
-                "omnisql.snapshot.taking",
-                "1 while a snapshot is taken here",
-                () -> number(outside.snapshots().isTaking()));
-        gauge(
-                "omnisql.snapshot.served.bytes",
-                "Size of the snapshot for peers on this node's disk",
-                () -> outside.snapshots().servedBytes());
-        gauge(
-                "omnisql.snapshot.fetching",
-                "1 while this node waits for a snapshot of another node",
-                () -> number(outside.snapshots().isFetching()));
-        gauge(
-                "omnisql.snapshot.fetched.bytes",
-                "Received bytes of the snapshot that this node waits for",
-                () -> outside.snapshots().fetchedBytes());
-    }
-
-    private void replica(ReplicaLoop loop) {
-        status(loop, "omnisql.leader", "1 when this node leads", status -> number(status.isLeading()));
-        status(loop, "omnisql.accepted.index", "Entries in this node's log", Status::acceptedIndex);
-        status(loop, "omnisql.compacted.index", "Entries trimmed from the log", Status::compactedIndex);
-        status(loop, "omnisql.decided.index", "Decided entries that this node knows", Status::decidedIndex);
-        status(
-                loop,
-                "omnisql.ballot.number",
-                "Number of the greatest ballot promised",
-                status -> status.promise().number());
+                facts.progress()::lagEntries);
         gauge("omnisql.inputs.waiting", "Protocol inputs that wait for the next step", loop::queuedInputs);
-        FunctionCounter.builder("omnisql.inputs.refused", loop, ReplicaLoop::refusedInputs)
-                .description("Protocol inputs refused because the queue was full")
-                .register(registry);
+        counter("omnisql.inputs.refused", "Protocol inputs refused because the queue was full", loop::refusedInputs);
+        counter(
+                "omnisql.peer.refused.handshakes",
+                "Connections that ended before their handshake did",
+                facts.traffic()::refusedHandshakes);
     }
 
-    private void status(ReplicaLoop loop, String name, String description, ToDoubleFunction<Status> value) {
-        gauge(name, description, () -> {
-            Status status = loop.status();
-            return status == null ? Double.NaN : value.applyAsDouble(status);
-        });
+    private void peer(NodeId peer) {
+        String[] tag = {"peer", peer.toString()};
+        gauge(
+                "omnisql.peer.connected",
+                "1 when the peer answered the last heartbeat",
+                () -> peerValue(peer, seen -> number(seen.connected())),
+                tag);
+        gauge(
+                "omnisql.peer.accepted.index",
+                "Entries in the peer's log; only known at the leader",
+                () -> peerValue(peer, seen -> seen.acceptedIndex() < 0 ? Double.NaN : seen.acceptedIndex()),
+                tag);
+        Traffic.Tally tally = facts.traffic().of(peer);
+        String[] in = {"peer", peer.toString(), "direction", "in"};
+        String[] out = {"peer", peer.toString(), "direction", "out"};
+        counter("omnisql.peer.frames", "Frames after the handshake", tally.framesIn()::sum, in);
+        counter("omnisql.peer.frames", "Frames after the handshake", tally.framesOut()::sum, out);
+        counter("omnisql.peer.bytes", "Bytes after the handshake", tally.bytesIn()::sum, in);
+        counter("omnisql.peer.bytes", "Bytes after the handshake", tally.bytesOut()::sum, out);
+        counter(
+                "omnisql.peer.links",
+                "Connections made with the peer by either side; beyond four they are reconnects",
+                tally.links()::sum,
+                tag);
     }
 
-    private void peer(ReplicaLoop loop, NodeId peer) {
-        Gauge.builder("omnisql.peer.connected", () -> peerValue(loop, peer, seen -> number(seen.connected())))
-                .description("1 when the peer answered the last heartbeat")
-                .tag("peer", peer.toString())
-                .register(registry);
-        Gauge.builder("omnisql.peer.accepted.index", () -> peerValue(loop, peer, NodeMetrics::acceptedIndex))
-                .description("Entries in the peer's log; only known at the leader")
-                .tag("peer", peer.toString())
-                .register(registry);
-    }
-
-    private static double acceptedIndex(Status.Peer peer) {
-        return peer.acceptedIndex() < 0 ? Double.NaN : peer.acceptedIndex();
-    }
-
-    private static double peerValue(ReplicaLoop loop, NodeId peer, ToDoubleFunction<Status.Peer> value) {
-        Status status = loop.status();
-        if (status == null) {
-            return Double.NaN;
-        }
-        return status.peers().stream()
+    private double peerValue(NodeId peer, ToDoubleFunction<Status.Peer> value) {
+        return facts.status().peers().stream()
                 .filter(seen -> seen.node().equals(peer))
                 .mapToDouble(value)
                 .findFirst()
                 .orElse(Double.NaN);
     }
 
-    private void gauge(String name, String description, Supplier<Number> value) {
-        Gauge.builder(name, value).description(description).register(registry);
+    private void replication() {
+        for (ReplicationState.Activity activity : ReplicationState.Activity.values()) {
+            Supplier<Number> isCurrent = () -> number(replicator.activity() == activity);
+            String name = StatusReport.text(activity);
+            gauge(
+                    "omnisql.postgres.activity",
+                    "1 for what this node's PostgreSQL does now",
+                    isCurrent,
+                    "activity",
+                    name);
+        }
+        flag(
+                "omnisql.postgres.ready",
+                "1 when PostgreSQL accepts sessions and the node has no problem",
+                facts::isPostgresReady);
+        flag(
+                "omnisql.applier.running",
+                "1 while decided WAL reaches PostgreSQL",
+                () -> facts.applierState() == NodeFacts.ApplierState.RUNNING);
+        flag(
+                "omnisql.problem",
+                "1 while this node cannot do its job; its status says why",
+                () -> replicator.problem().isPresent());
+        flag("omnisql.can.lead", "1 when this node's data allow it to run the primary", replicator::canLead);
+        gauge("omnisql.timeline", "Last timeline of the decided WAL", replicator::timeline);
+        gauge("omnisql.wal.decided.bytes", "End of the decided WAL", replicator::decidedPosition);
+        gauge(
+                "omnisql.wal.applied.bytes",
+                "Position up to which PostgreSQL has applied the decided WAL",
+                replicator::appliedPosition);
+        gauge(
+                "omnisql.applied.index",
+                "Entries whose WAL this node's PostgreSQL has applied",
+                replicator::appliedIndex);
+        gauge(
+                "omnisql.durable.applied.index",
+                "Applied entries whose effect survives power loss",
+                replicator::durableAppliedIndex);
+        flag(
+                "omnisql.diverged.data.kept",
+                "1 while data that a snapshot has replaced are still on disk",
+                replicator::hasKeptData);
+    }
+
+    private void requests() {
+        gauge("omnisql.sql.connections", "SQL clients that are connected", facts.sqlServer()::sessions);
+        gauge(
+                "omnisql.writes.waiting",
+                "Writes of this node's clients that wait for their result",
+                replicator::writesWaiting);
+        gauge("omnisql.reads.waiting", "Reads that wait until they may be executed", replicator::readsWaiting);
+        counter(
+                "omnisql.staleness.checks",
+                "Read indexes requested to measure the staleness of local reads",
+                replicator::stalenessChecks);
+    }
+
+    private void storage() {
+        NodeWatch watch = facts.watch();
+        gauge(
+                "omnisql.database.bytes",
+                "Size of the databases on this node's disk",
+                () -> watch.answer().databaseBytes());
+        gauge(
+                "omnisql.postgres.sessions",
+                "Sessions of PostgreSQL, including the node's own",
+                () -> watch.answer().sessions());
+        gauge("omnisql.log.segments", "Files of the log", () -> watch.diskUse().segments());
+        gauge(
+                "omnisql.log.disk.bytes",
+                "Size of the log's files",
+                () -> watch.diskUse().bytes());
+        gauge(
+                "omnisql.log.retained.bytes",
+                "Approximate size of the entries that the log still holds",
+                () -> watch.retained().bytes());
+        flag(
+                "omnisql.snapshot.taking",
+                "1 while a snapshot is taken here",
+                () -> snapshots().isTaking());
+        gauge(
+                "omnisql.snapshot.served.bytes",
+                "Size of the snapshot for peers on this node's disk",
+                () -> snapshots().servedBytes());
+        flag(
+                "omnisql.snapshot.fetching",
+                "1 while this node waits for a snapshot of another node",
+                () -> snapshots().isFetching());
+        gauge(
+                "omnisql.snapshot.fetched.bytes",
+                "Received bytes of the snapshot that this node waits for",
+                () -> snapshots().fetchedBytes());
+    }
+
+    private Snapshots.Progress snapshots() {
+        return replicator.snapshots().progress();
+    }
+
+    /** Dashboards and alerts of users may name these metrics, so they have the values of a healthy node. */
+    private void unused() {
+        gauge("omnisql.divergences", "Always 0: nodes are physical copies", () -> 0);
+        for (String name : List.of("omnisql.compared.slots", "omnisql.tables.confirmed.slot")) {
+            gauge(name, "The applied index: nodes are physical copies", replicator::appliedIndex);
+        }
+        Gauge.builder("omnisql.slow", () -> 0)
+                .baseUnit("seconds")
+                .description("Always 0: a slow write does not hold up the log")
+                .register(registry);
+    }
+
+    private void status(String name, String description, ToDoubleFunction<Status> value) {
+        gauge(name, description, () -> value.applyAsDouble(facts.status()));
+    }
+
+    private void flag(String name, String description, BooleanSupplier value) {
+        gauge(name, description, () -> number(value.getAsBoolean()));
+    }
+
+    private void gauge(String name, String description, Supplier<Number> value, String... tags) {
+        Gauge.builder(name, value).description(description).tags(tags).register(registry);
+    }
+
+    /** Micrometer holds the counted object weakly, so it gets this one, which lives as long as the node. */
+    private void counter(String name, String description, LongSupplier value, String... tags) {
+        FunctionCounter.builder(name, this, ignored -> value.getAsLong())
+                .description(description)
+                .tags(tags)
+                .register(registry);
     }
 
     private static int number(boolean yes) {

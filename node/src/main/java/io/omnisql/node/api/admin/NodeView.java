@@ -1,29 +1,32 @@
 package io.omnisql.node.api.admin;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Optional;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jspecify.annotations.Nullable;
 
 /** Gives status, health and metrics access to the node. Empty until the node begins to start. */
 @Singleton
 public class NodeView {
-    private final NodeMetrics metrics;
+    private final MeterRegistry registry;
+    private final String version;
     private volatile @Nullable Watched watched;
     private volatile boolean draining;
 
     @Inject
-    NodeView(NodeMetrics metrics) {
-        this.metrics = metrics;
+    NodeView(MeterRegistry registry, @ConfigProperty(name = "quarkus.application.version") String version) {
+        this.registry = registry;
+        this.version = version;
     }
 
     /** A node, and what its readiness depends on from earlier checks. */
-    record Watched(NodeFacts facts, CaughtUp caughtUp, PostgresReadiness postgres) {}
+    record Watched(NodeFacts facts, NodeMetrics metrics, CaughtUp caughtUp, PostgresReadiness postgres) {}
 
     /** Reports this node in status, readiness and metrics from now on. Called again when another node replaces it in this process. */
     public void open(NodeFacts facts) {
-        watched = new Watched(facts, new CaughtUp(), new PostgresReadiness());
-        metrics.bind(facts);
+        watched = new Watched(facts, NodeMetrics.bind(registry, facts), new CaughtUp(), new PostgresReadiness());
     }
 
     /** The node stops: from now on it is not ready and has no status. */
@@ -35,7 +38,7 @@ public class NodeView {
     public void membersChanged() {
         Watched seen = watched;
         if (seen != null) {
-            metrics.bindPeers(seen.facts);
+            seen.metrics.bindPeers();
         }
     }
 
@@ -47,6 +50,11 @@ public class NodeView {
     /** Whether clients should use other nodes. */
     public boolean isDraining() {
         return draining;
+    }
+
+    /** The version of OmniSQL. */
+    public String version() {
+        return version;
     }
 
     Optional<Watched> get() {

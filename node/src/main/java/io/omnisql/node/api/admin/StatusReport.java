@@ -11,51 +11,54 @@ import io.omnisql.node.api.admin.NodeStatus.SnapshotStatus;
 import io.omnisql.node.api.admin.NodeStatus.VersionStatus;
 import io.omnisql.node.api.admin.NodeStatus.WaitingStatus;
 import io.omnisql.node.replication.ReplicationState;
+import io.omnisql.node.replication.snapshot.Snapshots;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** Creates the status report of a node. */
 final class StatusReport {
     private StatusReport() {}
 
-    static NodeStatus of(NodeFacts facts, String version, long uptimeSeconds) {
-        Status status = facts.loop().status();
+    static NodeStatus of(NodeFacts facts, String version) {
+        Status status = facts.status();
         // Read after the status, so the applied index may briefly exceed the reported decided index.
-        long appliedIndex = facts.replication().appliedIndex();
+        long appliedIndex = facts.replicator().appliedIndex();
         return new NodeStatus(
-                facts.node().value(),
+                facts.replicator().self().value(),
                 facts.clusterId(),
                 facts.location(),
                 role(facts, status),
-                status == null || status.leader() == null
-                        ? null
-                        : status.leader().value(),
-                status == null ? "none" : text(status.phase()),
-                status == null ? 0 : status.acceptedIndex(),
-                status == null ? 0 : status.decidedIndex(),
+                status.leader() == null ? null : status.leader().value(),
+                text(status.phase()),
+                status.acceptedIndex(),
+                status.decidedIndex(),
                 appliedIndex,
-                status == null ? 0 : status.roundStartIndex(),
-                status != null && status.happy(),
-                status == null ? null : ballot(status),
-                status == null ? null : configuration(status.configuration()),
-                status == null ? List.of() : peers(status),
+                status.roundStartIndex(),
+                status.happy(),
+                ballot(status),
+                configuration(status.configuration()),
+                peers(status),
                 new DigestStatus(null, null, appliedIndex),
                 List.of(),
                 postgres(facts),
                 new LogStatus(
-                        status == null ? 0 : status.compactedIndex(),
-                        facts.outside().logRetained().bytes(),
-                        facts.outside().logDiskUse().bytes()),
-                snapshot(facts.outside().snapshots()),
+                        status.compactedIndex(),
+                        facts.watch().retained().bytes(),
+                        facts.watch().diskUse().bytes()),
+                snapshot(facts.replicator().snapshots().progress()),
                 waiting(facts),
                 new VersionStatus(
-                        version, Runtime.version().toString(), facts.outside().postgresVersion()),
-                uptimeSeconds,
-                replication(facts.state()));
+                        version,
+                        Runtime.version().toString(),
+                        facts.watch().answer().version()),
+                Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime())
+                        .toSeconds(),
+                replication(facts.replicator()));
     }
 
     /** The name of a state in status, readiness and metrics. */
@@ -63,12 +66,9 @@ final class StatusReport {
         return state.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String role(NodeFacts facts, @Nullable Status status) {
-        if (status == null) {
-            return "starting";
-        }
+    private static String role(NodeFacts facts, Status status) {
         if (status.role() == Status.Role.LEARNER) {
-            return facts.replication().isReadReplica() ? "reader" : "learner";
+            return facts.replicator().isReadReplica() ? "reader" : "learner";
         }
         return status.isLeading() ? "leader" : "follower";
     }
@@ -108,7 +108,7 @@ final class StatusReport {
                 state.appliedPosition());
     }
 
-    private static SnapshotStatus snapshot(NodeFacts.SnapshotProgress progress) {
+    private static SnapshotStatus snapshot(Snapshots.Progress progress) {
         return new SnapshotStatus(
                 progress.isTaking(), progress.servedBytes(), progress.isFetching(), progress.fetchedBytes());
     }
@@ -117,7 +117,7 @@ final class StatusReport {
         return new PostgresStatus(
                 facts.isPostgresReady(),
                 text(facts.applierState()),
-                facts.state().durableAppliedIndex(),
+                facts.replicator().durableAppliedIndex(),
                 null,
                 0,
                 facts.sqlServer().isOpen(),
@@ -126,8 +126,8 @@ final class StatusReport {
 
     private static WaitingStatus waiting(NodeFacts facts) {
         return new WaitingStatus(
-                facts.state().writesWaiting(),
-                facts.state().readsWaiting(),
+                facts.replicator().writesWaiting(),
+                facts.replicator().readsWaiting(),
                 facts.loop().queuedInputs(),
                 facts.loop().refusedInputs());
     }

@@ -7,9 +7,6 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
-import java.lang.management.ManagementFactory;
-import java.time.Duration;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
@@ -21,12 +18,10 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 @Tag(name = "Administration")
 public class StatusResource {
     private final NodeView view;
-    private final String version;
 
     @Inject
-    StatusResource(NodeView view, @ConfigProperty(name = "quarkus.application.version") String version) {
+    StatusResource(NodeView view) {
         this.view = view;
-        this.version = version;
     }
 
     /** Returns the current state. */
@@ -45,13 +40,8 @@ public class StatusResource {
     @APIResponse(responseCode = "503", description = "The replication protocol of this node does not run yet.")
     public Response status() {
         return view.get()
-                .map(watched -> Response.ok(StatusReport.of(watched.facts(), version, uptimeSeconds())))
+                .map(watched -> Response.ok(StatusReport.of(watched.facts(), view.version())))
                 .orElseGet(() -> Response.status(Response.Status.SERVICE_UNAVAILABLE))
                 .build();
-    }
-
-    private static long uptimeSeconds() {
-        return Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime())
-                .toSeconds();
     }
 }

@@ -3,7 +3,7 @@ package io.omnisql.node.api.http;
 import io.omnisql.node.api.client.Answer;
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.session.LocalSessions;
+import io.omnisql.node.session.PgServer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -26,7 +26,7 @@ final class ClientPool implements AutoCloseable {
     /** A new session is faster than a reset that takes longer. */
     private static final Duration RESET_MAX = Duration.ofMillis(100);
 
-    private final LocalSessions sessions;
+    private final PgServer sessions;
     /** The most recently used session is the last. Guarded by this. */
     private final Deque<Idle> idle = new ArrayDeque<>();
 
@@ -37,7 +37,7 @@ final class ClientPool implements AutoCloseable {
 
     private record Idle(Lease lease, CompletableFuture<Answer> reset) {}
 
-    ClientPool(LocalSessions sessions) {
+    ClientPool(PgServer sessions) {
         this.sessions = sessions;
     }
 

@@ -17,11 +17,15 @@ public final class JsonProblem {
         JsonProcessingException root = failure.getCause() instanceof JsonProcessingException cause ? cause : failure;
         return switch (root) {
             case UnrecognizedPropertyException _ -> "the field \"" + path + "\" is unknown";
-            case StreamConstraintsException _ -> "the JSON of the body is nested too deeply, or has a number or a name that is too long";
-            case JsonParseException _ when root.getOriginalMessage().startsWith("Unexpected end-of-input") ->
+            case StreamConstraintsException _ ->
+                "the JSON of the body is nested too deeply, or has a number or a name that is too long";
+            case JsonParseException _
+            when root.getOriginalMessage().startsWith("Unexpected end-of-input") ->
                 "the body ends before its JSON is complete" + place(root);
             case JsonParseException _ -> "the body is not valid JSON" + place(root);
-            default -> (path.isEmpty() ? "the body must be one JSON object" : '"' + path + "\" has a wrong type or value") + place(root);
+            default ->
+                (path.isEmpty() ? "the body must be one JSON object" : '"' + path + "\" has a wrong type or value")
+                        + place(root);
         };
     }
 

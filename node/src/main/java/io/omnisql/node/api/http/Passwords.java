@@ -95,10 +95,7 @@ final class Passwords {
         try {
             return verifiers.of(role).toCompletableFuture().get(LOOKUP_MAX.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new RequestRefused(SqlError.withHint(
-                    SqlState.CANNOT_CONNECT_NOW,
-                    "this node's PostgreSQL does not answer",
-                    "Try again, or another node."));
+            throw RequestRefused.tryAgain(SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not answer");
         } catch (InterruptedException e) {
             throw stopping();
         }
@@ -106,14 +103,13 @@ final class Passwords {
 
     private static RequestRefused stopping() {
         Thread.currentThread().interrupt();
-        return new RequestRefused(SqlError.of(SqlState.ADMIN_SHUTDOWN, "the node is stopping"));
+        return new RequestRefused(SqlState.ADMIN_SHUTDOWN, "the node is stopping");
     }
 
     private boolean matches(ScramVerifier verifier, String password) throws RequestRefused {
         try {
             if (!steps.tryAcquire(TURN_SECONDS, TimeUnit.SECONDS)) {
-                throw new RequestRefused(
-                        SqlError.of(SqlState.TOO_MANY_CONNECTIONS, "too many passwords are being checked at once"));
+                throw new RequestRefused(SqlState.TOO_MANY_CONNECTIONS, "too many passwords are being checked at once");
             }
         } catch (InterruptedException e) {
             throw stopping();

@@ -1,19 +1,17 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the bodies of requests, and bounds the heap memory that all bodies together use until their requests are answered. Thread-safe.
  */
 final class RequestBodies {
-    private static final int CHUNK_BYTES = 64 << 10;
 
     private final long bytesMax;
     private final int bodyBytesMax;
@@ -31,6 +29,13 @@ final class RequestBodies {
         this.bytesMax = bytesMax;
         this.bodyBytesMax = bodyBytesMax;
         this.readMax = readMax;
+    }
+
+    /** The source of a body. */
+    interface Chunks {
+        /** Waits for the next chunk; null at the end. */
+        @Nullable
+        Buffer next() throws IOException;
     }
 
     /** The memory that all open bodies use, in bytes. */
@@ -54,48 +59,40 @@ final class RequestBodies {
          *
          * @param length the length that the client announced, if any
          */
-        byte[] read(InputStream from, OptionalLong length) throws RequestRefused {
+        byte[] read(Chunks from, @Nullable Long length) throws RequestRefused {
             long deadline = System.nanoTime() + readMax.toNanos();
-            grow(length.orElse(CHUNK_BYTES));
+            reserve(length == null ? 0 : length);
+            int size = 0;
             try {
-                int size = 0;
-                int read = from.read(bytes, 0, Math.min(bytes.length, CHUNK_BYTES));
-                while (read >= 0) {
-                    size += read;
+                for (Buffer chunk = from.next(); chunk != null; chunk = from.next()) {
                     if (System.nanoTime() - deadline > 0) {
-                        throw new RequestRefused(
-                                SqlError.of(SqlState.CONNECTION_FAILURE, "the body did not arrive in time"));
+                        throw new RequestRefused(SqlState.CONNECTION_FAILURE, "the body did not arrive in time");
                     }
-                    if (size == bytes.length) {
-                        int next = from.read();
-                        if (next < 0) {
-                            break;
-                        }
-                        grow(Math.max(CHUNK_BYTES, 2L * size));
-                        bytes[size++] = (byte) next;
-                    }
-                    read = from.read(bytes, size, Math.min(bytes.length - size, CHUNK_BYTES));
+                    reserve((long) size + chunk.length());
+                    chunk.getBytes(bytes, size);
+                    size += chunk.length();
                 }
                 return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
             } catch (IOException e) {
-                throw new RequestRefused(
-                        SqlError.of(SqlState.CONNECTION_FAILURE, "the body could not be read: " + e.getMessage()));
+                throw new RequestRefused(SqlState.CONNECTION_FAILURE, "the body could not be read: " + e.getMessage());
             }
         }
 
-        private void grow(long size) throws RequestRefused {
-            if (bytes.length == bodyBytesMax || (bytes.length == 0 && size > bodyBytesMax)) {
-                throw new RequestRefused(SqlError.of(
-                        SqlState.PROGRAM_LIMIT_EXCEEDED, "the body has more than " + bodyBytesMax + " bytes"));
+        private void reserve(long size) throws RequestRefused {
+            if (size <= bytes.length) {
+                return;
             }
-            int capacity = (int) Math.min(size, bodyBytesMax);
+            if (size > bodyBytesMax) {
+                throw new RequestRefused(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED, "the body has more than " + bodyBytesMax + " bytes");
+            }
+            int capacity = Math.clamp(2L * bytes.length, (int) size, bodyBytesMax);
             int more = capacity - bytes.length;
             if (held.addAndGet(more) > bytesMax) {
                 held.addAndGet(-more);
-                throw new RequestRefused(SqlError.withHint(
+                throw RequestRefused.tryAgain(
                         SqlState.OUT_OF_MEMORY,
-                        "the requests in progress use all memory that this node allows for them",
-                        "Try again, or another node."));
+                        "the requests in progress use all memory that this node allows for them");
             }
             bytes = Arrays.copyOf(bytes, capacity);
         }

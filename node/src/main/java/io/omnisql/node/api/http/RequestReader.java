@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.omnisql.node.api.client.Statement;
 import io.omnisql.node.postgres.Names;
-import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.replication.reads.ReadLevel;
 import java.io.IOException;
@@ -266,8 +265,7 @@ final class RequestReader {
         }
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
             // The encoder would replace it with a question mark.
-            throw new RequestRefused(
-                    SqlError.of(SqlState.CHARACTER_NOT_IN_REPERTOIRE, "a text contains half of a surrogate pair"));
+            throw new RequestRefused(SqlState.CHARACTER_NOT_IN_REPERTOIRE, "a text contains half of a surrogate pair");
         }
         return text;
     }

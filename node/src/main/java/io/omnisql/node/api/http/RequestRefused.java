@@ -12,9 +12,18 @@ final class RequestRefused extends Exception {
         this.error = error;
     }
 
+    RequestRefused(String sqlState, String message) {
+        this(SqlError.of(sqlState, message));
+    }
+
+    /** This node cannot execute the request now. */
+    static RequestRefused tryAgain(String sqlState, String message) {
+        return new RequestRefused(SqlError.withHint(sqlState, message, "Try again, or another node."));
+    }
+
     /** The request itself is malformed. */
     static RequestRefused malformed(String message) {
-        return new RequestRefused(SqlError.of("08P01", message));
+        return new RequestRefused("08P01", message);
     }
 
     SqlError error() {

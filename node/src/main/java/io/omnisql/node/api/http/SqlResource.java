@@ -1,6 +1,5 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.admission.ClientNetwork;
 import io.omnisql.node.session.admission.HttpConnections;
@@ -17,8 +16,6 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.OptionalLong;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
 import org.eclipse.microprofile.openapi.annotations.enums.SecuritySchemeType;
@@ -41,15 +38,20 @@ import org.jspecify.annotations.Nullable;
         scheme = "basic",
         description = "A role of the database and its password, as on the SQL port.")
 public class SqlResource {
+
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
-    private final SqlApiContext api;
     private final HttpConnections connections;
+    private volatile @Nullable SqlService service;
 
     @Inject
-    SqlResource(SqlApiContext api, HttpConnections connections) {
-        this.api = api;
+    SqlResource(HttpConnections connections) {
         this.connections = connections;
+    }
+
+    /** Sets the service that executes new requests. Without one, before the node's start and after its stop, they fail with 57P03. */
+    public void serve(@Nullable SqlService running) {
+        service = running;
     }
 
     /** Checks the client's password, executes the request and returns the outcome. */
@@ -122,54 +124,24 @@ public class SqlResource {
                     String readLevel,
             @HeaderParam(HttpHeaders.CONTENT_LENGTH) @Parameter(hidden = true) @Nullable Long length,
             @Context HttpServerRequest request) {
-        SqlApiContext.Open open = api.get();
-        if (open == null) {
-            return refused(SqlError.of(SqlState.CANNOT_CONNECT_NOW, "the node is starting up or stopping"));
-        }
-        try (RequestBodies.Body held = open.bodies().open()) {
-            Login login = login(open, authorization, request);
-            // Only after the login: an unauthenticated client must not use memory.
-            byte[] bytes = held.read(
-                    new BodyStream(request, SILENCE_MAX),
-                    length == null ? OptionalLong.empty() : OptionalLong.of(length));
-            SqlCall call = open.requestReader().read(bytes, new RequestReader.Headers(readLevel, idempotencyKey));
-            return execute(open, login, call);
-        } catch (RequestRefused refused) {
-            return refused(refused.error());
-        }
-    }
-
-    private Login login(SqlApiContext.Open open, @Nullable String authorization, HttpServerRequest request)
-            throws RequestRefused {
-        Optional<BasicCredentials> credentials = BasicCredentials.parse(authorization);
-        ClientNetwork client =
-                ClientNetwork.of(request.connection().remoteAddress().hostAddress());
-        Login login = (credentials.isEmpty()
-                        ? Optional.<Login>empty()
-                        : open.passwords().login(credentials.get(), client))
-                .orElseThrow(() ->
-                        new RequestRefused(SqlError.of(SqlState.INVALID_PASSWORD, "password authentication failed")));
-        connections.authenticated(request);
-        return login;
-    }
-
-    private static Response execute(SqlApiContext.Open open, Login login, SqlCall call) throws RequestRefused {
-        if (!open.places().tryAcquire()) {
-            return refused(SqlError.withHint(
-                    SqlState.TOO_MANY_CONNECTIONS, "too many requests at once", "Try again, or another node."));
-        }
+        SqlService running = service;
         try {
-            return switch (open.service().execute(login, call)) {
+            if (running == null) {
+                throw new RequestRefused(SqlState.CANNOT_CONNECT_NOW, "the node is starting up or stopping");
+            }
+            // The body is read only after the login: an unauthenticated client must not use memory.
+            Login login = running.login(
+                    authorization,
+                    ClientNetwork.of(request.connection().remoteAddress().hostAddress()));
+            connections.authenticated(request);
+            var headers = new RequestReader.Headers(readLevel, idempotencyKey);
+            return switch (running.execute(login, new BodyStream(request, SILENCE_MAX), length, headers)) {
                 case SqlResponse done -> Response.ok(done).build();
                 case ErrorResponse error -> failed(error);
             };
-        } finally {
-            open.places().release();
+        } catch (RequestRefused refused) {
+            return failed(ErrorResponse.of(Outcome.NOT_DONE, refused.error()));
         }
-    }
-
-    private static Response refused(SqlError error) {
-        return failed(ErrorResponse.of(Outcome.NOT_DONE, error));
     }
 
     private static Response failed(ErrorResponse response) {

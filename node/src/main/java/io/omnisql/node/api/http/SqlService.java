@@ -8,32 +8,75 @@ import io.omnisql.node.postgres.protocol.ErrorFields;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.session.PgServer;
+import io.omnisql.node.session.admission.ClientNetwork;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes checked requests in sessions of the SQL front end, which routes them, survives failovers and keeps idempotency keys. Blocks, so
+ * Executes requests in sessions of the SQL front end, which routes them, survives failovers and keeps idempotency keys. Blocks, so
  * callers use virtual threads.
  */
-final class SqlService {
+public final class SqlService implements AutoCloseable {
+    private static final int REQUESTS_MAX = 64;
+    private static final int BODY_BYTES_MAX = 16 << 20;
+    private static final int RESULT_BYTES_MAX = 16 << 20;
+    private static final Duration BODY_READ_MAX = Duration.ofMinutes(1);
+
+    private final Semaphore places = new Semaphore(REQUESTS_MAX);
+    private final Passwords passwords;
+    private final RequestBodies bodies;
     private final ClientPool pool;
     private final ResultMemory memory;
     private final ReadLevel defaultLevel;
     private final Duration defaultTimeout;
 
-    SqlService(ClientPool pool, ResultMemory memory, ReadLevel defaultLevel, Duration defaultTimeout) {
-        this.pool = pool;
-        this.memory = memory;
+    /**
+     * Creates a service with the defaults for requests that specify no read level or timeout.
+     *
+     * @param bytesMax memory for the bodies of all requests, and as much again for their results; beyond it, requests fail with 53200.
+     *     One body and one result of the maximum size always fit
+     */
+    public SqlService(PgServer server, ReadLevel defaultLevel, Duration defaultTimeout, long bytesMax) {
+        this.passwords =
+                new Passwords(server::localVerifier, server::verifier, server.passwordAttempts(), new SecureRandom());
+        this.bodies = new RequestBodies(Math.max(bytesMax, BODY_BYTES_MAX), BODY_BYTES_MAX, BODY_READ_MAX);
+        this.pool = new ClientPool(server);
+        this.memory = new ResultMemory(bytesMax, RESULT_BYTES_MAX);
         this.defaultLevel = defaultLevel;
         this.defaultTimeout = defaultTimeout;
     }
 
-    /** Executes all statements of the request as one transaction. */
-    ResponseBody execute(Login login, SqlCall call) throws RequestRefused {
+    /** Checks the role and the password of an Authorization header. */
+    Login login(@Nullable String authorization, ClientNetwork client) throws RequestRefused {
+        Optional<BasicCredentials> credentials = BasicCredentials.parse(authorization);
+        Optional<Login> login = credentials.isEmpty() ? Optional.empty() : passwords.login(credentials.get(), client);
+        return login.orElseThrow(() -> new RequestRefused(SqlState.INVALID_PASSWORD, "password authentication failed"));
+    }
+
+    /** Reads a request and executes all its statements as one transaction. */
+    ResponseBody execute(Login login, BodyStream stream, @Nullable Long length, RequestReader.Headers headers)
+            throws RequestRefused {
+        try (RequestBodies.Body body = bodies.open()) {
+            SqlCall call = new RequestReader(defaultTimeout).read(body.read(stream::next, length), headers);
+            if (!places.tryAcquire()) {
+                throw RequestRefused.tryAgain(SqlState.TOO_MANY_CONNECTIONS, "too many requests at once");
+            }
+            try {
+                return execute(login, call);
+            } finally {
+                places.release();
+            }
+        }
+    }
+
+    private ResponseBody execute(Login login, SqlCall call) throws RequestRefused {
         long deadline = System.nanoTime() + call.timeout().toNanos();
         StatementPlan plan = StatementPlan.of(call.statements(), call.idempotencyKey() != null);
         ReadLevel level = Optional.ofNullable(call.level()).or(plan::asked).orElse(defaultLevel);
@@ -59,7 +102,7 @@ final class SqlService {
             boolean mayNotLogIn = refused.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE)
                     || refused.sqlState().equals(SqlState.INVALID_AUTHORIZATION_SPECIFICATION);
             throw new RequestRefused(
-                    SqlError.of(mayNotLogIn ? SqlState.INVALID_PASSWORD : refused.sqlState(), refused.serverMessage()));
+                    mayNotLogIn ? SqlState.INVALID_PASSWORD : refused.sqlState(), refused.serverMessage());
         }
     }
 
@@ -97,10 +140,7 @@ final class SqlService {
             throw new RequestRefused(new SqlError(error.sqlState(), error.message(), error.detail(), error.hint()));
         }
         if (!(answer instanceof Answer.Committed)) {
-            throw new RequestRefused(SqlError.withHint(
-                    SqlState.CANNOT_CONNECT_NOW,
-                    "the session ended before the request began",
-                    "Try again, or another node."));
+            throw RequestRefused.tryAgain(SqlState.CANNOT_CONNECT_NOW, "the session ended before the request began");
         }
     }
 
@@ -119,5 +159,11 @@ final class SqlService {
                         "the outcome of the request is unknown",
                         reason,
                         "It may have taken effect, or still do so. With an Idempotency-Key it can be repeated safely."));
+    }
+
+    /** Closes the idle sessions. Requests in progress continue. */
+    @Override
+    public void close() {
+        pool.close();
     }
 }

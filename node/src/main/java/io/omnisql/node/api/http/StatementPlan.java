@@ -96,7 +96,7 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
                 .map(span -> Part.of(text, span))
                 .toList();
         if (parts.isEmpty()) {
-            throw new RequestRefused(SqlError.of(SqlState.SYNTAX_ERROR, "a statement is empty"));
+            throw new RequestRefused(SqlState.SYNTAX_ERROR, "a statement is empty");
         }
         if (parts.size() > countMax) {
             throw RequestRefused.malformed("a request has at most " + RequestReader.STATEMENTS_MAX + " statements");

@@ -6,7 +6,7 @@ import io.omnisql.node.api.client.Result;
 import io.omnisql.node.api.client.Statement;
 import io.omnisql.node.postgres.client.PostgresError;
 import io.omnisql.node.replication.reads.ReadLevel;
-import io.omnisql.node.session.LocalSessions;
+import io.omnisql.node.session.PgServer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +25,7 @@ final class AdminSession implements AutoCloseable {
     }
 
     /** Opens a session whose statements must end by the deadline. Its settings take precedence over those of the role and the database. */
-    static AdminSession open(LocalSessions sessions, String role, String database, long deadlineNanos)
-            throws PostgresError {
+    static AdminSession open(PgServer sessions, String role, String database, long deadlineNanos) throws PostgresError {
         long timeoutMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
         var startup = Map.of(
                 "user",

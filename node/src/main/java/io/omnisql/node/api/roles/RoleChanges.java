@@ -8,7 +8,7 @@ import io.omnisql.node.postgres.Names;
 import io.omnisql.node.postgres.client.PostgresError;
 import io.omnisql.node.postgres.protocol.ErrorFields;
 import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.session.SqlServer;
+import io.omnisql.node.session.PgServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.jboss.logging.Logger;
  *
  * @param firstRole name of the cluster's first role, without quotes
  */
-public record RoleChanges(SqlServer server, String firstRole) {
+public record RoleChanges(PgServer server, String firstRole) {
     private static final Logger LOG = Logger.getLogger(RoleChanges.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

@@ -30,44 +30,27 @@ public record ClusterMembership(long id, long nextMemberId, List<Member> members
                 .toList();
     }
 
-    /**
-     * Reads the members from a configuration of the log.
-     *
-     * @param unnamed provides the members of an old configuration without metadata
-     */
-    public static ClusterMembership of(Configuration configuration, Unnamed unnamed) {
+    /** Reads the members from a configuration of the log. Throws {@link IllegalArgumentException} if its metadata have another format. */
+    public static ClusterMembership of(Configuration configuration) {
         List<NodeId> replicas = configuration.replicas();
-        String metadata = configuration.metadata();
+        String[] lines = configuration.metadata().split("\n", -1);
+        String[] head = lines[0].split(" ", -1);
+        if (!head[0].equals(FORMAT) || head.length != 2 || lines.length != replicas.size() + 1) {
+            throw new IllegalArgumentException("The metadata of configuration " + configuration.id()
+                    + " are of a format that this program does not know");
+        }
         List<Member> members = new ArrayList<>();
-        long nextMemberId = replicas.getLast().value() + 1;
-        if (metadata.isEmpty()) {
-            replicas.forEach(replica -> members.add(unnamed.member(replica)));
-        } else {
-            String[] lines = metadata.split("\n", -1);
-            String[] head = lines[0].split(" ", -1);
-            if (!head[0].equals(FORMAT) || head.length != 2 || lines.length != replicas.size() + 1) {
-                throw new IllegalArgumentException("The metadata of configuration " + configuration.id()
-                        + " are of a format that this program does not know");
-            }
-            nextMemberId = Long.parseLong(head[1]);
-            for (int i = 0; i < replicas.size(); i++) {
-                members.add(member(replicas.get(i), lines[i + 1]));
-            }
+        for (int i = 0; i < replicas.size(); i++) {
+            members.add(member(replicas.get(i), lines[i + 1]));
         }
         Quorum quorum = configuration.quorum();
-        return new ClusterMembership(configuration.id(), nextMemberId, members, quorum.prepare(), quorum.accept());
+        return new ClusterMembership(
+                configuration.id(), Long.parseLong(head[1]), members, quorum.prepare(), quorum.accept());
     }
 
     private static Member member(NodeId replica, String line) {
         String[] parts = line.split(" ", LINE_PARTS);
         return new Member(replica.value(), UUID.fromString(parts[0]), parts[2], Integer.parseInt(parts[1]));
-    }
-
-    /** Provides members that an old configuration stores without address and incarnation. */
-    @FunctionalInterface
-    public interface Unnamed {
-        /** The member with this id. */
-        Member member(NodeId node);
     }
 
     /**

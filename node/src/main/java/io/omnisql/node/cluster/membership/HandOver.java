@@ -1,7 +1,6 @@
 package io.omnisql.node.cluster.membership;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.nio.ByteBuffer;
@@ -22,7 +21,6 @@ public final class HandOver {
 
     private static final Duration ATTEMPT = Duration.ofMillis(500);
 
-    private final ReplicaLoop loop;
     private final StatusWatch watch;
     private final PeerCalls peers;
 
@@ -39,8 +37,8 @@ public final class HandOver {
     }
 
     /** Uses {@code peers} to reach the leader if it is another node. */
-    public HandOver(ReplicaLoop loop, StatusWatch watch, PeerCalls peers, Primaries primaries) {
-        this.loop = loop;
+    public HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) {
+
         this.watch = watch;
         this.peers = peers;
         this.primaries = primaries;
@@ -60,14 +58,13 @@ public final class HandOver {
         LOG.infof("Leadership transfer requested: from=%s to=%s", before, to == null ? "any member" : to);
         long deadline = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() - deadline < 0) {
-            Status now = loop.status();
-            if (now != null && now.leader() != null && isReached(now, before, to)) {
-                return new Reply.Done(Map.of("leader", now.leader().value()));
+            Status now = watch.current();
+            NodeId leader = now.leader();
+            if (leader != null && isReached(now, before, to)) {
+                return new Reply.Done(Map.of("leader", leader.value()));
             }
-            if (now != null
-                    && now.leader() != null
-                    && (to == null ? now.leader().equals(before) : !now.leader().equals(to))) {
-                ask(now, now.leader(), to);
+            if (leader != null && (to == null ? leader.equals(before) : !leader.equals(to))) {
+                ask(now, leader, to);
             }
             var _ = watch.await(status -> isReached(status, before, to), ATTEMPT);
         }
@@ -103,10 +100,9 @@ public final class HandOver {
 
     /** Transfers the leadership to another member if this node leads and another member can run the primary. Called before this node stops. */
     public void transferLeadership(Duration timeout) throws InterruptedException {
-        Status status = loop.status();
-        boolean canLeave = status != null
-                && status.isLeading()
-                && status.configuration().replicas().size() > 1;
+        Status status = watch.current();
+        boolean canLeave =
+                status.isLeading() && status.configuration().replicas().size() > 1;
         if (canLeave
                 && watch.await(now -> !now.isLeading() || primaries.handOver(null), ATTEMPT)
                         .filter(Status::isLeading)

@@ -41,14 +41,4 @@ public record Member(long memberId, UUID incarnation, String address, int priori
             return false;
         }
     }
-
-    /** The host part of the address. */
-    public String host() {
-        return address.substring(0, address.lastIndexOf(':'));
-    }
-
-    /** The port part of the address. */
-    public int port() {
-        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-    }
 }

@@ -1,7 +1,6 @@
 package io.omnisql.node.cluster.membership;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.nio.ByteBuffer;
@@ -10,7 +9,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how far this node is behind the cluster. A learner only knows the decided entries that it has received, so it regularly asks
@@ -20,7 +18,7 @@ public final class Progress implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final Duration FRESH = Duration.ofSeconds(5);
 
-    private final ReplicaLoop loop;
+    private final StatusWatch watch;
     private final PeerCalls peers;
     private final LongSupplier appliedIndex;
     private final BooleanSupplier hasDatabase;
@@ -31,27 +29,28 @@ public final class Progress implements AutoCloseable {
     private volatile boolean hasReport;
     private volatile boolean wasCaughtUp;
 
-    private Progress(ReplicaLoop loop, PeerCalls peers, LongSupplier appliedIndex, BooleanSupplier hasDatabase) {
-        this.loop = loop;
+    /** Does nothing before {@link #start}. {@code hasDatabase} says whether this node has usable data. */
+    public Progress(StatusWatch watch, PeerCalls peers, LongSupplier appliedIndex, BooleanSupplier hasDatabase) {
+        this.watch = watch;
         this.peers = peers;
         this.appliedIndex = appliedIndex;
         this.hasDatabase = hasDatabase;
     }
 
-    /** Starts to measure. {@code hasDatabase} says whether this node has usable data. */
-    public static Progress start(
-            ReplicaLoop loop, PeerCalls peers, LongSupplier appliedIndex, BooleanSupplier hasDatabase) {
-        var progress = new Progress(loop, peers, appliedIndex, hasDatabase);
-        Thread.ofVirtual().name("progress").start(progress::run);
-        return progress;
+    /** Starts to measure. The replica must run. */
+    public void start() {
+        Thread.ofVirtual().name("progress").start(this::run);
+    }
+
+    private boolean isLearner() {
+        return watch.current().role() == Status.Role.LEARNER;
     }
 
     private void run() {
         try {
             while (!closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
-                Status status = loop.status();
-                if (status != null && status.role() == Status.Role.LEARNER) {
-                    status.configuration().replicas().forEach(this::ask);
+                if (isLearner()) {
+                    watch.current().configuration().replicas().forEach(this::ask);
                 }
                 boolean _ = wasCaughtUp(); // Updates the stored result for later calls.
             }
@@ -70,31 +69,27 @@ public final class Progress implements AutoCloseable {
 
     /** Answers a peer that asks for this node's decided index. */
     public byte[] answer() {
-        Status status = loop.status();
         return ByteBuffer.allocate(Long.BYTES)
-                .putLong(status == null ? 0 : status.decidedIndex())
+                .putLong(watch.current().decidedIndex())
                 .array();
     }
 
     /** Number of entries that this node or a member knows to be decided and that this node has not executed. */
     public long lagEntries() {
-        long applied =
-                appliedIndex.getAsLong(); // Read first: the known index may grow meanwhile, which must not hide a lag.
-        return Math.max(0, knownIndex(loop.status()) - applied);
+        // Read first: the known index may grow meanwhile, which must not hide a lag.
+        long applied = appliedIndex.getAsLong();
+        return Math.max(0, knownIndex() - applied);
     }
 
-    private long knownIndex(@Nullable Status status) {
-        return Math.max(status == null ? 0 : status.decidedIndex(), reportedIndex);
+    private long knownIndex() {
+        return Math.max(watch.current().decidedIndex(), reportedIndex);
     }
 
     /** Whether this node has usable data, has applied nearly all decided entries and keeps up. */
     public boolean isCaughtUp() {
-        Status status = loop.status();
-        boolean isVoter = status != null && status.role() != Status.Role.LEARNER;
-        boolean knows = isVoter || hasRecentReport();
-        return knows
+        return (!isLearner() || hasRecentReport())
                 && hasDatabase.getAsBoolean()
-                && lagTracker.isCaughtUp(knownIndex(status), appliedIndex.getAsLong(), System.nanoTime());
+                && lagTracker.isCaughtUp(knownIndex(), appliedIndex.getAsLong(), System.nanoTime());
     }
 
     /** Whether a member has answered this learner within the last five seconds. */
@@ -113,10 +108,8 @@ public final class Progress implements AutoCloseable {
 
     /** The progress that this node reports before it may get a vote. */
     public DiscoveryMessage.Learning learning() {
-        Status status = loop.status();
-        boolean isLearner = status != null && status.role() == Status.Role.LEARNER;
         return new DiscoveryMessage.Learning(
-                isLearner, isCaughtUp(), lagEntries(), status == null ? 0 : status.acceptedIndex());
+                isLearner(), isCaughtUp(), lagEntries(), watch.current().acceptedIndex());
     }
 
     @Override

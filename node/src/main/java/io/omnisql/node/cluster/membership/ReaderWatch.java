@@ -23,39 +23,37 @@ public final class ReaderWatch implements AutoCloseable {
     /** Consecutive checks, about ten seconds. Members that only restart are back by then. */
     static final int CHECKS_NEEDED = 5;
 
-    private final Context context;
+    private final Belonging identity;
+    private final Supplier<ClusterMembership> inForce;
+    private final List<String> asked;
+    private final BooleanSupplier hasRecentReport;
     private final MemberLookup members;
     private final CountDownLatch closed = new CountDownLatch(1);
     private int checks; // Only the watch's own thread uses it.
 
     /**
-     * The inputs of the checks.
+     * Does nothing before {@link #start}.
      *
-     * @param current returns the members in force here
-     * @param addresses of members, from the settings
+     * @param inForce returns the members in force here
+     * @param asked addresses of members, from the settings
      * @param hasRecentReport returns whether a member has answered this node recently
      */
-    public record Context(
+    public ReaderWatch(
             Belonging identity,
-            Supplier<ClusterMembership> current,
-            List<String> addresses,
+            Supplier<ClusterMembership> inForce,
+            List<String> asked,
             BooleanSupplier hasRecentReport,
             DiscoveryMessage.Asking asking) {
-        public Context {
-            addresses = List.copyOf(addresses);
-        }
-    }
-
-    ReaderWatch(Context context) {
-        this.context = context;
-        this.members = new MemberLookup(context.identity().incarnation(), context.asking());
+        this.identity = identity;
+        this.inForce = inForce;
+        this.asked = List.copyOf(asked);
+        this.hasRecentReport = hasRecentReport;
+        this.members = new MemberLookup(identity.incarnation(), asking);
     }
 
     /** Starts the checks. Calls {@code lost} at most once, when this node can no longer reach the cluster of its data. */
-    public static ReaderWatch start(Context context, Runnable lost) {
-        var watch = new ReaderWatch(context);
-        Thread.ofVirtual().name("reader-watch").start(() -> watch.run(lost));
-        return watch;
+    public void start(Runnable lost) {
+        Thread.ofVirtual().name("reader-watch").start(() -> run(lost));
     }
 
     private void run(Runnable lost) {
@@ -83,7 +81,7 @@ public final class ReaderWatch implements AutoCloseable {
 
     /** Checks once. Returns whether enough consecutive checks have failed. */
     boolean check() {
-        Optional<String> reason = context.hasRecentReport().getAsBoolean() ? Optional.empty() : whyLost();
+        Optional<String> reason = hasRecentReport.getAsBoolean() ? Optional.empty() : whyLost();
         checks = reason.isPresent() ? checks + 1 : 0;
         if (checks < CHECKS_NEEDED) {
             return false;
@@ -95,13 +93,12 @@ public final class ReaderWatch implements AutoCloseable {
     }
 
     private Optional<String> whyLost() {
-        ClusterMembership current = context.current().get();
-        var addresses = new LinkedHashSet<>(context.addresses());
+        ClusterMembership current = inForce.get();
+        var addresses = new LinkedHashSet<>(asked);
         current.members().forEach(member -> addresses.add(member.address()));
         List<String> reasons = new ArrayList<>();
         for (DiscoveryMessage.Answer member : members.at(addresses).members()) {
-            boolean isSameCluster =
-                    member.clusterUid().equals(context.identity().clusterUid());
+            boolean isSameCluster = member.clusterUid().equals(identity.clusterUid());
             ClusterMembership reported = member.configuration();
             if (isSameCluster && current.names(member.memberId(), member.incarnation())) {
                 return Optional.empty(); // The member exists; only the connection to it may be down.

@@ -1,9 +1,7 @@
 package io.omnisql.node.cluster.membership;
 
 import io.omnisql.node.log.replica.ReplicaLoop;
-import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.ProposeResult;
-import io.omnisql.omnipaxos.Status;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
@@ -11,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import org.jboss.logging.Logger;
 
 /**
@@ -26,15 +23,12 @@ public final class Reconfiguration {
 
     private final ReplicaLoop loop;
     private final StatusWatch watch;
-    private final Function<Configuration, ClusterMembership> memberships;
     private final SecureRandom ids = new SecureRandom();
 
-    /** @param memberships returns the members of a configuration */
-    public Reconfiguration(
-            ReplicaLoop loop, StatusWatch watch, Function<Configuration, ClusterMembership> memberships) {
+    /** Changes the configuration of this replica. */
+    public Reconfiguration(ReplicaLoop loop, StatusWatch watch) {
         this.loop = loop;
         this.watch = watch;
-        this.memberships = memberships;
     }
 
     /**
@@ -45,13 +39,10 @@ public final class Reconfiguration {
     public Reply order(Change.Request asked, NewMemberCheck newMemberCheck) throws InterruptedException {
         boolean isChecked = false;
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        String problem = "the replica does not run yet";
+        String problem = "it was not proposed";
         while (System.nanoTime() - deadline < 0) {
-            Status status = loop.status();
-            if (status == null) {
-                break;
-            }
-            ClusterMembership inForce = memberships.apply(status.configuration());
+
+            ClusterMembership inForce = ClusterMembership.of(watch.current().configuration());
             switch (Change.of(inForce, asked)) {
                 case Change.Done(ClusterMembership current) -> {
                     return new Reply.Done(Map.of("configuration", current));

@@ -28,6 +28,8 @@ public sealed interface Reply {
     enum Reason {
         /** The request is invalid. */
         BAD_REQUEST,
+        /** The caller has not sent the right token. */
+        UNAUTHORIZED,
         /** The state of the node or cluster does not match the request. */
         CONFLICT,
         /** The request cannot be executed now; the caller may retry. */

@@ -3,10 +3,11 @@ package io.omnisql.node.cluster.membership;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.omnipaxos.Status;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Waits until the replica's status meets a condition. Thread-safe. */
+/** Reads the status of a replica that has started, and waits until it meets a condition. Thread-safe. */
 public final class StatusWatch {
     /** Polls as well, because no event reports that a follower has learned of another leader. */
     private static final long CHECK_MILLIS = 10;
@@ -16,6 +17,11 @@ public final class StatusWatch {
     /** Watches this replica. */
     public StatusWatch(ReplicaLoop loop) {
         this.loop = loop;
+    }
+
+    /** The status after the last protocol step. */
+    public Status current() {
+        return Objects.requireNonNull(loop.status(), "The replica has not started");
     }
 
     /** Reports a change of role, ballot or configuration, and wakes the waiting threads. */
@@ -28,8 +34,8 @@ public final class StatusWatch {
             throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() - deadline < 0) {
-            Status status = loop.status();
-            if (status != null && condition.test(status)) {
+            Status status = current();
+            if (condition.test(status)) {
                 return Optional.of(status);
             }
             wait(CHECK_MILLIS);

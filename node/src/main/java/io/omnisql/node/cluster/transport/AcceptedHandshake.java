@@ -1,49 +1,67 @@
 package io.omnisql.node.cluster.transport;
 
 import io.omnisql.node.cluster.transport.MutualAuthentication.NotAuthenticatedException;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import java.util.Collection;
-import java.util.function.Supplier;
+import io.vertx.core.net.NetSocket;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accepting side of the handshake. It reads nothing from a dialling node that has not withSecret its membership in this cluster.
+ * The accepting side of the handshake. It reads nothing from a dialling node that has not proven its membership in this cluster.
  * The proof is the cluster's secret; without a secret it is a certificate that names the host of a member. An object serves one
  * connection, on its event loop.
  */
-final class AcceptedHandshake {
+final class AcceptedHandshake implements PeerSocket.Events {
     private final PeerSocket socket;
     private final @Nullable MutualAuthentication proof;
     private final @Nullable PeerCertificate certificate;
-    private final Supplier<Collection<String>> hosts;
+    private final PeerPort.Handlers handlers;
+    private final String address;
+    private final Runnable ended;
+    private boolean isServed;
 
-    /**
-     * Starts the handshake.
-     *
-     * @param hosts the hosts of the members that this node knows
-     */
-    AcceptedHandshake(PeerSocket socket, @Nullable ClusterSecret secret, Supplier<Collection<String>> hosts) {
-        this.socket = socket;
-        this.proof = secret == null ? null : PeerPort.proof(secret, MutualAuthentication.Side.ACCEPTING);
-        this.certificate = socket.certificate();
-        this.hosts = hosts;
+    /** @param ended runs when the connection ends or is handed over */
+    AcceptedHandshake(
+            Vertx vertx, NetSocket accepted, TransportSettings settings, PeerPort.Handlers handlers, Runnable ended) {
+        this.socket = new PeerSocket(vertx, accepted, settings, this);
+        this.proof = settings.proof(MutualAuthentication.Side.ACCEPTING);
+        this.certificate = PeerCertificate.shownOn(accepted);
+        this.handlers = handlers;
+        this.address = String.valueOf(accepted.remoteAddress().host());
+        this.ended = ended;
     }
 
-    /**
-     * Returns the payload of the dialling node's first frame once the node is verified; null while more frames are needed.
-     *
-     * @throws NotAuthenticatedException when the node does not belong to this cluster
-     */
-    @Nullable
-    Buffer received(FrameKind kind, Buffer payload) throws NotAuthenticatedException {
+    PeerSocket socket() {
+        return socket;
+    }
+
+    /** The IP address of the dialling node. */
+    String address() {
+        return address;
+    }
+
+    @Override
+    public void received(FrameKind kind, Buffer payload) throws IOException {
         if (kind == FrameKind.CHALLENGE) {
             answerChallenge(payload);
-            return null;
+        } else if (kind == FrameKind.DISCOVERY) {
+            byte[] request = verified(kind, payload).getBytes();
+            isServed = true;
+            answer(kind, Buffer.buffer(handlers.discovery().answer(request)));
+        } else if (kind == FrameKind.HELLO) {
+            handlers.hellos().received(this, verified(kind, payload));
+        } else {
+            throw new Handshake.UnknownProtocolException("no hello");
         }
+    }
+
+    /** Returns the payload of the dialling node's first frame; throws when the node does not belong to this cluster. */
+    private Buffer verified(FrameKind kind, Buffer payload) throws NotAuthenticatedException {
         if (proof != null) {
             return proof.open(kind.code(), payload);
         }
-        if (certificate == null || !certificate.namesOneOf(hosts.get())) {
+        if (certificate == null || !certificate.namesOneOf(handlers.hosts().get())) {
             throw new NotAuthenticatedException("its certificate names no member of this cluster, but "
                     + (certificate == null ? "nothing" : certificate.hosts()));
         }
@@ -59,8 +77,19 @@ final class AcceptedHandshake {
         socket.writeNow(FrameKind.CHALLENGE, proof.nonce());
     }
 
-    /** Answers a verified node. */
-    void answer(FrameKind kind, Buffer payload) throws NotAuthenticatedException {
+    /** Answers the hello of a verified node. The caller then takes over the socket. */
+    void accept(Handshake own) throws NotAuthenticatedException {
+        ended.run();
+        answer(FrameKind.HELLO, own.encode());
+    }
+
+    /** Closes the connection of a verified node, which tries again. This is not reported as a refusal. */
+    void postpone() {
+        isServed = true;
+        socket.close("this node does not accept peers yet");
+    }
+
+    private void answer(FrameKind kind, Buffer payload) throws NotAuthenticatedException {
         socket.writeNow(kind, proof == null ? payload : proof.seal(kind.code(), payload));
     }
 
@@ -70,5 +99,13 @@ final class AcceptedHandshake {
      */
     boolean mayBeAt(String host) {
         return certificate == null || certificate.names(host);
+    }
+
+    @Override
+    public void closed(String reason) {
+        ended.run();
+        if (!isServed) {
+            handlers.refused().accept(address, reason);
+        }
     }
 }

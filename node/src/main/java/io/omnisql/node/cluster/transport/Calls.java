@@ -64,32 +64,8 @@ final class Calls {
     private static Buffer encode(long id, PeerCalls.Kind kind, byte[] payload) {
         return Buffer.buffer(CALL_HEADER_BYTES + payload.length)
                 .appendLong(id)
-                .appendByte(code(kind))
+                .appendByte(kind.code())
                 .appendBytes(payload);
-    }
-
-    private static byte code(PeerCalls.Kind kind) {
-        return switch (kind) {
-            case SNAPSHOT_OPEN -> 2;
-            case SNAPSHOT_READ -> 3;
-            case HAND_OVER -> 4;
-            case PROGRESS -> 5;
-            case READ_INDEX -> 6;
-            case STANDBY_REPORT -> 7;
-        };
-    }
-
-    /** Decodes the kind of a peer's request. */
-    static PeerCalls.Kind kind(byte code) throws IOException {
-        return switch (code) {
-            case 2 -> PeerCalls.Kind.SNAPSHOT_OPEN;
-            case 3 -> PeerCalls.Kind.SNAPSHOT_READ;
-            case 4 -> PeerCalls.Kind.HAND_OVER;
-            case 5 -> PeerCalls.Kind.PROGRESS;
-            case 6 -> PeerCalls.Kind.READ_INDEX;
-            case 7 -> PeerCalls.Kind.STANDBY_REPORT;
-            default -> throw new IOException("unknown kind of request: " + code);
-        };
     }
 
     void onAnswer(Buffer frame) throws IOException {

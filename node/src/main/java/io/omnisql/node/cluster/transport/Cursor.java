@@ -3,6 +3,7 @@ package io.omnisql.node.cluster.transport;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.function.ToIntFunction;
 
 /** Reads a peer's bytes field by field. Throws when a field would exceed the end. */
 final class Cursor {
@@ -11,6 +12,16 @@ final class Cursor {
 
     Cursor(Buffer bytes) {
         this.bytes = bytes;
+    }
+
+    /** The constant that has this code; {@code what} names their type in the error. */
+    static <E> E decode(E[] constants, ToIntFunction<E> codes, int code, String what) throws IOException {
+        for (E constant : constants) {
+            if (codes.applyAsInt(constant) == code) {
+                return constant;
+            }
+        }
+        throw new IOException("unknown " + what + ": " + code);
     }
 
     byte nextByte() throws IOException {

@@ -1,7 +1,11 @@
 package io.omnisql.node.cluster.transport;
 
 import io.omnisql.node.cluster.transport.MutualAuthentication.NotAuthenticatedException;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -9,22 +13,23 @@ import org.jspecify.annotations.Nullable;
  * The dialling side of the handshake. TLS has already verified that the peer's certificate names the dialled host. An object serves
  * one connection, on its event loop.
  */
-final class DialledHandshake {
+final class DialledHandshake implements PeerSocket.Events {
     private static final int REASON_CHARS_MAX = 300;
 
     private final PeerSocket socket;
     private final @Nullable MutualAuthentication proof;
     private final FrameKind kind;
     private final Buffer first;
+    private final Promise<Buffer> answer = Promise.promise();
 
     /**
      * Starts the handshake.
      *
      * @param first payload to send as soon as the protocol allows it
      */
-    DialledHandshake(PeerSocket socket, @Nullable ClusterSecret secret, FrameKind kind, Buffer first) {
-        this.socket = socket;
-        this.proof = secret == null ? null : PeerPort.proof(secret, MutualAuthentication.Side.DIALLING);
+    DialledHandshake(Vertx vertx, NetSocket connected, TransportSettings settings, FrameKind kind, Buffer first) {
+        this.socket = new PeerSocket(vertx, connected, settings, this);
+        this.proof = settings.proof(MutualAuthentication.Side.DIALLING);
         this.kind = kind;
         this.first = first;
         if (proof == null) {
@@ -34,25 +39,33 @@ final class DialledHandshake {
         }
     }
 
-    /**
-     * Returns the verified answer to this node's first payload; null while more frames are needed.
-     *
-     * @throws IOException when the peer refuses, fails the verification, or sends an unexpected frame
-     */
-    @Nullable
-    Buffer received(FrameKind answer, Buffer payload) throws IOException {
-        if (answer == FrameKind.REFUSAL) {
+    PeerSocket socket() {
+        return socket;
+    }
+
+    /** The verified answer to the first payload; its listeners run before the next frame is read. Fails when the connection ends. */
+    Future<Buffer> answer() {
+        return answer.future();
+    }
+
+    @Override
+    public void received(FrameKind received, Buffer payload) throws IOException {
+        if (received == FrameKind.REFUSAL) {
             throw new IOException("refused by the peer: " + printable(payload));
         }
-        if (answer == FrameKind.CHALLENGE && proof != null) {
+        if (received == FrameKind.CHALLENGE && proof != null) {
             proof.challenged(payload);
             socket.writeNow(kind, proof.seal(kind.code(), first));
-            return null;
+        } else if (received == kind) {
+            answer.complete(proof == null ? payload : proof.open(kind.code(), payload));
+        } else {
+            throw new NotAuthenticatedException("unexpected frame in the handshake: " + received);
         }
-        if (answer != kind) {
-            throw new NotAuthenticatedException("unexpected frame in the handshake: " + answer);
-        }
-        return proof == null ? payload : proof.open(kind.code(), payload);
+    }
+
+    @Override
+    public void closed(String reason) {
+        answer.tryFail(new IOException(reason));
     }
 
     /** The text is not authenticated, so it is shortened and its control characters are removed. */

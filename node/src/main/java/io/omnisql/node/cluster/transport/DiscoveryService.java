@@ -1,19 +1,14 @@
 package io.omnisql.node.cluster.transport;
 
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
-import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,135 +50,38 @@ public final class DiscoveryService implements AutoCloseable {
         List<String> known = addresses.stream()
                 .map(address -> PeerDirectory.Peer.address(address).host())
                 .toList();
-        var refusals = new OnceLog();
-        var listening = new PeerPort(
+        port = new PeerPort(
                 vertx,
                 settings,
-                refusals::warn,
-                socket -> new IncomingRequest(socket, known, handler, refusals).socket);
-        port = listening;
-        await(listening.listen().toCompletionStage().toCompletableFuture(), STOP_MAX);
-    }
-
-    /** One accepted connection. */
-    private final class IncomingRequest implements PeerSocket.Events {
-        private final NetSocket netSocket;
-        private final PeerSocket socket;
-        private final AcceptedHandshake handshake;
-        private final Handler handler;
-        private final OnceLog refusals;
-        private boolean isVerified;
-
-        IncomingRequest(NetSocket netSocket, List<String> hosts, Handler handler, OnceLog refusals) {
-            this.netSocket = netSocket;
-            this.handler = handler;
-            this.refusals = refusals;
-            this.socket = new PeerSocket(vertx, netSocket, settings, this);
-            this.handshake = new AcceptedHandshake(socket, settings.secret(), () -> hosts);
-        }
-
-        @Override
-        public void received(FrameKind kind, Buffer payload) throws IOException {
-            Buffer request = handshake.received(kind, payload);
-            isVerified = request != null;
-            if (request != null && kind == FrameKind.DISCOVERY) {
-                handshake.answer(kind, Buffer.buffer(handler.answer(request.getBytes())));
-            } else if (request != null) {
-                socket.close("this node does not accept peers yet"); // The peer tries again.
-            }
-        }
-
-        @Override
-        public void tick() {
-            // Only peers get pings.
-        }
-
-        @Override
-        public void drained() {
-            // The answer does not wait in the queue.
-        }
-
-        @Override
-        public void closed(String reason) {
-            Objects.requireNonNull(port).release(netSocket);
-            if (!isVerified) {
-                refusals.warn(String.valueOf(netSocket.remoteAddress().host()), reason);
-            }
-        }
+                new PeerPort.Handlers(
+                        () -> known, handler, (handshake, hello) -> handshake.postpone(), new OnceLog()::warn));
+        Blocking.await(port.listen().toCompletionStage(), STOP_MAX, "The port for peers cannot be opened");
     }
 
     /** Sends a request to the node at {@code address} (host:port). Blocks: do not call it on an event loop. */
     public byte[] ask(String address, byte[] request, Duration timeout) throws IOException {
-        var answer = new CompletableFuture<byte[]>();
         try {
-            client.connect(PeerDirectory.Peer.address(address))
-                    .onSuccess(socket -> new Answer(socket, request, answer))
-                    .onFailure(answer::completeExceptionally);
-            return await(answer, timeout);
+            Future<Buffer> answer = client.connect(PeerDirectory.Peer.address(address))
+                    .compose(socket -> {
+                        var handshake = new DialledHandshake(
+                                vertx, socket, settings, FrameKind.DISCOVERY, Buffer.buffer(request));
+                        return handshake
+                                .answer()
+                                .onSuccess(ignored -> handshake.socket().close("answered"));
+                    });
+            return Blocking.await(answer.toCompletionStage(), timeout, "no answer")
+                    .getBytes();
         } catch (IllegalArgumentException noAddress) {
             throw new IOException(noAddress.getMessage(), noAddress);
-        }
-    }
-
-    /** One dialled connection. */
-    private final class Answer implements PeerSocket.Events {
-        private final PeerSocket socket;
-        private final DialledHandshake handshake;
-        private final CompletableFuture<byte[]> answer;
-
-        Answer(NetSocket netSocket, byte[] request, CompletableFuture<byte[]> answer) {
-            this.answer = answer;
-            this.socket = new PeerSocket(vertx, netSocket, settings, this);
-            this.handshake =
-                    new DialledHandshake(socket, settings.secret(), FrameKind.DISCOVERY, Buffer.buffer(request));
-        }
-
-        @Override
-        public void received(FrameKind kind, Buffer payload) throws IOException {
-            Buffer received = handshake.received(kind, payload);
-            if (received != null) {
-                answer.complete(received.getBytes());
-                socket.close("answered");
-            }
-        }
-
-        @Override
-        public void tick() {
-            // Only peers get pings.
-        }
-
-        @Override
-        public void drained() {
-            // The request does not wait in the queue.
-        }
-
-        @Override
-        public void closed(String reason) {
-            answer.completeExceptionally(new IOException(reason)); // No effect after an answer.
-        }
-    }
-
-    private static <T extends @Nullable Object> T await(CompletableFuture<T> future, Duration timeout)
-            throws IOException {
-        try {
-            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException failure) {
-            throw new IOException(String.valueOf(failure.getCause()), failure.getCause());
-        } catch (TimeoutException late) {
-            throw new IOException("No answer within " + timeout.toMillis() + " ms", late);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted", interrupted);
         }
     }
 
     /** Closes the port. Blocks. */
     @Override
     public void close() throws IOException {
-        PeerPort listening = port;
-        if (listening != null) {
-            await(listening.close().toCompletionStage().toCompletableFuture(), STOP_MAX);
+        if (port != null) {
+            Blocking.await(port.close().toCompletionStage(), STOP_MAX, "The port for peers did not close");
         }
-        await(client.close().toCompletionStage().toCompletableFuture(), STOP_MAX);
+        Blocking.await(client.close().toCompletionStage(), STOP_MAX, "The connections to other nodes did not close");
     }
 }

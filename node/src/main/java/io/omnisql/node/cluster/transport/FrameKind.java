@@ -38,11 +38,6 @@ enum FrameKind {
     }
 
     static FrameKind of(int code) throws IOException {
-        for (FrameKind kind : KINDS) {
-            if (kind.code == code) {
-                return kind;
-            }
-        }
-        throw new IOException("unknown kind of frame: " + code);
+        return Cursor.decode(KINDS, FrameKind::code, code, "kind of frame");
     }
 }

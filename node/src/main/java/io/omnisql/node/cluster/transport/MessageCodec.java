@@ -1,11 +1,17 @@
 package io.omnisql.node.cluster.transport;
 
+import io.omnisql.node.log.storage.EntryCodec;
 import io.omnisql.omnipaxos.Ballot;
+import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.Message.LogSync;
 import io.omnisql.omnipaxos.Message.Sequence;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the messages of the replication protocol: format version, type, then the fields in order. */
@@ -38,6 +44,7 @@ final class MessageCodec {
 
     // Version, type, and the fields other than entries of the longest message: two ballots and five numbers at most.
     private static final int FIXED_BYTES = 2 + 2 * 28 + 5 * Long.BYTES + 2;
+    private static final int ENTRY_BYTES_MIN = 1 + Integer.BYTES;
 
     private MessageCodec() {}
 
@@ -47,10 +54,10 @@ final class MessageCodec {
                 + switch (message) {
                     case Message.Promise promise -> entriesBytes(promise.sync());
                     case Message.AcceptSync sync -> entriesBytes(sync.sync());
-                    case Message.AcceptDecide accept -> EntryCodec.encodedBytes(accept.entries());
-                    case Message.DecidedEntries decided -> EntryCodec.encodedBytes(decided.entries());
-                    case Message.FollowedEntries followed -> EntryCodec.encodedBytes(followed.entries());
-                    case Message.ForwardedProposal forwarded -> EntryCodec.encodedBytes(forwarded.entry());
+                    case Message.AcceptDecide accept -> entriesBytes(accept.entries());
+                    case Message.DecidedEntries decided -> entriesBytes(decided.entries());
+                    case Message.FollowedEntries followed -> entriesBytes(followed.entries());
+                    case Message.ForwardedProposal forwarded -> entriesBytes(List.of(forwarded.entry()));
                     case Message.PrepareRequest _, Message.Prepare _, Message.Accepted _, Message.NotAccepted _ -> 0;
                     case Message.Decide _, Message.Probe _, Message.ForwardOutcome _ -> 0;
                     case Message.HeartbeatRequest _, Message.HeartbeatReply _, Message.SnapshotRequired _ -> 0;
@@ -61,112 +68,83 @@ final class MessageCodec {
     }
 
     private static long entriesBytes(@Nullable LogSync sync) {
-        return sync == null ? 0 : EntryCodec.encodedBytes(sync.suffix());
+        return sync == null ? 0 : entriesBytes(sync.suffix());
+    }
+
+    private static long entriesBytes(List<Entry> entries) {
+        long bytes = Integer.BYTES;
+        for (Entry entry : entries) {
+            bytes += (long) ENTRY_BYTES_MIN + EntryCodec.content(entry).length;
+        }
+        return bytes;
     }
 
     static Buffer encode(Message message) {
         Buffer out = Buffer.buffer((int) encodedBytesMax(message)).appendByte(VERSION);
-        switch (message) {
+        return switch (message) {
             case Message.HeartbeatRequest(long configurationId, long round) ->
                 out.appendByte(HEARTBEAT_REQUEST).appendLong(configurationId).appendLong(round);
-            case Message.OfGroup ofGroup -> encodeOfGroup(ofGroup, out);
-            case Message.OfBallot ofBallot -> encodeOfBallot(ofBallot, out);
-        }
-        return out;
-    }
-
-    private static void encodeOfGroup(Message.OfGroup message, Buffer out) {
-        switch (message) {
             case Message.SnapshotRequired(long configurationId, long minimumIndex) ->
                 out.appendByte(SNAPSHOT_REQUIRED).appendLong(configurationId).appendLong(minimumIndex);
             case Message.LaterConfiguration(long configurationId) ->
                 out.appendByte(LATER_CONFIGURATION).appendLong(configurationId);
             case Message.FollowRequest(long configurationId, long from) ->
                 out.appendByte(FOLLOW_REQUEST).appendLong(configurationId).appendLong(from);
-            case Message.FollowedEntries followed -> {
-                encode(followed.ballot(), out.appendByte(FOLLOWED_ENTRIES));
-                EntryCodec.encode(followed.entries(), out.appendLong(followed.from()));
-            }
-        }
-    }
-
-    private static void encodeOfBallot(Message.OfBallot message, Buffer out) {
-        out.appendByte(type(message));
-        encode(message.ballot(), out);
-        switch (message) {
-            case Message.PrepareRequest ignored -> {}
-            case Message.Prepare m -> {
-                encode(m.acceptedRound(), out);
-                out.appendLong(m.acceptedIndex()).appendLong(m.decidedIndex());
-            }
-            case Message.Promise m -> encodePromise(m, out);
-            case Message.AcceptSync m -> {
-                encode(m.sequence(), out);
-                out.appendLong(m.decidedIndex());
-                encode(m.sync(), out);
-            }
-            case Message.AcceptDecide m -> {
-                encode(m.sequence(), out);
-                EntryCodec.encode(m.entries(), out.appendLong(m.decidedIndex()));
-            }
-            case Message.Accepted m -> out.appendLong(m.acceptedIndex());
-            case Message.NotAccepted ignored -> {}
-            case Message.TakeOver ignored -> {}
-            case Message.Decide m -> encode(m.sequence(), out).appendLong(m.decidedIndex());
-            case Message.Probe m -> encode(m.lastSequence(), out).appendLong(m.decidedIndex());
-            case Message.DecidedEntries m -> EntryCodec.encode(m.entries(), out.appendLong(m.from()));
-            case Message.ForwardedProposal m -> EntryCodec.encode(m.entry(), out.appendLong(m.proposalId()));
-            case Message.ForwardOutcome m -> out.appendLong(m.proposalId()).appendLong(m.slot());
-            case Message.HeartbeatReply m -> {
-                encode(m.leader(), out.appendLong(m.round()));
-                out.appendByte(flag(m.happy()));
-            }
-            case Message.ReadIndexRequest m -> out.appendLong(m.readId());
-            case Message.ReadIndexReply m -> out.appendLong(m.readId()).appendLong(m.readIndex());
-            case Message.ConfirmRound m -> out.appendLong(m.confirmation());
-            case Message.RoundConfirmed m -> out.appendLong(m.confirmation());
-        }
-    }
-
-    private static byte type(Message.OfBallot message) {
-        return switch (message) {
-            case Message.PrepareRequest ignored -> PREPARE_REQUEST;
-            case Message.Prepare ignored -> PREPARE;
-            case Message.Promise ignored -> PROMISE;
-            case Message.AcceptSync ignored -> ACCEPT_SYNC;
-            case Message.AcceptDecide ignored -> ACCEPT_DECIDE;
-            case Message.Accepted ignored -> ACCEPTED;
-            case Message.NotAccepted ignored -> NOT_ACCEPTED;
-            case Message.TakeOver ignored -> TAKE_OVER;
-            case Message.Decide ignored -> DECIDE;
-            case Message.Probe ignored -> PROBE;
-            case Message.DecidedEntries ignored -> DECIDED_ENTRIES;
-            case Message.ForwardedProposal ignored -> FORWARDED_PROPOSAL;
-            case Message.ForwardOutcome ignored -> FORWARD_OUTCOME;
-            case Message.HeartbeatReply ignored -> HEARTBEAT_REPLY;
-            case Message.ReadIndexRequest ignored -> READ_INDEX_REQUEST;
-            case Message.ReadIndexReply ignored -> READ_INDEX_REPLY;
-            case Message.ConfirmRound ignored -> CONFIRM_ROUND;
-            case Message.RoundConfirmed ignored -> ROUND_CONFIRMED;
+            case Message.FollowedEntries m ->
+                encode(
+                        m.entries(),
+                        encode(m.ballot(), out.appendByte(FOLLOWED_ENTRIES)).appendLong(m.from()));
+            case Message.OfBallot m -> encodeOfBallot(m, type -> encode(m.ballot(), out.appendByte(type)));
         };
     }
 
-    private static void encodePromise(Message.Promise promise, Buffer out) {
-        encode(promise.acceptedRound(), out);
-        out.appendLong(promise.acceptedIndex()).appendLong(promise.decidedIndex());
-        LogSync sync = promise.sync();
-        out.appendByte(flag(sync != null));
-        if (sync != null) {
-            encode(sync, out);
-        }
+    /** @param begin writes the type and the ballot */
+    private static Buffer encodeOfBallot(Message.OfBallot message, Function<Byte, Buffer> begin) {
+        return switch (message) {
+            case Message.PrepareRequest _ -> begin.apply(PREPARE_REQUEST);
+            case Message.Prepare m ->
+                encode(m.acceptedRound(), begin.apply(PREPARE))
+                        .appendLong(m.acceptedIndex())
+                        .appendLong(m.decidedIndex());
+            case Message.Promise m -> {
+                Buffer out = encode(m.acceptedRound(), begin.apply(PROMISE));
+                out.appendLong(m.acceptedIndex()).appendLong(m.decidedIndex()).appendByte(flag(m.sync() != null));
+                yield m.sync() == null ? out : encode(m.sync(), out);
+            }
+            case Message.AcceptSync m ->
+                encode(m.sync(), encode(m.sequence(), begin.apply(ACCEPT_SYNC)).appendLong(m.decidedIndex()));
+            case Message.AcceptDecide m ->
+                encode(
+                        m.entries(),
+                        encode(m.sequence(), begin.apply(ACCEPT_DECIDE)).appendLong(m.decidedIndex()));
+            case Message.Accepted m -> begin.apply(ACCEPTED).appendLong(m.acceptedIndex());
+            case Message.NotAccepted _ -> begin.apply(NOT_ACCEPTED);
+            case Message.TakeOver _ -> begin.apply(TAKE_OVER);
+            case Message.Decide m -> encode(m.sequence(), begin.apply(DECIDE)).appendLong(m.decidedIndex());
+            case Message.Probe m -> encode(m.lastSequence(), begin.apply(PROBE)).appendLong(m.decidedIndex());
+            case Message.DecidedEntries m ->
+                encode(m.entries(), begin.apply(DECIDED_ENTRIES).appendLong(m.from()));
+            case Message.ForwardedProposal m ->
+                encode(m.entry(), begin.apply(FORWARDED_PROPOSAL).appendLong(m.proposalId()));
+            case Message.ForwardOutcome m ->
+                begin.apply(FORWARD_OUTCOME).appendLong(m.proposalId()).appendLong(m.slot());
+            case Message.HeartbeatReply m ->
+                encode(m.leader(), begin.apply(HEARTBEAT_REPLY).appendLong(m.round()))
+                        .appendByte(flag(m.happy()));
+            case Message.ReadIndexRequest m -> begin.apply(READ_INDEX_REQUEST).appendLong(m.readId());
+            case Message.ReadIndexReply m ->
+                begin.apply(READ_INDEX_REPLY).appendLong(m.readId()).appendLong(m.readIndex());
+            case Message.ConfirmRound m -> begin.apply(CONFIRM_ROUND).appendLong(m.confirmation());
+            case Message.RoundConfirmed m -> begin.apply(ROUND_CONFIRMED).appendLong(m.confirmation());
+        };
     }
 
     private static byte flag(boolean value) {
         return (byte) (value ? 1 : 0);
     }
 
-    private static void encode(Ballot ballot, Buffer out) {
-        out.appendLong(ballot.configurationId())
+    private static Buffer encode(Ballot ballot, Buffer out) {
+        return out.appendLong(ballot.configurationId())
                 .appendLong(ballot.number())
                 .appendInt(ballot.priority())
                 .appendLong(ballot.node());
@@ -176,8 +154,20 @@ final class MessageCodec {
         return out.appendLong(sequence.session()).appendLong(sequence.counter());
     }
 
-    private static void encode(LogSync sync, Buffer out) {
-        EntryCodec.encode(sync.suffix(), out.appendLong(sync.syncIndex()));
+    private static Buffer encode(LogSync sync, Buffer out) {
+        return encode(sync.suffix(), out.appendLong(sync.syncIndex()));
+    }
+
+    private static Buffer encode(List<Entry> entries, Buffer out) {
+        out.appendInt(entries.size());
+        entries.forEach(entry -> encode(entry, out));
+        return out;
+    }
+
+    /** An entry has the same type and content as in the log on disk. */
+    private static Buffer encode(Entry entry, Buffer out) {
+        byte[] content = EntryCodec.content(entry);
+        return out.appendByte(EntryCodec.type(entry)).appendInt(content.length).appendBytes(content);
     }
 
     /**
@@ -197,41 +187,32 @@ final class MessageCodec {
             case SNAPSHOT_REQUIRED -> new Message.SnapshotRequired(in.nextLong(), in.nextLong());
             case LATER_CONFIGURATION -> new Message.LaterConfiguration(in.nextLong());
             case FOLLOW_REQUEST -> new Message.FollowRequest(in.nextLong(), in.nextLong());
-            case FOLLOWED_ENTRIES -> new Message.FollowedEntries(ballot(in), in.nextLong(), EntryCodec.decodeList(in));
-            default -> decodeOfBallot(type, ballot(in), in);
+            case FOLLOWED_ENTRIES -> new Message.FollowedEntries(ballot(in), in.nextLong(), entries(in));
+            case PREPARE_REQUEST -> new Message.PrepareRequest(ballot(in));
+            case PREPARE -> new Message.Prepare(ballot(in), ballot(in), in.nextLong(), in.nextLong());
+            case PROMISE -> new Message.Promise(ballot(in), ballot(in), in.nextLong(), in.nextLong(), optionalSync(in));
+            case ACCEPT_SYNC -> new Message.AcceptSync(ballot(in), sequence(in), in.nextLong(), sync(in));
+            case ACCEPT_DECIDE -> new Message.AcceptDecide(ballot(in), sequence(in), in.nextLong(), entries(in));
+            case ACCEPTED -> new Message.Accepted(ballot(in), in.nextLong());
+            case NOT_ACCEPTED -> new Message.NotAccepted(ballot(in));
+            case TAKE_OVER -> new Message.TakeOver(ballot(in));
+            case DECIDE -> new Message.Decide(ballot(in), sequence(in), in.nextLong());
+            case PROBE -> new Message.Probe(ballot(in), sequence(in), in.nextLong());
+            case DECIDED_ENTRIES -> new Message.DecidedEntries(ballot(in), in.nextLong(), entries(in));
+            case FORWARDED_PROPOSAL -> new Message.ForwardedProposal(ballot(in), in.nextLong(), entry(in));
+            case FORWARD_OUTCOME -> new Message.ForwardOutcome(ballot(in), in.nextLong(), in.nextLong());
+            case HEARTBEAT_REPLY -> {
+                Ballot ballot = ballot(in);
+                yield new Message.HeartbeatReply(in.nextLong(), ballot, ballot(in), in.nextBoolean());
+            }
+            case READ_INDEX_REQUEST -> new Message.ReadIndexRequest(ballot(in), in.nextLong());
+            case READ_INDEX_REPLY -> new Message.ReadIndexReply(ballot(in), in.nextLong(), in.nextLong());
+            case CONFIRM_ROUND -> new Message.ConfirmRound(ballot(in), in.nextLong());
+            case ROUND_CONFIRMED -> new Message.RoundConfirmed(ballot(in), in.nextLong());
+            default -> throw new IOException("unknown type of message: " + type);
         };
         in.requireEnd();
         return message;
-    }
-
-    private static Message decodeOfBallot(byte type, Ballot ballot, Cursor in) throws IOException {
-        return switch (type) {
-            case PREPARE_REQUEST -> new Message.PrepareRequest(ballot);
-            case PREPARE -> new Message.Prepare(ballot, ballot(in), in.nextLong(), in.nextLong());
-            case PROMISE -> new Message.Promise(ballot, ballot(in), in.nextLong(), in.nextLong(), optionalSync(in));
-            case ACCEPT_SYNC -> new Message.AcceptSync(ballot, sequence(in), in.nextLong(), sync(in));
-            case ACCEPT_DECIDE ->
-                new Message.AcceptDecide(ballot, sequence(in), in.nextLong(), EntryCodec.decodeList(in));
-            case ACCEPTED -> new Message.Accepted(ballot, in.nextLong());
-            case NOT_ACCEPTED -> new Message.NotAccepted(ballot);
-            case TAKE_OVER -> new Message.TakeOver(ballot);
-            case DECIDE -> new Message.Decide(ballot, sequence(in), in.nextLong());
-            case PROBE -> new Message.Probe(ballot, sequence(in), in.nextLong());
-            case DECIDED_ENTRIES -> new Message.DecidedEntries(ballot, in.nextLong(), EntryCodec.decodeList(in));
-            case FORWARDED_PROPOSAL -> new Message.ForwardedProposal(ballot, in.nextLong(), EntryCodec.decode(in));
-            case FORWARD_OUTCOME -> new Message.ForwardOutcome(ballot, in.nextLong(), in.nextLong());
-            case HEARTBEAT_REPLY -> heartbeatReply(ballot, in);
-            case READ_INDEX_REQUEST -> new Message.ReadIndexRequest(ballot, in.nextLong());
-            case READ_INDEX_REPLY -> new Message.ReadIndexReply(ballot, in.nextLong(), in.nextLong());
-            case CONFIRM_ROUND -> new Message.ConfirmRound(ballot, in.nextLong());
-            case ROUND_CONFIRMED -> new Message.RoundConfirmed(ballot, in.nextLong());
-            default -> throw new IOException("unknown type of message: " + type);
-        };
-    }
-
-    private static Message heartbeatReply(Ballot ballot, Cursor in) throws IOException {
-        long round = in.nextLong();
-        return new Message.HeartbeatReply(round, ballot, ballot(in), in.nextBoolean());
     }
 
     private static Ballot ballot(Cursor in) throws IOException {
@@ -247,6 +228,23 @@ final class MessageCodec {
     }
 
     private static LogSync sync(Cursor in) throws IOException {
-        return new LogSync(in.nextLong(), EntryCodec.decodeList(in));
+        return new LogSync(in.nextLong(), entries(in));
+    }
+
+    private static List<Entry> entries(Cursor in) throws IOException {
+        int count = in.nextCount(ENTRY_BYTES_MIN);
+        List<Entry> entries = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            entries.add(entry(in));
+        }
+        return entries;
+    }
+
+    private static Entry entry(Cursor in) throws IOException {
+        try {
+            return EntryCodec.of(in.nextByte(), in.nextBytes());
+        } catch (IllegalArgumentException | BufferUnderflowException malformed) {
+            throw new IOException("a malformed entry: " + malformed, malformed);
+        }
     }
 }

@@ -27,14 +27,28 @@ public interface PeerCalls {
         }
     }
 
-    /** The kind of a request. */
+    /** The kind of a request. The code is sent. */
     enum Kind {
-        SNAPSHOT_OPEN,
-        SNAPSHOT_READ,
-        HAND_OVER,
-        PROGRESS,
-        READ_INDEX,
-        STANDBY_REPORT
+        SNAPSHOT_OPEN(2),
+        SNAPSHOT_READ(3),
+        HAND_OVER(4),
+        PROGRESS(5),
+        READ_INDEX(6),
+        STANDBY_REPORT(7);
+
+        private final byte code;
+
+        Kind(int code) {
+            this.code = (byte) code;
+        }
+
+        byte code() {
+            return code;
+        }
+
+        static Kind of(byte code) throws IOException {
+            return Cursor.decode(values(), Kind::code, code, "kind of request");
+        }
     }
 
     /** Answers requests of peers. Called on an event loop, so it must not block. A stage that fails makes the peer's call fail. */

@@ -48,7 +48,7 @@ public record PeerDirectory(long configurationId, SortedMap<NodeId, Peer> member
          *
          * @throws IllegalArgumentException when the text has another form
          */
-        static SocketAddress address(String text) {
+        public static SocketAddress address(String text) {
             int colon = text.lastIndexOf(':');
             if (colon <= 0) {
                 throw new IllegalArgumentException("'" + text + "' is not host:port");

@@ -2,15 +2,18 @@ package io.omnisql.node.cluster.transport;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
+import java.io.IOException;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +26,10 @@ final class PeerPort {
     /** Maximum number of connections that are not verified yet. */
     static final int UNVERIFIED_MAX = 64;
 
-    private static final String PURPOSE = "omnisql peers";
+    private final Vertx vertx;
 
     private final TransportSettings settings;
-    private final BiConsumer<String, String> refused;
+    private final Handlers handlers;
     private final NetServer server;
     private final Map<NetSocket, Unverified> unproven = new LinkedHashMap<>(); // The oldest first.
 
@@ -43,63 +46,66 @@ final class PeerPort {
     }
 
     /**
-     * Does not listen before {@link #listen}.
+     * What the port does with its connections.
      *
-     * @param refused receives the address and the reason of each connection that ends before {@code connected} gets it
-     * @param connected takes each connection, after the TLS handshake if the settings require one, and must {@link #release} it
-     * @throws IllegalArgumentException when the settings would accept any client
+     * @param hosts the hosts of the members that this node knows
+     * @param refused receives the address and the reason of each connection that ends during its handshake
      */
-    PeerPort(
-            Vertx vertx,
-            TransportSettings settings,
-            BiConsumer<String, String> refused,
-            Function<NetSocket, PeerSocket> connected) {
+    record Handlers(
+            Supplier<Collection<String>> hosts,
+            DiscoveryService.Handler discovery,
+            Hellos hellos,
+            BiConsumer<String, String> refused) {}
+
+    /** Receives the hellos of nodes that have proven that they belong to this cluster. An exception ends the connection. */
+    interface Hellos {
+        void received(AcceptedHandshake handshake, Buffer hello) throws IOException;
+    }
+
+    /** Does not listen before {@link #listen}. Throws {@link IllegalArgumentException} when the settings would accept any client. */
+    PeerPort(Vertx vertx, TransportSettings settings, Handlers handlers) {
+        this.vertx = vertx;
         this.settings = settings.checked();
-        this.refused = refused;
+        this.handlers = handlers;
         NetServerOptions options = new NetServerOptions(settings.listen())
                 .setSsl(false) // TLS begins when the connection is counted.
                 .setSslHandshakeTimeout(settings.silenceMax().toMillis())
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS)
                 .setTcpNoDelay(true)
                 .setTcpKeepAlive(true);
-        this.server = vertx.createNetServer(options).connectHandler(socket -> accept(socket, connected));
-    }
-
-    /** Creates the proof for this port that both sides know the secret. */
-    static MutualAuthentication proof(ClusterSecret secret, MutualAuthentication.Side side) {
-        return new MutualAuthentication(secret, PURPOSE, side);
+        this.server = vertx.createNetServer(options).connectHandler(this::accept);
     }
 
     Future<NetServer> listen() {
         return server.listen();
     }
 
-    int port() {
-        return server.actualPort();
-    }
-
     Future<Void> close() {
         return server.close();
     }
 
-    private void accept(NetSocket socket, Function<NetSocket, PeerSocket> connected) {
+    private void accept(NetSocket socket) {
         if (unproven.size() >= UNVERIFIED_MAX) {
             closeOne();
         }
         var arrived = new Unverified(socket);
         unproven.put(socket, arrived);
         if (!settings.isEncrypted()) {
-            arrived.peer = connected.apply(socket);
+            arrived.peer = handshake(socket);
             return;
         }
-        socket.closeHandler(closed -> release(socket));
+        socket.closeHandler(closed -> unproven.remove(socket));
         socket.pause(); // Data behind the handshake waits for its reader.
         socket.upgradeToSsl()
                 .onSuccess(encrypted -> {
-                    arrived.peer = connected.apply(socket);
+                    arrived.peer = handshake(socket);
                     socket.resume();
                 })
                 .onFailure(failure -> refuse(arrived, "no TLS: " + failure.getMessage()));
+    }
+
+    private PeerSocket handshake(NetSocket socket) {
+        return new AcceptedHandshake(vertx, socket, settings, handlers, () -> unproven.remove(socket)).socket();
     }
 
     private void closeOne() {
@@ -118,18 +124,13 @@ final class PeerPort {
             return;
         }
         connection.isRefused = true;
-        release(connection.socket);
+        unproven.remove(connection.socket);
         PeerSocket peer = connection.peer;
         if (peer != null) {
             peer.close(reason);
             return;
         }
-        refused.accept(connection.address, reason);
+        handlers.refused().accept(connection.address, reason);
         connection.socket.close();
-    }
-
-    /** Stops counting a connection as unverified, because it is verified or has ended. */
-    void release(NetSocket socket) {
-        unproven.remove(socket);
     }
 }

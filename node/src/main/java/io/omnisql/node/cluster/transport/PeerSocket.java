@@ -17,7 +17,7 @@ final class PeerSocket {
     private final Vertx vertx;
     private final NetSocket socket;
     private final TransportSettings settings;
-    private final Events events;
+
     private final FrameCodec.Parser parser;
     private final FrameSender sender;
     private final long openedNanos = System.nanoTime();
@@ -25,18 +25,19 @@ final class PeerSocket {
     static final String SILENT = "silent for too long";
 
     private final long timer;
+    private Events events;
     private long lastBytesNanos = openedNanos;
     private Traffic.@Nullable Tally tally; // Null until the handshake is done.
     private boolean closing;
     private String reason = "closed by the other side during the handshake; its log may say why";
 
-    /** Receives the events of a connection. */
+    /** Receives the events of a connection: first its handshake, then the established link. */
     interface Events extends FrameCodec.Receiver {
         /** Called at each {@link TransportSettings#pingInterval} interval after the handshake. */
-        void tick();
+        default void tick() {}
 
         /** The send queue is empty. */
-        void drained();
+        default void drained() {}
 
         /** The connection has ended. Called once. */
         void closed(String reason);
@@ -49,17 +50,11 @@ final class PeerSocket {
         this.settings = settings;
         this.events = events;
         this.parser = new FrameCodec.Parser(FIRST_FRAME_BYTES_MAX, FIRST_FRAME_BYTES_MAX, this::onFrame);
-        this.sender = new FrameSender(vertx.getOrCreateContext(), socket, settings, events::drained);
+        this.sender = new FrameSender(vertx.getOrCreateContext(), socket, settings, () -> this.events.drained());
         this.timer = vertx.setPeriodic(settings.pingInterval().toMillis(), id -> onTimer());
         socket.exceptionHandler(failure -> reason = String.valueOf(failure.getMessage()));
         socket.closeHandler(closed -> onClosed());
         socket.handler(this::onBytes);
-    }
-
-    /** The certificate of the other side; null when the connection is not encrypted. */
-    @Nullable
-    PeerCertificate certificate() {
-        return PeerCertificate.shownOn(socket);
     }
 
     FrameSender sender() {
@@ -70,10 +65,11 @@ final class PeerSocket {
      * Ends the handshake. From now on frames may be as large as the settings allow, and the time limit counts from the last
      * received byte.
      */
-    void establish(Traffic.Tally counts) {
+    void establish(Traffic.Tally counts, Events link) {
+        events = link;
         tally = counts;
         reason = "closed by the peer";
-        counts.linked();
+        counts.links().increment();
         sender.count(counts);
         parser.widen(settings.frameBytesMax(), settings.messageBytesMax());
     }
@@ -122,7 +118,7 @@ final class PeerSocket {
         }
         lastBytesNanos = System.nanoTime();
         if (tally != null) {
-            tally.received(bytes.length());
+            tally.bytesIn().add(bytes.length());
         }
         try {
             parser.handle(bytes);
@@ -133,7 +129,7 @@ final class PeerSocket {
 
     private void onFrame(FrameKind kind, Buffer payload) throws IOException {
         if (tally != null) {
-            tally.receivedFrame();
+            tally.framesIn().increment();
         }
         if (!closing) {
             events.received(kind, payload);

@@ -1,9 +1,6 @@
 package io.omnisql.node.cluster.transport;
 
-import static java.util.Objects.requireNonNull;
-
 import io.omnisql.node.log.replica.PeerLinks;
-import io.omnisql.node.log.replica.PeerTraffic;
 import io.omnisql.node.log.replica.ReplicaInbox;
 import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
@@ -11,22 +8,17 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * heartbeat never waits behind a large message.
  *
  * <p>A message that cannot be sent is dropped. The transport calls {@link ReplicaInbox#reconnected} when either side has opened a
- * connection of the first kind, when a send queue that had overflowed is empty again, and when a {@link LinkFilter} passes messages
- * again.
+ * connection of the first kind, and when a send queue that had overflowed is empty again.
  */
 public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(PeerTransport.class);
@@ -53,20 +44,23 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
     private final ConcurrentNavigableMap<NodeId, Lines> lines = new ConcurrentSkipListMap<>();
     private final Loops loops;
     private volatile PeerDirectory directory = PeerDirectory.empty();
-    private volatile LinkFilter filter = LinkFilter.NONE;
     private volatile boolean closed;
-    private @Nullable TransportContext context; // Null before the start.
+    private volatile @Nullable TransportContext context; // Null before the start.
     private volatile @Nullable PeerServer server;
-    private @Nullable NetClient client;
 
     /** The connections that this node has opened to one peer. */
-    private record Lines(PeerDirectory.Peer where, Map<Channel, PeerConnection> channels) {
+    private record Lines(PeerDirectory.Peer where, PeerConnection bulk, PeerConnection urgent) {
         void close(String reason) {
-            channels.values().forEach(connection -> connection.close(reason));
+            bulk.close(reason);
+            urgent.close(reason);
         }
 
-        PeerConnection channel(Channel channel) {
-            return requireNonNull(channels.get(channel));
+        /** Heartbeats need no order; all other messages keep theirs on one connection. */
+        PeerConnection of(Message message) {
+            boolean isUrgent = message instanceof Message.HeartbeatRequest
+                    || message instanceof Message.HeartbeatReply
+                    || message instanceof Message.LaterConfiguration;
+            return isUrgent ? urgent : bulk;
         }
     }
 
@@ -77,16 +71,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
      *     thread
      * @param heartbeats sends this node's heartbeats
      */
-    public record Loops(Context messages, Context heartbeats) {
-        Context of(Channel channel) {
-            return switch (channel) {
-                case BULK -> messages;
-                case URGENT -> heartbeats;
-                case SESSION, REWIND ->
-                    throw new IllegalArgumentException("A session has the event loop of its client");
-            };
-        }
-    }
+    public record Loops(Context messages, Context heartbeats) {}
 
     /** Creates a transport that neither dials nor listens before {@link #start}. */
     public PeerTransport(Vertx vertx, Loops loops, Identity self, TransportSettings settings) {
@@ -110,12 +95,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
             PeerCalls.Handler calls,
             DiscoveryService.Handler discovery,
             Consumer<NetSocket> sessions,
-            Consumer<NetSocket> rewinds) {
-        /** For a node that does not accept SQL sessions from peers. */
-        public Handlers(ReplicaInbox inbox, PeerCalls.Handler calls, DiscoveryService.Handler discovery) {
-            this(inbox, calls, discovery, NetSocket::close, NetSocket::close);
-        }
-    }
+            Consumer<NetSocket> rewinds) {}
 
     /**
      * Opens the port, then starts to dial all members. Returns when the port is open. Do not call it on an event loop; call it once
@@ -125,40 +105,32 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
      */
     public void start(PeerDirectory first, Handlers handlers) throws IOException {
         directory = first;
-        var common = new TransportContext(
-                vertx,
-                self,
-                () -> directory,
-                settings,
-                handlers.inbox(),
-                () -> filter,
-                new OnceLog(),
-                traffic,
-                new SessionSockets());
+
         NetClientOptions options = new NetClientOptions(settings.dial())
                 .setTcpNoDelay(true)
                 .setTcpKeepAlive(true)
                 .setReconnectAttempts(0)
                 .setConnectTimeout((int) settings.silenceMax().toMillis());
-        client = vertx.createNetClient(options);
-        PeerServer listening = new PeerServer(
-                common,
-                new PeerServer.Answers(
-                        handlers.calls(),
-                        handlers.discovery(),
-                        new DialledBack(),
-                        handlers.sessions(),
-                        handlers.rewinds()));
+        var common = new TransportContext(
+                vertx,
+                vertx.createNetClient(options),
+                self,
+                () -> directory,
+                settings,
+                handlers,
+                new OnceLog(),
+                traffic,
+                new SessionSockets());
+        var listening = new PeerServer(common, this);
         server = listening;
-        synchronized (this) {
-            context = common;
-        }
+        context = common;
         Promise<NetServer> bound = Promise.promise();
         loops.messages().runOnContext(ignored -> listening.listen().onComplete(bound));
-        await(bound.future());
+        NetServer port = Blocking.await(
+                bound.future().toCompletionStage(), START_STOP_MAX, "The port for peers cannot be opened");
         LOG.infof(
                 "Listening for peers: node=%s port=%d members=%s",
-                self.node(), listening.port(), first.members().keySet());
+                self.node(), port.actualPort(), first.members().keySet());
         follow(first);
     }
 
@@ -173,49 +145,43 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
     }
 
     /** Dials each guest back, because a node sends its messages only on connections that it has opened. */
-    private final class DialledBack implements PeerServer.Guests {
-        @Override
-        public void arrived(NodeId guest, Identity identity) {
-            if (directory.members().containsKey(guest)) {
-                return;
-            }
-            if (lines.size() >= PEERS_MAX) {
-                LOG.warnf("Too many nodes are connected: node %s gets no answers", guest);
-                return;
-            }
-            try {
-                open(
-                        guest,
-                        new PeerDirectory.Peer(identity.incarnation(), PeerDirectory.Peer.address(identity.address())));
-            } catch (IllegalArgumentException unusable) {
-                LOG.warnf("Cannot dial a node, invalid address: node=%s address=%s", guest, identity.address());
-            }
+    void arrived(Identity node) {
+        NodeId guest = node.node();
+        if (directory.members().containsKey(guest)) {
+            return;
         }
+        if (lines.size() >= PEERS_MAX) {
+            LOG.warnf("Too many nodes are connected: node %s gets no answers", guest);
+            return;
+        }
+        try {
+            open(guest, new PeerDirectory.Peer(node.incarnation(), PeerDirectory.Peer.address(node.address())));
+        } catch (IllegalArgumentException unusable) {
+            LOG.warnf("Cannot dial a node, invalid address: node=%s address=%s", guest, node.address());
+        }
+    }
 
-        @Override
-        public void left(NodeId node) {
-            vertx.setTimer(GUEST_LINGER.toMillis(), due -> closeIfAlone(node));
-        }
+    /** The last connection from a node has ended. */
+    void left(NodeId node) {
+        vertx.setTimer(GUEST_LINGER.toMillis(), due -> closeIfAlone(node));
     }
 
     private synchronized void open(NodeId peer, PeerDirectory.Peer where) {
         Lines known = lines.get(peer);
         TransportContext common = context;
-        NetClient dialling = client;
+
         boolean isOpen = known != null && known.where.equals(where);
-        if (peer.equals(self.node()) || isOpen || closed || common == null || dialling == null) {
+        if (peer.equals(self.node()) || isOpen || closed || common == null) {
             return;
         }
         if (known != null) {
             known.close("the peer has another address");
         }
-        var channels = new EnumMap<Channel, PeerConnection>(Channel.class);
-        for (Channel channel : Channel.LINKS) {
-            var target = new PeerConnection.Target(peer, where, channel);
-            channels.put(channel, new PeerConnection(common, dialling, loops.of(channel), target));
-        }
-        lines.put(peer, new Lines(where, channels));
-        channels.values().forEach(PeerConnection::open);
+        var bulk = new PeerConnection(common, loops.messages(), peer, where, Channel.BULK);
+        var urgent = new PeerConnection(common, loops.heartbeats(), peer, where, Channel.URGENT);
+        lines.put(peer, new Lines(where, bulk, urgent));
+        bulk.open();
+        urgent.open();
     }
 
     private synchronized void closeIfAlone(NodeId peer) {
@@ -234,7 +200,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
     public void send(NodeId to, Message message) {
         Lines known = lines.get(to);
         if (known != null) {
-            known.channel(Channel.of(message)).send(message);
+            known.of(message).send(message);
         }
     }
 
@@ -242,13 +208,13 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
     public void sendCoalesced(NodeId to, Message message) {
         Lines known = lines.get(to);
         if (known != null) {
-            known.channel(Channel.of(message)).sendCoalesced(message);
+            known.of(message).sendCoalesced(message);
         }
     }
 
     @Override
     public void flush() {
-        lines.values().forEach(known -> known.channel(Channel.BULK).flush());
+        lines.values().forEach(known -> known.bulk.flush());
     }
 
     @Override
@@ -258,8 +224,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
             return CompletableFuture.failedStage(
                     new IOException("Node " + peer + " is not connected to node " + self.node()));
         }
-        PeerConnection connection = known.channel(Channel.BULK);
-        return connection.calls().call(kind, payload, timeout, connection::offer);
+        return known.bulk.call(kind, payload, timeout);
     }
 
     /**
@@ -278,32 +243,29 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
     private Future<NetSocket> openConnection(NodeId peer, Channel channel) {
         Lines known = lines.get(peer);
         TransportContext common = context;
-        NetClient dialling = client;
-        if (known == null || common == null || dialling == null) {
+
+        if (known == null || common == null) {
             return Future.failedFuture(new IOException("Node " + peer + " is not connected to node " + self.node()));
         }
-        return new PeerSessions(common, dialling)
-                .open(new PeerConnection.Target(peer, known.where, channel))
+        var addressee = new Handshake.Addressee(peer, known.where.incarnation());
+        return common.client()
+                .connect(known.where.address())
+                .compose(socket -> common.greet(socket, addressee, channel).map(PeerSocket::detach))
                 .onSuccess(socket -> common.sessions().add(peer, socket));
     }
 
     /** The traffic since the start. */
-    public PeerTraffic traffic() {
+    public Traffic traffic() {
         return traffic;
     }
 
     /** The members and guests to which both connections exist. */
     public List<NodeId> connectedPeers() {
         return lines.entrySet().stream()
-                .filter(entry -> entry.getValue().channels().values().stream().allMatch(PeerConnection::isUp))
+                .filter(entry ->
+                        entry.getValue().bulk.isUp() && entry.getValue().urgent.isUp())
                 .map(Map.Entry::getKey)
                 .toList();
-    }
-
-    /** Sets a filter that simulates network faults; {@link LinkFilter#NONE} removes it. */
-    public void filter(LinkFilter links) {
-        filter = links;
-        LOG.infof("Filter for peer connections changed: node=%s", self.node());
     }
 
     /** Closes all connections; waiting calls fail. Do not call it on an event loop. */
@@ -314,28 +276,15 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
             lines.values().forEach(each -> each.close("this node stops"));
         }
         PeerServer listening = server;
+        TransportContext common = context;
+        if (listening == null || common == null) {
+            return;
+        }
         try {
-            if (client != null) {
-                await(client.close());
-            }
-            if (listening != null) {
-                await(listening.close());
-            }
+            Blocking.await(common.client().close().toCompletionStage(), START_STOP_MAX, "Connections to peers");
+            Blocking.await(listening.close().toCompletionStage(), START_STOP_MAX, "Port for peers");
         } catch (IOException failure) {
             LOG.warn("The transport did not close in time", failure);
-        }
-    }
-
-    private static <T extends @Nullable Object> T await(Future<T> future) throws IOException {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(START_STOP_MAX.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException failure) {
-            throw new IOException(failure.getCause());
-        } catch (TimeoutException late) {
-            throw new IOException("Not done within " + START_STOP_MAX.toSeconds() + " s", late);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted", interrupted);
         }
     }
 }

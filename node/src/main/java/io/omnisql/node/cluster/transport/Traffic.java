@@ -1,65 +1,40 @@
 package io.omnisql.node.cluster.transport;
 
-import io.omnisql.node.log.replica.PeerTraffic;
 import io.omnisql.omnipaxos.NodeId;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the frames and bytes of all connections with peers. Thread-safe. */
-final class Traffic implements PeerTraffic {
+/** Counts the frames and bytes of all connections with peers since the start. Thread-safe; does not block. */
+public final class Traffic {
     private final ConcurrentMap<NodeId, Tally> tallies = new ConcurrentSkipListMap<>();
     private final LongAdder refused = new LongAdder();
 
-    /** The counters of one peer. Any thread. */
-    static final class Tally {
-        private final LongAdder framesIn = new LongAdder();
-        private final LongAdder bytesIn = new LongAdder();
-        private final LongAdder framesOut = new LongAdder();
-        private final LongAdder bytesOut = new LongAdder();
-        private final LongAdder links = new LongAdder();
-
-        void received(long bytes) {
-            bytesIn.add(bytes);
-        }
-
-        void receivedFrame() {
-            framesIn.increment();
-        }
-
+    /**
+     * The counters of one peer, whichever side opened the connections, from the end of the handshake on.
+     *
+     * @param links connections made so far; a healthy pair of nodes needs four, and each further one replaced a broken one
+     */
+    public record Tally(
+            LongAdder framesIn, LongAdder bytesIn, LongAdder framesOut, LongAdder bytesOut, LongAdder links) {
         void sent(long frames, long bytes) {
             framesOut.add(frames);
             bytesOut.add(bytes);
         }
-
-        void linked() {
-            links.increment();
-        }
     }
 
-    /** The counters of a peer. Call it only after a successful handshake, so that unknown clients get no counters. */
-    Tally of(NodeId peer) {
-        return tallies.computeIfAbsent(peer, met -> new Tally());
+    /** The counters of a peer. Call it only for members and verified nodes, so that unknown clients get no counters. */
+    public Tally of(NodeId peer) {
+        return tallies.computeIfAbsent(
+                peer,
+                met -> new Tally(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
     }
 
     void refused() {
         refused.increment();
     }
 
-    @Override
-    public Figures with(NodeId peer) {
-        Tally tally = tallies.get(peer);
-        return tally == null
-                ? new Figures(0, 0, 0, 0, 0)
-                : new Figures(
-                        tally.framesIn.sum(),
-                        tally.bytesIn.sum(),
-                        tally.framesOut.sum(),
-                        tally.bytesOut.sum(),
-                        tally.links.sum());
-    }
-
-    @Override
+    /** The number of connections that ended before their handshake was complete: refused by either side, or timed out. */
     public long refusedHandshakes() {
         return refused.sum();
     }

@@ -1,33 +1,55 @@
 package io.omnisql.node.cluster.transport;
 
-import io.omnisql.node.log.replica.ReplicaInbox;
-import io.omnisql.omnipaxos.Message;
-import io.omnisql.omnipaxos.NodeId;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetSocket;
+import java.io.IOException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The objects that all connections of one transport share. */
 record TransportContext(
         Vertx vertx,
+        NetClient client,
         Identity self,
         Supplier<PeerDirectory> directory,
         TransportSettings settings,
-        ReplicaInbox inbox,
-        Supplier<LinkFilter> filter,
+        PeerTransport.Handlers handlers,
         OnceLog refusals,
         Traffic traffic,
         SessionSockets sessions) {
 
-    boolean passes(NodeId peer, LinkFilter.Direction direction) {
-        return filter.get().passes(peer, direction);
-    }
-
-    boolean isTooLarge(Message message) {
-        return MessageCodec.encodedBytesMax(message) > settings.messageBytesMax();
-    }
-
     /** This node's hello for a connection. */
     Handshake hello(Handshake.Addressee to, Channel channel) {
         return new Handshake(self, directory.get().configurationId(), to, channel);
+    }
+
+    /** Exchanges hellos on a connection that this node has dialled. Fails, and closes it, unless the intended peer answers. */
+    Future<PeerSocket> greet(NetSocket connected, Handshake.Addressee to, Channel channel) {
+        var handshake = new DialledHandshake(
+                vertx, connected, settings, FrameKind.HELLO, hello(to, channel).encode());
+        PeerSocket socket = handshake.socket();
+        return handshake.answer().compose(answer -> {
+            String mismatch = mismatch(answer, to);
+            if (mismatch == null) {
+                return Future.succeededFuture(socket);
+            }
+            if (channel.isLink()) {
+                socket.refuse(mismatch);
+            } else {
+                socket.close(mismatch); // The other side expects PostgreSQL's protocol by now.
+            }
+            return Future.failedFuture(new IOException(mismatch));
+        });
+    }
+
+    private @Nullable String mismatch(Buffer answer, Handshake.Addressee dialled) {
+        try {
+            return Handshake.decode(answer).mismatch(self, dialled);
+        } catch (IOException malformed) {
+            return String.valueOf(malformed.getMessage());
+        }
     }
 }

@@ -38,6 +38,9 @@ public record TransportSettings(
         Duration redialMax,
         @Nullable ClusterSecret secret) {
     private static final int MESSAGE_BYTES_MAX = 256 << 20;
+    private static final int FRAME_BYTES_MAX = 32 << 20;
+    private static final long QUEUE_BYTES_MAX = 64L << 20;
+    private static final String PURPOSE = "omnisql peers";
     private static final int FRAME_BYTES_MIN = 1 << 10;
 
     public TransportSettings {
@@ -55,23 +58,20 @@ public record TransportSettings(
         }
     }
 
-    /**
-     * The default values, on unencrypted TCP and without a secret. {@link #checked} rejects them until encryption or a secret is
-     * added.
-     */
-    public static TransportSettings of(String host, int port, int frameBytesMax, long queueBytesMax) {
+    /** The default values, on unencrypted TCP. Without a secret, {@link #checked} rejects them until encryption is added. */
+    public static TransportSettings of(String host, int port, @Nullable ClusterSecret secret) {
         return new TransportSettings(
                 new NetServerOptions().setHost(host).setPort(port),
                 new NetClientOptions(),
-                frameBytesMax,
-                Math.max(frameBytesMax, MESSAGE_BYTES_MAX),
-                queueBytesMax,
+                FRAME_BYTES_MAX,
+                MESSAGE_BYTES_MAX,
+                QUEUE_BYTES_MAX,
                 1_024,
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(4),
                 Duration.ofMillis(50),
                 Duration.ofSeconds(1),
-                null);
+                secret);
     }
 
     /** These settings with TLS. Both sides must present a certificate, and the dialled node's certificate must name the dialled host. */
@@ -98,20 +98,10 @@ public record TransportSettings(
                 secret);
     }
 
-    /** These settings with a secret that both nodes must know. */
-    public TransportSettings withSecret(ClusterSecret by) {
-        return new TransportSettings(
-                listen,
-                dial,
-                frameBytesMax,
-                messageBytesMax,
-                queueBytesMax,
-                callsMax,
-                pingInterval,
-                silenceMax,
-                redialMin,
-                redialMax,
-                by);
+    /** Begins one side's proof that both ends of a connection know the secret; null without a secret. */
+    @Nullable
+    MutualAuthentication proof(MutualAuthentication.Side side) {
+        return secret == null ? null : new MutualAuthentication(secret, PURPOSE, side);
     }
 
     boolean isEncrypted() {

@@ -6,6 +6,7 @@ import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.membership.ReaderId;
+import io.omnisql.node.cluster.transport.Blocking;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;
@@ -19,14 +20,12 @@ import io.omnisql.omnipaxos.LogWrite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +45,7 @@ public final class QuorumLossRecovery {
 
     private static final long FIRST_CONFIGURATION_ID = 1;
     private static final long TOKEN = 1;
-    private static final int DISK_SECONDS_MAX = 60;
+    private static final Duration DISK_MAX = Duration.ofMinutes(1);
 
     private final ClusterSettings settings;
     private final Path folder;
@@ -139,11 +138,11 @@ public final class QuorumLossRecovery {
                         "this node's PostgreSQL has no usable data: nothing was changed; choose another member");
             }
             RecoveryOrder order = orders.apply(before.configuration());
-            ClusterMembership next = alone(identity, settings.membership(before.configuration(), identity), order);
+            ClusterMembership next = alone(identity, ClusterMembership.of(before.configuration()), order);
             file.becomeOtherCluster(order.nextClusterUid());
             if (before.configuration().id() < next.id()) { // Otherwise an earlier attempt has written this.
                 log.append(TOKEN, writes(found, next.configuration()));
-                disk.await();
+                Blocking.await(disk.written, DISK_MAX, "The log could not be written");
             }
             file.configured(next.id());
             return new Outcome(order.nextClusterUid(), found.decidedIndex(), found.acceptedIndex(), next);
@@ -168,7 +167,7 @@ public final class QuorumLossRecovery {
         return writes;
     }
 
-    /** Waits until the log has written the batch durably. */
+    /** Completes when the log has written the batch durably. */
     private static final class Disk implements DurableLog.Listener {
         private final CompletableFuture<Long> written = new CompletableFuture<>();
 
@@ -180,17 +179,6 @@ public final class QuorumLossRecovery {
         @Override
         public void failed(IOException cause) {
             written.completeExceptionally(cause);
-        }
-
-        void await() throws IOException {
-            try {
-                var _ = written.get(DISK_SECONDS_MAX, TimeUnit.SECONDS);
-            } catch (ExecutionException | TimeoutException e) {
-                throw new IOException("The log could not be written: " + e.getMessage(), e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("Interrupted", e);
-            }
         }
     }
 }

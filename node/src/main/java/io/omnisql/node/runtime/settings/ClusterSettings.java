@@ -5,10 +5,8 @@ import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.membership.ClusterUid;
 import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity;
-import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.membership.ReaderId;
 import io.omnisql.node.cluster.transport.PeerDirectory;
-import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
@@ -17,7 +15,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -210,43 +207,14 @@ public record ClusterSettings(
         });
     }
 
-    /**
-     * The members of a configuration of the log. If the log was written before configurations contained addresses, the addresses come
-     * from the settings and the incarnations from the node's identity.
-     */
-    public ClusterMembership membership(Configuration configuration, Belonging identity) {
-        Map<Long, UUID> incarnations = new TreeMap<>();
-        identity.beginning()
-                .configuration()
-                .members()
-                .forEach(member -> incarnations.put(member.memberId(), member.incarnation()));
-        return ClusterMembership.of(configuration, node -> {
-            UUID incarnation = incarnations.get(node.value());
-            String where =
-                    bootstrap.map(plan -> plan.members().get(node.value())).orElse(null);
-            if (incarnation == null || where == null) {
-                throw new IllegalArgumentException("omnisql.cluster.members: the log names member " + node
-                        + ", but not its address; add omnisql.cluster.members." + node);
-            }
-            return new Member(node.value(), incarnation, where, 0);
-        });
-    }
-
     /** The addresses to which the transport connects. */
     public PeerDirectory directory(ClusterMembership membership) {
         var peers = new TreeMap<NodeId, PeerDirectory.Peer>();
         for (Member member : membership.members()) {
-            Member reached = new Member(
-                    member.memberId(),
-                    member.incarnation(),
-                    routes.getOrDefault(member.memberId(), member.address()),
-                    member.priority());
-            peers.put(
-                    new NodeId(member.memberId()),
-                    new PeerDirectory.Peer(
-                            member.incarnation(),
-                            SocketAddress.inetSocketAddress(reached.port(), reached.host()),
-                            member.host()));
+            SocketAddress reached =
+                    PeerDirectory.Peer.address(routes.getOrDefault(member.memberId(), member.address()));
+            String host = PeerDirectory.Peer.address(member.address()).host();
+            peers.put(new NodeId(member.memberId()), new PeerDirectory.Peer(member.incarnation(), reached, host));
         }
         return new PeerDirectory(membership.id(), peers);
     }

@@ -49,7 +49,7 @@ class AdminApiTest {
 
     @Inject
     @SuppressWarnings("NullAway.Init") // Quarkus sets it.
-    AdminApiContext api;
+    AdminRoutes api;
 
     @TempDir
     Path folder;
@@ -150,11 +150,21 @@ class AdminApiTest {
     void malformedBodiesAreRefusedWithLineAndColumn() throws IOException, InterruptedException {
         open();
 
-        for (String path : List.of("join", "reconfigure", "leadership", "priorities", "drain", "recover-from-quorum-loss", "cancel-write", "roles", "schemas")) {
+        for (String path : List.of(
+                "join",
+                "reconfigure",
+                "leadership",
+                "priorities",
+                "drain",
+                "recover-from-quorum-loss",
+                "cancel-write",
+                "roles",
+                "schemas")) {
             assertThat(badRequest(path, "{\n]")).isEqualTo("the body is not valid JSON, at line 2, column 1");
             assertThat(badRequest(path, "[]")).isEqualTo("the body must be one JSON object, at line 1, column 1");
         }
-        assertThat(badRequest("drain", "{\"drain\":[]}")).isEqualTo("\"drain\" has a wrong type or value, at line 1, column 10");
+        assertThat(badRequest("drain", "{\"drain\":[]}"))
+                .isEqualTo("\"drain\" has a wrong type or value, at line 1, column 10");
     }
 
     private String badRequest(String path, String body) throws IOException, InterruptedException {

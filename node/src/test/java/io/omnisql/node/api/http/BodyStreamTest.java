@@ -3,6 +3,7 @@ package io.omnisql.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.ByteArrayInputStream;
@@ -58,8 +59,13 @@ class BodyStreamTest {
                 request.response().setStatusCode(401).end();
                 return;
             }
-            try (BodyStream body = new BodyStream(request, SILENCE_MAX)) {
-                request.response().end(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+            try {
+                var stream = new BodyStream(request, SILENCE_MAX);
+                Buffer body = Buffer.buffer();
+                for (Buffer chunk = stream.next(); chunk != null; chunk = stream.next()) {
+                    body.appendBuffer(chunk);
+                }
+                request.response().end(body);
             } catch (IOException e) {
                 FAILURES.add(String.valueOf(e.getMessage()));
             }

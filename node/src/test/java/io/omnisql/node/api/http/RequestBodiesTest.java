@@ -3,11 +3,10 @@ package io.omnisql.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
-import java.util.OptionalLong;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,27 +23,30 @@ class RequestBodiesTest {
         return bytes;
     }
 
+    private static RequestBodies.Chunks chunks(byte[] body) {
+        var rest = new ByteArrayInputStream(body);
+        return () -> rest.available() == 0 ? null : Buffer.buffer(rest.readNBytes(8_192));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 65_535, 65_536, 65_537, 131_072, BODY_MAX - 1, BODY_MAX})
     void readsBodiesWithAndWithoutALength(int length) throws RequestRefused {
         byte[] sent = bytes(length);
         try (RequestBodies.Body body = bodies.open()) {
-            assertThat(body.read(new ByteArrayInputStream(sent), OptionalLong.of(length)))
-                    .isEqualTo(sent);
+            assertThat(body.read(chunks(sent), (long) length)).isEqualTo(sent);
             assertThat(bodies.heldBytes()).isEqualTo(length);
         }
         try (RequestBodies.Body body = bodies.open()) {
-            assertThat(body.read(new ByteArrayInputStream(sent), OptionalLong.empty()))
-                    .isEqualTo(sent);
+            assertThat(body.read(chunks(sent), null)).isEqualTo(sent);
         }
         assertThat(bodies.heldBytes()).isZero();
     }
 
     @Test
     void refusesABodyThatIsTooLarge() {
-        for (OptionalLong announced : new OptionalLong[] {OptionalLong.empty(), OptionalLong.of(BODY_MAX + 1)}) {
+        for (Long announced : Arrays.asList(null, BODY_MAX + 1L)) {
             try (RequestBodies.Body body = bodies.open()) {
-                assertThatThrownBy(() -> body.read(new ByteArrayInputStream(bytes(BODY_MAX + 1)), announced))
+                assertThatThrownBy(() -> body.read(chunks(bytes(BODY_MAX + 1)), announced))
                         .hasMessageContaining("more than " + BODY_MAX + " bytes");
             }
         }
@@ -55,25 +57,23 @@ class RequestBodiesTest {
     void totalSizeOfBodiesIsLimited() throws RequestRefused {
         try (RequestBodies.Body first = bodies.open();
                 RequestBodies.Body second = bodies.open()) {
-            byte[] _ = first.read(new ByteArrayInputStream(bytes(BODY_MAX)), OptionalLong.of(BODY_MAX));
+            byte[] _ = first.read(chunks(bytes(BODY_MAX)), (long) BODY_MAX);
 
-            assertThatThrownBy(() -> second.read(InputStream.nullInputStream(), OptionalLong.of(BODY_MAX)))
+            assertThatThrownBy(() -> second.read(chunks(bytes(0)), (long) BODY_MAX))
                     .isInstanceOfSatisfying(
                             RequestRefused.class,
                             refused -> assertThat(refused.error().sqlState()).isEqualTo("53200"));
         }
         try (RequestBodies.Body third = bodies.open()) {
-            assertThat(third.read(new ByteArrayInputStream(bytes(BODY_MAX)), OptionalLong.of(BODY_MAX)))
-                    .hasSize(BODY_MAX);
+            assertThat(third.read(chunks(bytes(BODY_MAX)), (long) BODY_MAX)).hasSize(BODY_MAX);
         }
     }
 
     @Test
-    void endlessBodyIsRefused() throws IOException {
+    void endlessBodyIsRefused() {
         var impatient = new RequestBodies(BODY_MAX, BODY_MAX, Duration.ZERO);
-        try (RequestBodies.Body body = impatient.open();
-                InputStream slow = new ByteArrayInputStream(bytes(100))) {
-            assertThatThrownBy(() -> body.read(slow, OptionalLong.empty())).hasMessageContaining("in time");
+        try (RequestBodies.Body body = impatient.open()) {
+            assertThatThrownBy(() -> body.read(chunks(bytes(100)), null)).hasMessageContaining("in time");
         }
     }
 }

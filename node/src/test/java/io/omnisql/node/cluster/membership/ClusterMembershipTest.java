@@ -14,9 +14,6 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class ClusterMembershipTest {
-    private static final ClusterMembership.Unnamed NO_MEMBERS = node -> {
-        throw new IllegalArgumentException("unknown");
-    };
 
     @Test
     void survivesEncodingAsMetadata() {
@@ -30,7 +27,7 @@ class ClusterMembershipTest {
                 2,
                 2);
 
-        assertThat(ClusterMembership.of(membership.configuration(), NO_MEMBERS)).isEqualTo(membership);
+        assertThat(ClusterMembership.of(membership.configuration())).isEqualTo(membership);
     }
 
     @Test
@@ -49,12 +46,10 @@ class ClusterMembershipTest {
     }
 
     @Test
-    void configurationWithoutMetadataUsesKnownMembers() {
+    void refusesAConfigurationWithoutMetadata() {
         Configuration older = Configuration.ofMajorities(1, List.of(new NodeId(1), new NodeId(3)));
 
-        ClusterMembership membership = ClusterMembership.of(older, node -> Memberships.member(node.value()));
-
-        assertThat(membership).isEqualTo(Memberships.of(1, 4, 1, 3));
+        assertThatThrownBy(() -> ClusterMembership.of(older)).hasMessageContaining("does not know");
     }
 
     @Test
@@ -66,7 +61,7 @@ class ClusterMembershipTest {
 
         Configuration one = Memberships.of(1, 2, 1).configuration();
         var later = new Configuration(1, one.replicas(), one.quorum(), "2 whatever");
-        assertThatThrownBy(() -> ClusterMembership.of(later, NO_MEMBERS)).hasMessageContaining("does not know");
+        assertThatThrownBy(() -> ClusterMembership.of(later)).hasMessageContaining("does not know");
     }
 
     @Test

@@ -16,13 +16,13 @@ class ReaderWatchTest {
 
     private final FakePeers nodes = new FakePeers();
     private boolean hasRecentReport;
-    private final ReaderWatch watch = new ReaderWatch(new ReaderWatch.Context(
+    private final ReaderWatch watch = new ReaderWatch(
             new Belonging(
                     CLUSTER, new NodeId(ReaderId.FIRST), UUID.randomUUID(), new NodeIdentity.Beginning(false, CURRENT)),
             () -> CURRENT,
             List.of(Memberships.member(6).address(), Memberships.member(1).address()),
             () -> hasRecentReport,
-            nodes));
+            nodes);
 
     private void answers(long memberId, UUID cluster, ClusterMembership configuration) {
         Member member = Memberships.member(memberId);

@@ -85,7 +85,7 @@ class PeerCertificateTest {
                 TestNodes.identity(1),
                 nodes.settings(1, secret).encrypted(certificates),
                 new PeerDirectory(1, members),
-                new PeerTransport.Handlers(inbox, ECHO, TestNodes.ECHO));
+                TestNodes.handlers(inbox, ECHO, TestNodes.ECHO));
     }
 
     private RawPeer dial(PemCertificateFiles shown) throws Exception {

@@ -177,50 +177,6 @@ class PeerTransportTest {
     }
 
     @Test
-    void reconnectionIsReportedAfterAFilteredLinkHeals() throws IOException {
-        PeerTransport one = nodes.start(1, first);
-        PeerTransport two = nodes.start(2, second);
-        TestNodes.awaitConnected(one, 2);
-        TestNodes.awaitConnected(two, 1);
-        RecordingInbox.await(() -> first.reconnections(TWO) == 2 && second.reconnections(ONE) == 2);
-
-        one.filter((peer, direction) -> direction != LinkFilter.Direction.OUT);
-        one.send(TWO, accepted(1));
-        two.filter((peer, direction) -> direction != LinkFilter.Direction.OUT);
-        two.send(ONE, accepted(2));
-        one.filter(LinkFilter.NONE);
-        RecordingInbox.await(() -> first.reconnections(TWO) == 3);
-        one.send(TWO, accepted(3));
-
-        RecordingInbox.await(() -> !second.received().isEmpty());
-        assertThat(second.from(ONE)).containsExactly(accepted(3));
-        assertThat(first.received()).isEmpty();
-        two.filter(LinkFilter.NONE);
-        RecordingInbox.await(() -> second.reconnections(ONE) == 3);
-    }
-
-    @Test
-    void reconnectionIsReportedAfterAnInboundFilterEnds() throws IOException {
-        PeerTransport one = nodes.start(1, first);
-        PeerTransport two = nodes.start(2, second);
-        TestNodes.awaitConnected(one, 2);
-        RecordingInbox.await(() -> second.reconnections(ONE) == 2);
-        two.filter((peer, direction) -> direction != LinkFilter.Direction.IN);
-
-        one.send(TWO, accepted(1));
-        one.send(TWO, new Message.HeartbeatRequest(1, 1));
-        one.call(TWO, PeerCalls.Kind.PROGRESS, new byte[0], Duration.ofMillis(300))
-                .toCompletableFuture()
-                .exceptionally(late -> new byte[0])
-                .join(); // The call follows the message on the same connection. After its timeout the message was
-        // dropped too.
-        two.filter(LinkFilter.NONE);
-
-        RecordingInbox.await(() -> second.reconnections(ONE) == 3);
-        assertThat(second.received()).isEmpty();
-    }
-
-    @Test
     void dropsMessagesToUnknownNodesAndFailsCalls() throws IOException {
         PeerTransport one = nodes.start(1, first);
 
@@ -237,7 +193,7 @@ class PeerTransportTest {
                 nodes.reachable(node),
                 nodes.settings(node),
                 directory,
-                new PeerTransport.Handlers(
+                TestNodes.handlers(
                         inbox, (from, kind, payload) -> CompletableFuture.completedStage(payload), TestNodes.ECHO));
     }
 

@@ -44,7 +44,7 @@ final class RawPeer implements Closeable {
 
     /** Authenticates with the secret and sends this frame. */
     RawPeer handshake(ClusterSecret secret, FrameKind kind, Buffer payload) throws IOException {
-        var dialling = PeerPort.proof(secret, MutualAuthentication.Side.DIALLING);
+        var dialling = TestNodes.proof(secret, MutualAuthentication.Side.DIALLING);
         write(FrameKind.CHALLENGE, dialling.nonce());
         dialling.challenged(read(FrameKind.CHALLENGE));
         write(kind, dialling.seal(kind.code(), payload));
@@ -54,7 +54,7 @@ final class RawPeer implements Closeable {
 
     /** Accepts the authentication of a connecting node and returns its first payload. */
     Buffer accept(ClusterSecret secret, FrameKind kind) throws IOException {
-        var accepting = PeerPort.proof(secret, MutualAuthentication.Side.ACCEPTING);
+        var accepting = TestNodes.proof(secret, MutualAuthentication.Side.ACCEPTING);
         accepting.challenged(read(FrameKind.CHALLENGE));
         write(FrameKind.CHALLENGE, accepting.nonce());
         proof = accepting;

@@ -94,7 +94,7 @@ class RefusedPeerTest {
                 TestNodes.identity(1),
                 nodes.settings(1),
                 nodes.directory(1, 2),
-                new PeerTransport.Handlers(inbox, ECHO, TestNodes.ECHO));
+                TestNodes.handlers(inbox, ECHO, TestNodes.ECHO));
 
         assertThat(refusalOf(hello(TestNodes.identity(9), ONE))).isEqualTo("node 9 is a member to neither side");
     }

@@ -6,6 +6,7 @@ import io.omnisql.testing.FreePorts;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -100,7 +101,7 @@ final class TestNodes implements AutoCloseable {
 
     PeerTransport start(Identity identity, TransportSettings settings, RecordingInbox inbox, PeerCalls.Handler handler)
             throws IOException {
-        return start(identity, settings, all(), new PeerTransport.Handlers(inbox, handler, ECHO));
+        return start(identity, settings, all(), handlers(inbox, handler, ECHO));
     }
 
     PeerTransport start(
@@ -112,6 +113,18 @@ final class TestNodes implements AutoCloseable {
         transports.add(transport);
         transport.start(directory, handlers);
         return transport;
+    }
+
+    /** Handlers of a node that accepts no sessions. */
+    static PeerTransport.Handlers handlers(
+            RecordingInbox inbox, PeerCalls.Handler calls, DiscoveryService.Handler discovery) {
+        return new PeerTransport.Handlers(inbox, calls, discovery, NetSocket::close, NetSocket::close);
+    }
+
+    /** One side of the proof that the port for peers uses. */
+    static MutualAuthentication proof(ClusterSecret secret, MutualAuthentication.Side side) {
+        return Objects.requireNonNull(
+                TransportSettings.of("127.0.0.1", 1, secret).proof(side));
     }
 
     static void awaitConnected(PeerTransport transport, long... peers) {

@@ -70,7 +70,7 @@ class UnauthenticatedPeerTest {
     @Test
     void replayedProofIsRefused() throws IOException {
         nodes.start(1, inbox);
-        var proof = PeerPort.proof(TestNodes.SECRET, MutualAuthentication.Side.DIALLING);
+        var proof = TestNodes.proof(TestNodes.SECRET, MutualAuthentication.Side.DIALLING);
         Buffer overheard;
         try (RawPeer peer = RawPeer.dial(nodes.port(1))) {
             peer.write(FrameKind.CHALLENGE, proof.nonce());
@@ -108,7 +108,7 @@ class UnauthenticatedPeerTest {
         nodes.start(1, inbox);
         try (var waiting = new DiscoveryService(nodes.vertx, nodes.settings(2));
                 var friend = new DiscoveryService(nodes.vertx, nodes.settings(1));
-                var client = new DiscoveryService(nodes.vertx, nodes.settings(1).withSecret(OTHER))) {
+                var client = new DiscoveryService(nodes.vertx, nodes.settings(1, OTHER))) {
             waiting.listen(List.of(), request -> request);
 
             for (long node : new long[] {1, 2}) {
@@ -146,7 +146,7 @@ class UnauthenticatedPeerTest {
 
     @Test
     void portNeedsASecretOrEncryption() {
-        var open = TransportSettings.of("127.0.0.1", nodes.port(1), 1 << 20, 1 << 20);
+        var open = TransportSettings.of("127.0.0.1", nodes.port(1), null);
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new DiscoveryService(nodes.vertx, open))
@@ -156,7 +156,7 @@ class UnauthenticatedPeerTest {
                         TestNodes.identity(1),
                         open,
                         nodes.all(),
-                        new PeerTransport.Handlers(
+                        TestNodes.handlers(
                                 inbox,
                                 (from, kind, payload) -> CompletableFuture.completedStage(payload),
                                 TestNodes.ECHO)))

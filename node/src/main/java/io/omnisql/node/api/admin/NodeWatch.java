@@ -1,4 +1,4 @@
-package io.omnisql.node.runtime;
+package io.omnisql.node.api.admin;
 
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.node.log.replica.LogActivity.DiskUse;
@@ -14,7 +14,7 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** Measures PostgreSQL and the log every few seconds on its own virtual thread. Status and metrics read the results and never wait. */
-final class NodeWatch implements AutoCloseable {
+public final class NodeWatch implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(NodeWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(2);
     private static final Duration PERIOD_WITHOUT_POSTGRES = Duration.ofMillis(200);
@@ -47,7 +47,8 @@ final class NodeWatch implements AutoCloseable {
         this.log = log;
     }
 
-    static NodeWatch start(PostgresServer postgres, Replication replication, LogActivity log) {
+    /** Starts to measure. */
+    public static NodeWatch start(PostgresServer postgres, Replication replication, LogActivity log) {
         var watch = new NodeWatch(postgres, replication, log);
         Thread.ofVirtual().name("node-watch").start(watch::run);
         return watch;

@@ -1,0 +1,80 @@
+package io.omnisql.node.api.admin;
+
+import io.omnisql.node.replication.ReplicationState;
+import io.omnisql.omnipaxos.Status;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.util.Optional;
+import org.eclipse.microprofile.health.HealthCheck;
+import org.eclipse.microprofile.health.HealthCheckResponse;
+import org.eclipse.microprofile.health.Liveness;
+import org.eclipse.microprofile.health.Readiness;
+
+/** The health checks of the node. */
+@Singleton
+public class NodeHealth {
+    private final NodeView view;
+
+    @Inject
+    NodeHealth(NodeView view) {
+        this.view = view;
+    }
+
+    /** Fails only when the replica thread has ended. A restart of the process brings back neither a quorum nor PostgreSQL. */
+    @Produces
+    @Liveness
+    HealthCheck liveness() {
+        return () -> HealthCheckResponse.named("replica")
+                .status(view.get()
+                        .filter(watched -> watched.facts().loop().hasEnded())
+                        .isEmpty())
+                .build();
+    }
+
+    /**
+     * Whether clients should be sent to this node. A missing quorum does not make a node unready: local reads still work, and the loss of
+     * all nodes at once would help nobody.
+     */
+    @Produces
+    @Readiness
+    HealthCheck readiness() {
+        return () -> view.get()
+                .map(this::report)
+                .orElseGet(() -> HealthCheckResponse.named("node")
+                        .down()
+                        .withData("started", false)
+                        .build());
+    }
+
+    private HealthCheckResponse report(NodeView.Watched watched) {
+        var response = HealthCheckResponse.named("node");
+        boolean draining = view.isDraining();
+        NodeFacts facts = watched.facts();
+        Status status = facts.status();
+        ReplicationState.Activity activity = facts.replicator().activity();
+        Optional<String> problem = facts.replicator().problem();
+        boolean postgres = watched.postgres().isReady(activity, System.nanoTime()) && problem.isEmpty();
+        boolean reader = facts.replicator().isReadReplica();
+        boolean caughtUp = reader
+                ? facts.progress().wasCaughtUp()
+                : watched.caughtUp()
+                        .isReached(status.decidedIndex(), facts.replicator().appliedIndex());
+        boolean waits = facts.replicator().snapshots().progress().isFetching();
+        boolean sqlPort = facts.sqlServer().isOpen();
+        boolean member = status.role() != Status.Role.LEARNER;
+        problem.ifPresent(reason -> response.withData("problem", reason));
+        return response.withData("postgres", postgres)
+                .withData("member", member)
+                .withData("reader", reader)
+                .withData("draining", draining)
+                .withData("sqlPort", sqlPort)
+                .withData("caughtUp", caughtUp)
+                .withData("applies", problem.isEmpty())
+                .withData("waitsForSnapshot", waits)
+                .withData("agreesWithPeers", true) // Nodes are physical copies. Scripts may still read this name.
+                .withData("activity", StatusReport.text(activity))
+                .status(postgres && sqlPort && caughtUp && !waits && (member || reader) && !draining)
+                .build();
+    }
+}
