@@ -1,26 +1,24 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.postgres.Names;
-import io.omnisql.node.postgres.protocol.FrontendDecoder;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CancelRequest;
-import io.omnisql.node.postgres.protocol.FrontendMessage.GSSENCRequest;
-import io.omnisql.node.postgres.protocol.FrontendMessage.SSLRequest;
-import io.omnisql.node.postgres.protocol.FrontendMessage.StartupMessage;
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.ProtocolViolation;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.postgres.protocol.StartupPacket;
+import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.node.session.admission.ClientNetwork;
 import io.omnisql.node.session.admission.PasswordAttempts;
 import io.omnisql.node.session.admission.UnauthenticatedConnections;
-import io.omnisql.node.session.leader.CancelKey;
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.login.Login;
 import io.omnisql.node.session.login.LoginVerifiers;
+import io.omnisql.node.session.login.ScramExchange;
 import io.omnisql.node.session.login.Startup;
-import io.omnisql.node.session.wire.Frames;
 import io.omnisql.node.session.wire.Link;
-import io.omnisql.node.session.wire.Messages;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Sockets;
 import io.omnisql.node.session.wire.Stages;
@@ -29,7 +27,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +55,7 @@ final class ClientLogin implements Link.Listener {
     /** The client must wait for the node. */
     private record Working() implements Step {}
 
-    private record Authenticating(Startup startup, Login login) implements Step {}
+    private record Authenticating(Startup startup, ScramExchange scram) implements Step {}
 
     private record Over() implements Step {}
 
@@ -111,8 +108,6 @@ final class ClientLogin implements Link.Listener {
             if (step instanceof Working && input.unread() > PACKET_BYTES_MAX) {
                 throw new ProtocolViolation("unexpected data before the authentication");
             }
-        } catch (ProtocolViolation e) {
-            refuse(SqlError.of(e.sqlState(), String.valueOf(e.getMessage())));
         } catch (SqlFailure e) {
             refuse(e.error());
         }
@@ -136,13 +131,13 @@ final class ClientLogin implements Link.Listener {
         if (packets == PACKETS_MAX) {
             throw new ProtocolViolation("too many packets before the session is opened");
         }
-        switch (FrontendDecoder.UTF_8.startup(ByteBuffer.wrap(packet.getBytes()))) {
-            case SSLRequest _ when guards.encryption != null -> encrypt();
-            case SSLRequest _, GSSENCRequest _ -> {
+        switch (StartupPacket.decode(packet)) {
+            case StartupPacket.SslRequest _ when guards.encryption != null -> encrypt();
+            case StartupPacket.SslRequest _, StartupPacket.GssRequest _ -> {
                 client.write(Buffer.buffer("N"));
                 proceedTo(new AwaitingPacket());
             }
-            case CancelRequest cancel -> cancel(cancel);
+            case CancelKey key -> cancel(key);
             case StartupMessage startup -> start(startup);
         }
         return true;
@@ -162,13 +157,8 @@ final class ClientLogin implements Link.Listener {
     }
 
     /** The protocol defines no answer, so a client cannot find out which keys exist. It waits until the connection closes. */
-    private void cancel(CancelRequest request) {
-        proceedTo(new Working());
-        if (request.secretKey().length != Integer.BYTES) {
-            throw new ProtocolViolation("invalid length of cancel request");
-        }
-        var key = new CancelKey(
-                request.processId(), ByteBuffer.wrap(request.secretKey()).getInt());
+    private void cancel(CancelKey key) {
+ proceedTo(new Working());
         NodeId issuer = SessionRegistry.issuer(key);
         Future<Void> handled =
                 issuer == null || issuer.equals(shared.replication().self())
@@ -181,7 +171,7 @@ final class ClientLogin implements Link.Listener {
         if (guards.encryption != null && guards.encryption.isRequired() && !socket.isSsl()) {
             throw new SqlFailure(Errors.NOT_ENCRYPTED);
         }
-        Startup.negotiation(message).map(Messages::answer).ifPresent(client::write);
+        Startup.negotiation(message).ifPresent(client::write);
         Startup startup = Startup.of(message.parameters(), shared.defaults());
         if (startup.role().equals(Names.SUPERUSER)) {
             throw new SqlFailure(
@@ -211,9 +201,8 @@ final class ClientLogin implements Link.Listener {
                 .onFailure(failure -> refuse(Errors.NO_POSTGRES))
                 .onSuccess(verifier -> {
                     if (step instanceof Working) {
-                        var login = new Login(verifier);
-                        proceedTo(new Authenticating(startup, login));
-                        client.write(login.request());
+                        proceedTo(new Authenticating(startup, new ScramExchange(verifier)));
+client.write(ScramExchange.REQUEST);
                         advance();
                     }
                 });
@@ -221,17 +210,17 @@ final class ClientLogin implements Link.Listener {
 
     private void authenticate(Authenticating exchange) {
         String role = exchange.startup.role();
-        switch (exchange.login.take(input.type(), Messages.body(input.bytes()).getBytes())) {
-            case Login.Verdict.Asked(Buffer answer) -> {
+        switch (exchange.scram.take(input.type(), Messages.body(input.bytes()))) {
+            case ScramExchange.Verdict.Asked(Buffer answer) -> {
                 proceedTo(exchange);
                 client.write(answer);
             }
-            case Login.Verdict.Wrong() -> {
+            case ScramExchange.Verdict.Wrong() -> {
                 guards.attempts.failed(network, role);
                 refuse(SqlError.of(
                         SqlState.INVALID_PASSWORD, "password authentication failed for user \"" + role + "\""));
             }
-            case Login.Verdict.Proven(Buffer answer) -> {
+            case ScramExchange.Verdict.Proven(Buffer answer) -> {
                 guards.attempts.succeeded(network, role);
                 client.write(answer);
                 var session = new Session(shared, loop, client, exchange.startup, false);
@@ -253,7 +242,7 @@ final class ClientLogin implements Link.Listener {
 
     private void refuse(SqlError error) {
         if (!(step instanceof Over)) {
-            client.write(Messages.fatal(error));
+            client.write(BackendMessage.fatal(error));
             close();
         }
     }

@@ -1,14 +1,14 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.node.postgres.protocol.Outbox;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.routing.ClientSettings;
-import io.omnisql.node.session.wire.Frames;
 import io.omnisql.node.session.wire.Link;
-import io.omnisql.node.session.wire.Messages;
-import io.omnisql.node.session.wire.Outbox;
 import io.vertx.core.buffer.Buffer;
-import java.nio.charset.StandardCharsets;
 
 /**
  * The answers on their way to the client. While a request can be repeated elsewhere, the start of its answer is held back. Drivers tell
@@ -72,7 +72,7 @@ final class ClientOutput {
     void report(Buffer message) {
         String name = Messages.text(message, Frames.HEADER_BYTES);
         if (name.equals(IN_HOT_STANDBY)) {
-            add(Messages.parameterStatus(name, onOff(replication.isReadReplica())));
+            add(BackendMessage.parameterStatus(name, onOff(replication.isReadReplica())));
         } else if (state.reported(name, Messages.text(message, Frames.HEADER_BYTES + name.length() + 1))) {
             add(message);
         }
@@ -80,20 +80,20 @@ final class ClientOutput {
 
     /** Tells the client that the settings of a lost transaction no longer hold. */
     void revertReports() {
-        state.revertReports().forEach((name, value) -> add(Messages.parameterStatus(name, value)));
+        state.revertReports().forEach((name, value) -> add(BackendMessage.parameterStatus(name, value)));
     }
 
     /** Adds the row of a SHOW. */
     void shown(String setting, Buffer row, boolean isAloneAtStandby) {
         String own = setting.startsWith(ClientSettings.PREFIX) ? setting.substring(ClientSettings.PREFIX.length()) : "";
         if (own.equals(ClientSettings.APPLIED_INDEX)) {
-            add(Messages.row(Long.toString(Math.max(replication.appliedIndex(), state.seenIndex()))));
+            add(BackendMessage.row(Long.toString(Math.max(replication.appliedIndex(), state.seenIndex()))));
         } else if (ClientSettings.NAMES.contains(own) && !own.equals(ClientSettings.IDEMPOTENCY_KEY)) {
-            add(Messages.row(state.shown(own, new String(Messages.values(row).getFirst(), StandardCharsets.UTF_8))));
+            add(BackendMessage.row(state.shown(own, String.valueOf(BackendMessage.texts(row).getFirst()))));
         } else if (setting.equals(IN_HOT_STANDBY)) {
-            add(Messages.row(onOff(replication.isReadReplica())));
+            add(BackendMessage.row(onOff(replication.isReadReplica())));
         } else if (setting.equals("transaction_read_only") && isAloneAtStandby && !replication.isReadReplica()) {
-            add(Messages.row(onOff(state.view(null).isReadOnly())));
+            add(BackendMessage.row(onOff(state.view(null).isReadOnly())));
         } else {
             add(row);
         }

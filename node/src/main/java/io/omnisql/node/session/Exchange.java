@@ -1,5 +1,10 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.node.postgres.protocol.Outbox;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
@@ -10,9 +15,6 @@ import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.node.session.sql.Statement.Kind;
-import io.omnisql.node.session.wire.Frames;
-import io.omnisql.node.session.wire.Messages;
-import io.omnisql.node.session.wire.Outbox;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -94,15 +96,15 @@ final class Exchange {
     }
 
     boolean hasFailedWith(String sqlState) {
-        return error != null && Messages.sqlState(error).equals(sqlState);
+        return error != null && BackendMessage.sqlState(error).equals(sqlState);
     }
 
     /** Whether the leader might succeed. A client must learn that the columns of its statement have changed. */
     boolean isRefusedByStandby() {
         return target.site() == Site.STANDBY
                 && error != null
-                && STANDBY_REFUSALS.contains(Messages.sqlState(error))
-                && !Messages.field(error, 'R').equals("RevalidateCachedQuery");
+                && STANDBY_REFUSALS.contains(BackendMessage.sqlState(error))
+                && !BackendMessage.field(error, 'R').equals("RevalidateCachedQuery");
     }
 
     boolean takesInput() {
@@ -142,7 +144,7 @@ final class Exchange {
         for (Message message : part.messages()) {
             if (message.type() == 'S' && awaitsCopyIn && input == Input.OPEN) {
                 input = Input.SYNC_DEFERRED;
-                toTarget.add(Messages.FLUSH);
+                toTarget.add(FrontendMessage.FLUSH);
             } else if (input != Input.COPYING || message.type() != 'S') {
                 expect(message);
                 toTarget.add(message.bytes());
@@ -184,8 +186,8 @@ final class Exchange {
             }
         }
         if (input == Input.SYNC_DEFERRED && expected.isEmpty()) {
-            expect(Message.plain('S', Messages.SYNC));
-            target.write(Messages.SYNC);
+            expect(Message.plain('S', FrontendMessage.SYNC));
+            target.write(FrontendMessage.SYNC);
         }
     }
 

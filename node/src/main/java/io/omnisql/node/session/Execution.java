@@ -1,5 +1,8 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.Outbox;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
@@ -18,7 +21,6 @@ import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
 import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.leader.Control.Demand;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.Effects;
 import io.omnisql.node.session.routing.Request;
@@ -29,9 +31,6 @@ import io.omnisql.node.session.routing.Router;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.sql.Statement.Kind;
 import io.omnisql.node.session.sql.Statement.Trait;
-import io.omnisql.node.session.wire.Frames;
-import io.omnisql.node.session.wire.Messages;
-import io.omnisql.node.session.wire.Outbox;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -323,18 +322,11 @@ final class Execution {
     }
 
     private Control.Start start(Route.Run run, Effects sent) {
-        Set<Demand> demands = EnumSet.noneOf(Demand.class);
-        if (run.freshness() == Freshness.CONFIRMED_LEADER) {
-            demands.add(Demand.CONFIRMATION);
-        }
         // The commit of a watched write waits, and covers the WAL of its sequences.
-        if ((sent.has(Trait.SEQUENCE) && watch == null) || (mayWrite(sent) && state.commitsWithoutWaiting())) {
-            demands.add(Demand.BARRIER);
-        }
-        if (run.settings().readLevel() != ReadLevel.LOCAL || mayWrite(sent) || !demands.isEmpty()) {
-            demands.add(Demand.MAJORITY);
-        }
-        return new Control.Start(demands, run.settings().timeout(), watch == null ? "" : watch.id());
+        boolean needsBarrier = (sent.has(Trait.SEQUENCE) && watch == null) || (mayWrite(sent) && state.commitsWithoutWaiting());
+        boolean needsConfirmation = run.freshness() == Freshness.CONFIRMED_LEADER;
+        boolean needsMajority = run.settings().readLevel() != ReadLevel.LOCAL || mayWrite(sent) || needsBarrier || needsConfirmation;
+        return new Control.Start(needsConfirmation, needsBarrier, needsMajority, run.settings().timeout(), watch == null ? "" : watch.id());
     }
 
     private boolean mayWrite(Effects sent) {
@@ -469,7 +461,7 @@ final class Execution {
             return;
         }
         if (survey.succeeded()) {
-            survey.result().forEach(invalid -> output.add(Messages.warning(invalid)));
+            survey.result().forEach(invalid -> output.add(BackendMessage.warning(invalid)));
         } else if (target.loss() == null && target.site() == Site.LEADER) {
             state.surveyFailed();
         }
@@ -584,7 +576,7 @@ final class Execution {
     private void refuse(SqlError error) {
         if (transaction instanceof Transaction.Block(Target target, char _)) {
             call(target.call(new Script().fail().end(), 1, CALL_MIN), failed -> {
-                output.add(Messages.error(error));
+                output.add(BackendMessage.error(error));
                 end(
                         failed.succeeded() ? new Transaction.Block(target, 'E') : new Transaction.Lost(true),
                         isReadyDue(),
@@ -603,7 +595,7 @@ final class Execution {
                             ? WriteOutcome.UNKNOWN
                             : WriteOutcome.NOT_DONE);
         }
-        output.add(Messages.error(error));
+        output.add(BackendMessage.error(error));
         output.revertReports();
         end(isBlockOpen ? new Transaction.Lost(true) : Transaction.NONE, isReadyDue, true);
     }

@@ -1,11 +1,11 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.session.login.Startup;
-import io.omnisql.node.session.wire.Frames;
 import io.omnisql.node.session.wire.Link;
-import io.omnisql.node.session.wire.Messages;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +62,7 @@ final class LocalClient implements LocalSessions.Session {
             Frames greeting = Frames.of(bytes);
             while (greeting.next()) {
                 if (greeting.type() == 'E') {
-                    refusal = Messages.toError(greeting.bytes());
+                    refusal = BackendMessage.toError(greeting.bytes());
                 } else if (greeting.type() == 'Z') {
                     opened.complete(LocalClient.this);
                 }
@@ -79,7 +79,7 @@ final class LocalClient implements LocalSessions.Session {
 
         @Override
         public void close() {
-            if (!opened.completeExceptionally(new PostgresError(refusal.sqlState(), refusal.message()))) {
+            if (!opened.completeExceptionally(new PostgresError(refusal))) {
                 receiver.closed();
             }
         }

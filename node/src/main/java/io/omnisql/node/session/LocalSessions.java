@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.postgres.client.PostgresError;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

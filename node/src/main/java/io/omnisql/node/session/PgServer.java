@@ -173,7 +173,7 @@ public final class PgServer implements SqlServer {
             return new LocalClient(shared, loop, Startup.of(startup, shared.defaults()), receiver).open();
         } catch (SqlFailure e) {
             return CompletableFuture.failedFuture(
-                    new PostgresError(e.error().sqlState(), e.error().message()));
+                    new PostgresError(e.error()));
         }
     }
 

@@ -1,15 +1,15 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.postgres.protocol.BackendMessage.AuthenticationOk;
-import io.omnisql.node.postgres.protocol.ProtocolViolation;
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Targets;
-import io.omnisql.node.session.leader.CancelKey;
 import io.omnisql.node.session.login.Startup;
 import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.PreparedStatements;
@@ -17,9 +17,7 @@ import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.RequestReader;
 import io.omnisql.node.session.routing.Router.ClusterView;
 import io.omnisql.node.session.routing.Site;
-import io.omnisql.node.session.wire.Frames;
 import io.omnisql.node.session.wire.Link;
-import io.omnisql.node.session.wire.Messages;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -153,7 +151,7 @@ final class Session implements Link.Listener, Target.Owner {
     private void greet(Targets.Opened first) {
         state.start(first);
         CancelKey key = shared.registry().issueKey(this, first.target().processId());
-        output.add(Messages.answer(new AuthenticationOk()));
+        output.add(BackendMessage.AUTHENTICATION_OK);
         for (Buffer message : SessionState.reports(first)) {
             if (message.getByte(0) == 'S') {
                 output.report(message);
@@ -177,8 +175,6 @@ final class Session implements Link.Listener, Target.Owner {
             if (isOutermost) {
                 advance();
             }
-        } catch (ProtocolViolation e) {
-            end(SqlError.of(e.sqlState(), String.valueOf(e.getMessage())));
         } catch (SqlFailure e) {
             end(e.error());
         } catch (RuntimeException e) {
@@ -279,7 +275,7 @@ final class Session implements Link.Listener, Target.Owner {
         current = new Ready(transaction);
         reader.requestEnded(!(transaction instanceof Transaction.Block));
         if (tellsClient) {
-            output.add(Messages.ready(transaction.status()));
+            output.add(BackendMessage.ready(transaction.status()));
         }
         output.release();
     }
@@ -315,7 +311,7 @@ final class Session implements Link.Listener, Target.Owner {
         }
         Buffer fatal = loss.fatal();
         boolean mayKnowOfLock = !(current instanceof Busy busy) || busy.execution.hasShownEffects();
-        if (fatal != null && endsSession(target, Messages.sqlState(fatal))) {
+        if (fatal != null && endsSession(target, BackendMessage.sqlState(fatal))) {
             end(fatal);
         } else if (target.site() == Site.LEADER
                 && (state.isTiedToLeader() || (mayKnowOfLock && state.mayHaveNewLock()))) {
@@ -357,7 +353,7 @@ final class Session implements Link.Listener, Target.Owner {
 
     /** Ends the session with a FATAL error. */
     void end(SqlError error) {
-        end(Messages.fatal(error));
+        end(BackendMessage.fatal(error));
     }
 
     private void end(Buffer fatal) {

@@ -1,7 +1,9 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.postgres.client.PostgresError;
 import io.omnisql.node.postgres.scram.ScramVerifier;
 import io.omnisql.node.replication.ClientSessions;
+import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.admission.PasswordAttempts;
 import io.vertx.core.Context;
 import io.vertx.core.net.NetSocket;

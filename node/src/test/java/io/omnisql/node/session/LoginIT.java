@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.postgres.protocol.FrontendMessage.SASLInitialResponse;
-import io.omnisql.node.postgres.protocol.FrontendMessage.SASLResponse;
-import io.omnisql.node.postgres.protocol.FrontendMessage.StartupMessage;
-import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.node.session.ClientMessage.SASLInitialResponse;
+import io.omnisql.node.session.ClientMessage.SASLResponse;
+import io.omnisql.node.session.ClientMessage.StartupMessage;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.Map;

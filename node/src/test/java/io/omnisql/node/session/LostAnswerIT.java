@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.cluster.TestCluster;
 import io.omnisql.node.cluster.TestNode;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Parse;
+import io.omnisql.node.session.ClientMessage.Parse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -9,17 +9,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnisql.node.cluster.SharedCluster;
 import io.omnisql.node.cluster.TestNode;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyData;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyDone;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyFail;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Describe;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Flush;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Parse;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Query;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Target;
-import io.omnisql.node.session.leader.CancelKey;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.node.session.ClientMessage.CopyData;
+import io.omnisql.node.session.ClientMessage.CopyDone;
+import io.omnisql.node.session.ClientMessage.CopyFail;
+import io.omnisql.node.session.ClientMessage.Describe;
+import io.omnisql.node.session.ClientMessage.Flush;
+import io.omnisql.node.session.ClientMessage.Parse;
+import io.omnisql.node.session.ClientMessage.Query;
+import io.omnisql.node.session.ClientMessage.Target;
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.wire.Messages;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.sql.Connection;
@@ -28,7 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -214,7 +213,7 @@ class ProtocolIT {
         client.run("SET client_encoding = 'SJIS'", "SET omnisql.read_level = local");
         String endsLikeBackslash = "\u0095\\";
 
-        client.send(Messages.query("SELECT E'" + endsLikeBackslash + "'; SET app.x = '" + endsLikeBackslash + "'"));
+        client.send(FrontendMessage.query("SELECT E'" + endsLikeBackslash + "'; SET app.x = '" + endsLikeBackslash + "'"));
 
         assertThat(client.answer()).endsWith("C[SET] Z[I]");
         client.run("INSERT INTO t VALUES (1, current_setting('app.x'))", "SET client_encoding = 'UTF8'");
@@ -242,7 +241,7 @@ class ProtocolIT {
 
     @Test
     void clientCannotSendTheMessagesOfNodes() {
-        client.send(new Control.Start(Set.of(), Duration.ofSeconds(1), "0".repeat(32)).encode());
+        client.send(new Control.Start(false, false, false, Duration.ofSeconds(1), "0".repeat(32)).encode());
 
         assertThat(client.answer()).startsWith("E[08P01").endsWith("closed");
     }

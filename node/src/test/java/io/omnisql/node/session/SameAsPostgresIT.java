@@ -6,15 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.node.cluster.PlainPostgres;
 import io.omnisql.node.cluster.SharedCluster;
 import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Bind;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Close;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Describe;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Execute;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Flush;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Parse;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Query;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Target;
+import io.omnisql.node.session.ClientMessage.Bind;
+import io.omnisql.node.session.ClientMessage.Close;
+import io.omnisql.node.session.ClientMessage.Describe;
+import io.omnisql.node.session.ClientMessage.Execute;
+import io.omnisql.node.session.ClientMessage.Flush;
+import io.omnisql.node.session.ClientMessage.Parse;
+import io.omnisql.node.session.ClientMessage.Query;
+import io.omnisql.node.session.ClientMessage.Target;
 import io.omnisql.node.session.sql.Classifier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -161,13 +160,13 @@ class SameAsPostgresIT {
         return transcript.replaceAll("(?<![^ ])((?:[123ntT] )++)((?:N\\[[^\\]]*+] )++)", "$2$1");
     }
 
-    private static FrontendMessage[] pipeline(String sql) {
-        List<FrontendMessage> messages = new ArrayList<>();
+    private static ClientMessage[] pipeline(String sql) {
+        List<ClientMessage> messages = new ArrayList<>();
         for (Classifier.Span span : Classifier.split(sql.getBytes(UTF_8), 100)) {
             messages.addAll(WireClient.extended(sql.substring(span.start(), span.end())));
         }
         messages.add(WireClient.SYNC);
-        return messages.toArray(FrontendMessage[]::new);
+        return messages.toArray(ClientMessage[]::new);
     }
 
     /** Replay one seed with {@code -Dseed=}. */
@@ -189,8 +188,8 @@ class SameAsPostgresIT {
                 WireClient there = new Server(plain.port(), "leader").openWithTable()) {
             List<String> history = new ArrayList<>();
             for (int i = 0; i < REQUESTS; i++) {
-                FrontendMessage[] request = i % 10 == 9
-                        ? new FrontendMessage[] {new Query("COMMIT; TABLE t ORDER BY id")}
+                ClientMessage[] request = i % 10 == 9
+                        ? new ClientMessage[] {new Query("COMMIT; TABLE t ORDER BY id")}
                         : request(random);
                 String expected = normal(there.exchange(request));
                 history.add(Arrays.toString(request) + " -> " + expected);
@@ -201,19 +200,19 @@ class SameAsPostgresIT {
         }
     }
 
-    private static FrontendMessage[] request(Random random) {
+    private static ClientMessage[] request(Random random) {
         if (random.nextInt(5) == 0) {
-            return new FrontendMessage[] {new Query(pick(random.nextInt(3) == 0 ? CONTROLS : QUERIES, random))};
+            return new ClientMessage[] {new Query(pick(random.nextInt(3) == 0 ? CONTROLS : QUERIES, random))};
         }
-        List<FrontendMessage> messages = new ArrayList<>();
+        List<ClientMessage> messages = new ArrayList<>();
         for (int count = 1 + random.nextInt(3); count > 0; count--) {
             add(messages, random);
         }
         messages.add(WireClient.SYNC);
-        return messages.toArray(FrontendMessage[]::new);
+        return messages.toArray(ClientMessage[]::new);
     }
 
-    private static void add(List<FrontendMessage> messages, Random random) {
+    private static void add(List<ClientMessage> messages, Random random) {
         String name = pick(NAMES, random);
         String portal = random.nextInt(6) == 0 ? "p" : "";
         String sql = pick(STATEMENTS, random);
@@ -238,7 +237,7 @@ class SameAsPostgresIT {
     }
 
     private static void execute(
-            List<FrontendMessage> messages, String portal, String statement, int parameters, Random random) {
+            List<ClientMessage> messages, String portal, String statement, int parameters, Random random) {
         String[] values = random.ints(parameters, 0, 12)
                 .mapToObj(n -> n == 0 ? "no number" : "" + n)
                 .toArray(String[]::new);

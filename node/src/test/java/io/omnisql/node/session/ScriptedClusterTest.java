@@ -10,12 +10,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnisql.node.cluster.PlainPostgres;
 import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyData;
-import io.omnisql.node.postgres.protocol.FrontendMessage.CopyDone;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Parse;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.reads.ReadGrant;
+import io.omnisql.node.session.ClientMessage.CopyData;
+import io.omnisql.node.session.ClientMessage.CopyDone;
+import io.omnisql.node.session.ClientMessage.Parse;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -7,20 +7,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.node.cluster.SharedCluster;
 import io.omnisql.node.cluster.TestCluster;
 import io.omnisql.node.cluster.TestNode;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Bind;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Describe;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Execute;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Parse;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Query;
-import io.omnisql.node.postgres.protocol.FrontendMessage.SASLInitialResponse;
-import io.omnisql.node.postgres.protocol.FrontendMessage.SASLResponse;
-import io.omnisql.node.postgres.protocol.FrontendMessage.StartupMessage;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Sync;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Target;
-import io.omnisql.node.session.leader.CancelKey;
-import io.omnisql.node.session.wire.Frames;
-import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.node.session.ClientMessage.Bind;
+import io.omnisql.node.session.ClientMessage.Describe;
+import io.omnisql.node.session.ClientMessage.Execute;
+import io.omnisql.node.session.ClientMessage.Parse;
+import io.omnisql.node.session.ClientMessage.Query;
+import io.omnisql.node.session.ClientMessage.SASLInitialResponse;
+import io.omnisql.node.session.ClientMessage.SASLResponse;
+import io.omnisql.node.session.ClientMessage.StartupMessage;
+import io.omnisql.node.session.ClientMessage.Sync;
+import io.omnisql.node.session.ClientMessage.Target;
 import io.vertx.core.buffer.Buffer;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -84,8 +84,8 @@ final class WireClient implements AutoCloseable {
                 throw new IOException(
                         message == null
                                 ? "closed"
-                                : Messages.sqlState(message) + " "
-                                        + Messages.toError(message).message());
+                                : BackendMessage.sqlState(message) + " "
+                                        + BackendMessage.toError(message).message());
             }
             client.logIn(message, scram);
         } while (message.getByte(0) != 'Z');
@@ -107,7 +107,7 @@ final class WireClient implements AutoCloseable {
     }
 
     /** Parse, Bind, Describe and Execute for the unnamed statement. */
-    static List<FrontendMessage> extended(String sql, String... values) {
+    static List<ClientMessage> extended(String sql, String... values) {
         return List.of(new Parse("", sql, List.of()), bind("", values), new Describe(Target.PORTAL, ""), EXECUTE);
     }
 
@@ -137,9 +137,9 @@ final class WireClient implements AutoCloseable {
     }
 
     /** Sends the messages in one write. */
-    void send(FrontendMessage... messages) {
+    void send(ClientMessage... messages) {
         Buffer all = Buffer.buffer();
-        Arrays.stream(messages).map(Messages::encode).forEach(all::appendBuffer);
+        Arrays.stream(messages).map(ClientMessage::encode).forEach(all::appendBuffer);
         send(all);
     }
 
@@ -163,9 +163,9 @@ final class WireClient implements AutoCloseable {
 
     /** The answer to one statement in the extended protocol. */
     String prepared(String sql, String... values) {
-        List<FrontendMessage> messages = new ArrayList<>(extended(sql, values));
+        List<ClientMessage> messages = new ArrayList<>(extended(sql, values));
         messages.add(SYNC);
-        return exchange(messages.toArray(FrontendMessage[]::new));
+        return exchange(messages.toArray(ClientMessage[]::new));
     }
 
     /** Runs queries that must succeed. */
@@ -183,7 +183,7 @@ final class WireClient implements AutoCloseable {
         return answer.substring(start, answer.indexOf("] C[", start));
     }
 
-    String exchange(FrontendMessage... messages) {
+    String exchange(ClientMessage... messages) {
         send(messages);
         return answer();
     }
@@ -240,12 +240,12 @@ final class WireClient implements AutoCloseable {
         String content = switch (type) {
             case 'C', 'Z', 'd' -> Messages.text(message, body);
             case 'D' ->
-                Messages.values(message).stream()
+                BackendMessage.values(message).stream()
                         .map(value -> value == null ? "null" : new String(value, UTF_8))
                         .collect(joining("|"));
             case 'E', 'N' ->
-                (Messages.sqlState(message) + " " + Messages.toError(message).message() + " "
-                                + Messages.field(message, 'P'))
+                (BackendMessage.sqlState(message) + " " + BackendMessage.toError(message).message() + " "
+                                + BackendMessage.field(message, 'P'))
                         .strip();
             case 'S' ->
                 Messages.body(message).toString(UTF_8).replace('\0', ' ').strip();

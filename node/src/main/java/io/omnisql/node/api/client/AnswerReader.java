@@ -1,16 +1,13 @@
 package io.omnisql.node.api.client;
 
-import io.omnisql.node.postgres.protocol.BackendDecoder;
 import io.omnisql.node.postgres.protocol.BackendMessage;
 import io.omnisql.node.postgres.protocol.BackendMessage.Column;
-import io.omnisql.node.postgres.protocol.BackendMessage.CommandComplete;
-import io.omnisql.node.postgres.protocol.BackendMessage.ErrorResponse;
-import io.omnisql.node.postgres.protocol.BackendMessage.NoticeResponse;
-import io.omnisql.node.postgres.protocol.BackendMessage.ReadyForQuery;
-import io.omnisql.node.postgres.protocol.BackendMessage.RowDescription;
 import io.omnisql.node.postgres.protocol.ErrorFields;
-import io.omnisql.node.postgres.protocol.Piece;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.node.postgres.protocol.Outbox;
 import io.omnisql.node.postgres.protocol.SqlState;
+import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,12 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the messages that answer one request, up to ReadyForQuery. Runs on the session's event loop. */
 final class AnswerReader {
+    private static final int CHUNK_BYTES = 64 << 10;
+
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private final IntPredicate memory;
     private final Runnable cancel;
     private final List<Result> results = new ArrayList<>();
     private @Nullable List<Column> columns;
-    private Rows rows = new Rows();
+    private final Outbox rows = new Outbox();
+ private List<Buffer> chunks = new ArrayList<>();
     private List<ErrorFields> notices = new ArrayList<>();
     private @Nullable ErrorFields error;
     private boolean isTooLarge;
@@ -45,31 +45,46 @@ final class AnswerReader {
         return answer;
     }
 
-    /** Takes the next message, or the next bytes of rows. */
-    void take(Piece piece) {
-        if (piece instanceof Piece.Passing(var bytes) && reserve(bytes.remaining())) {
-            rows.add(bytes);
-        } else if (piece instanceof Piece.Frame frame) {
-            take(
-                    BackendDecoder.UTF_8.decode(frame.type(), frame.body()),
-                    frame.bytes().remaining());
+    /** Takes the next message, or a piece of a row. */
+    void take(Frames frame) {
+        if ("DTN".indexOf(frame.type()) >= 0 && !reserve(frame.size())) {
+            return;
+        }
+        switch (frame.type()) {
+            case 'D' -> {
+                frame.passTo(rows);
+                if (rows.size() >= CHUNK_BYTES) {
+                    chunks.add(rows.take());
+                }
+            }
+            case 'T' -> columns = BackendMessage.columns(frame.bytes());
+            case 'N' -> notices.add(ErrorFields.of(frame.bytes()));
+            case 'C' -> {
+                chunks.add(rows.take());
+                results.add(new Result(Messages.text(frame.bytes(), Frames.HEADER_BYTES), columns, decoded(chunks), notices));
+                columns = null;
+                chunks = new ArrayList<>();
+                notices = new ArrayList<>();
+            }
+            case 'E' -> error = ErrorFields.of(frame.bytes());
+            case 'Z' -> answer.complete(ended());
+            default -> {} // The other messages contain no part of a result.
         }
     }
 
-    private void take(BackendMessage message, int bytes) {
-        switch (message) {
-            case RowDescription description when reserve(bytes) -> columns = description.columns();
-            case NoticeResponse notice when reserve(bytes) -> notices.add(notice.fields());
-            case CommandComplete(String tag) -> {
-                results.add(new Result(tag, columns, rows, notices));
-                columns = null;
-                rows = new Rows();
-                notices = new ArrayList<>();
-            }
-            case ErrorResponse(ErrorFields fields) -> error = fields;
-            case ReadyForQuery _ -> answer.complete(ended());
-            default -> {} // The other messages contain no part of a result.
-        }
+    /** Decodes a chunk of DataRow messages only when it is needed, because decoded rows can take twenty times the memory. */
+    private static Iterable<List<@Nullable String>> decoded(List<Buffer> chunks) {
+        return () -> {
+            var frames = new Frames();
+            return chunks.stream()
+                    .<List<@Nullable String>>mapMulti((chunk, rows) -> {
+                        frames.add(chunk);
+                        while (frames.next(Integer.MAX_VALUE)) {
+                            rows.accept(BackendMessage.texts(frames.bytes()));
+                        }
+                    })
+                    .iterator();
+        };
     }
 
     private boolean reserve(int bytes) {

@@ -2,17 +2,13 @@ package io.omnisql.node.api.client;
 
 import io.omnisql.node.postgres.client.PostgresError;
 import io.omnisql.node.postgres.protocol.ErrorFields;
-import io.omnisql.node.postgres.protocol.FrameSplitter;
-import io.omnisql.node.postgres.protocol.FrontendEncoder;
+import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.Piece;
-import io.omnisql.node.postgres.protocol.ProtocolViolation;
+import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.LocalSessions;
 import io.vertx.core.buffer.Buffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,14 +83,8 @@ public final class LocalClient implements AutoCloseable {
      */
     public Answer execute(List<Statement> statements, long deadlineNanos, IntPredicate memory) {
         Buffer messages = Buffer.buffer();
-        for (Statement statement : statements) {
-            append(messages, new FrontendMessage.Parse("", statement.sql(), List.of()));
-            append(messages, new FrontendMessage.Bind("", "", List.of(), values(statement), List.of()));
-            append(messages, new FrontendMessage.Describe(FrontendMessage.Target.PORTAL, ""));
-            append(messages, new FrontendMessage.Execute("", 0));
-        }
-        append(messages, new FrontendMessage.Sync());
-        return awaitAnswer(send(messages, memory), deadlineNanos);
+        statements.forEach(statement -> messages.appendBuffer(FrontendMessage.run(statement.sql(), statement.parameters())));
+        return awaitAnswer(send(messages.appendBuffer(FrontendMessage.SYNC), memory), deadlineNanos);
     }
 
     /** Executes a text by the simple protocol, and cancels it at the deadline. */
@@ -104,7 +94,7 @@ public final class LocalClient implements AutoCloseable {
 
     /** Sends a text by the simple protocol without waiting. The future never fails; no other request may be sent until it completes. */
     public CompletableFuture<Answer> start(String sql) {
-        return send(Buffer.buffer(FrontendEncoder.encode(new FrontendMessage.Query(sql))), ownMemory());
+        return send(FrontendMessage.query(Messages.raw(sql)), ownMemory());
     }
 
     /** Whether the session is open and no cancel request can disturb it. */
@@ -164,39 +154,27 @@ public final class LocalClient implements AutoCloseable {
         return bytes -> used.addAndGet(bytes) <= BYTES_MAX;
     }
 
-    private static void append(Buffer messages, FrontendMessage message) {
-        messages.appendBytes(FrontendEncoder.encode(message));
-    }
-
-    private static List<byte @Nullable []> values(Statement statement) {
-        List<byte @Nullable []> values = new ArrayList<>(statement.parameters().size());
-        for (String value : statement.parameters()) {
-            values.add(value == null ? null : value.getBytes(StandardCharsets.UTF_8));
-        }
-        return values;
-    }
+    
 
     /** Passes the session's messages to the reader of the current request. */
     private static final class Inbox implements LocalSessions.Receiver {
-        private final FrameSplitter splitter = FrameSplitter.ofBackend(BYTES_MAX, "D");
+        private final Frames frames = new Frames();
         private volatile @Nullable AnswerReader reader;
         private volatile boolean isClosed;
 
         @Override
         public void received(Buffer bytes) {
-            if (isClosed) {
-                return;
+            if (!isClosed) {
+                frames.add(bytes);
             }
-            try {
-                splitter.push(bytes.getBytes());
-                for (Piece piece = splitter.next(); piece != null; piece = splitter.next()) {
-                    AnswerReader current = reader;
-                    if (current != null && !current.answer().isDone()) {
-                        current.take(piece);
-                    }
+            // A row is not collected here, because its memory must be reserved first.
+            while (!isClosed && frames.next(frames.nextSize() > 0 && frames.nextType() == 'D' ? 0 : BYTES_MAX)) {
+                AnswerReader current = reader;
+                if (!frames.isLast() && frames.type() != 'D') {
+                    closed(); // The message is too large. The owner closes the session when it has the answer.
+                } else if (current != null && !current.answer().isDone()) {
+                    current.take(frames);
                 }
-            } catch (ProtocolViolation unreadable) {
-                closed(); // The owner closes the session when it has the answer.
             }
         }
 

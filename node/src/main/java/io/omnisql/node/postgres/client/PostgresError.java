@@ -1,5 +1,6 @@
 package io.omnisql.node.postgres.client;
 
+import io.omnisql.node.postgres.protocol.SqlError;
 import java.io.IOException;
 
 /** PostgreSQL returned an ErrorResponse. The session may still be usable. */
@@ -13,6 +14,11 @@ public final class PostgresError extends IOException {
         super(sqlState + ": " + message);
         this.sqlState = sqlState;
         this.serverMessage = message;
+    }
+
+    /** With the SQLSTATE and the message of this error. */
+    public PostgresError(SqlError error) {
+        this(error.sqlState(), error.message());
     }
 
     /** The SQLSTATE, five characters. */

@@ -1,15 +1,12 @@
 package io.omnisql.node.postgres.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.omnisql.node.postgres.protocol.BackendDecoder;
 import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.BackendMessage.BackendKeyData;
-import io.omnisql.node.postgres.protocol.BackendMessage.DataRow;
-import io.omnisql.node.postgres.protocol.BackendMessage.ErrorResponse;
-import io.omnisql.node.postgres.protocol.ErrorFields;
-import io.omnisql.node.postgres.protocol.FrontendEncoder;
+import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.WireWriter;
+import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.node.postgres.protocol.StartupPacket;
+import io.vertx.core.buffer.Buffer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -18,9 +15,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * fails.
  */
 public final class PostgresSession implements AutoCloseable {
-    private static final int HEADER_BYTES = 5;
+    
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
@@ -46,25 +43,18 @@ public final class PostgresSession implements AutoCloseable {
 
     /** A message of PostgreSQL. Its body is valid until the next call of the session. */
     public record Reply(char type, ByteBuffer body) {
-        private BackendMessage decode() {
-            return BackendDecoder.UTF_8.decode((byte) type, body);
-        }
-
         /** The columns of a DataRow as text. */
         public @Nullable String[] row() {
-            List<byte @Nullable []> values = ((DataRow) decode()).values();
-            var row = new @Nullable String[values.size()];
-            for (int i = 0; i < row.length; i++) {
-                byte[] value = values.get(i);
-                row[i] = value == null ? null : new String(value, StandardCharsets.UTF_8);
-            }
-            return row;
+            return BackendMessage.texts(message()).toArray(new @Nullable String[0]);
         }
 
         /** An ErrorResponse as an exception. */
         public PostgresError error() {
-            ErrorFields fields = ((ErrorResponse) decode()).fields();
-            return new PostgresError(fields.sqlState(), fields.message());
+            return new PostgresError(BackendMessage.toError(message()));
+        }
+
+        private Buffer message() {
+            return Messages.end(Messages.begin(type).setBytes(Frames.HEADER_BYTES, body.slice()));
         }
     }
 
@@ -92,7 +82,7 @@ public final class PostgresSession implements AutoCloseable {
         var session = new PostgresSession(SocketChannel.open(address));
         try {
             session.deadline(timeout);
-            session.send(new FrontendMessage.StartupMessage(3, 0, parameters));
+            session.send(new StartupPacket.StartupMessage(StartupPacket.VERSION, parameters).encode());
             session.awaitStart();
             session.deadline(null);
             return session;
@@ -107,7 +97,7 @@ public final class PostgresSession implements AutoCloseable {
             if (reply.type == 'E') {
                 throw reply.error();
             } else if (reply.type == 'K') {
-                pid = ((BackendKeyData) reply.decode()).processId();
+                pid = reply.body.getInt(0);
             } else if (reply.type == 'R' && reply.body.getInt(0) != 0) {
                 throw new IOException("PostgreSQL asks for a password on its private socket, expected trust");
             }
@@ -126,15 +116,7 @@ public final class PostgresSession implements AutoCloseable {
 
     /** Executes one statement with text parameters and returns its rows as text. */
     public List<@Nullable String[]> rows(String sql, @Nullable String... values) throws IOException {
-        List<byte @Nullable []> parameters = new ArrayList<>();
-        for (String value : values) {
-            parameters.add(value == null ? null : value.getBytes(StandardCharsets.UTF_8));
-        }
-        send(
-                new FrontendMessage.Parse("", sql, List.of()),
-                new FrontendMessage.Bind("", "", List.of(), parameters, List.of()),
-                new FrontendMessage.Execute("", 0),
-                new FrontendMessage.Sync());
+        send(FrontendMessage.run(sql, Arrays.<@Nullable String>asList(values)).appendBuffer(FrontendMessage.SYNC));
         return drain();
     }
 
@@ -162,7 +144,7 @@ public final class PostgresSession implements AutoCloseable {
             switch (reply.type) {
                 case 'D' -> rows.add(reply.row());
                 case 'E' -> error = reply.error();
-                case 'G' -> send(new FrontendMessage.CopyFail("COPY is not used here"));
+                case 'G' -> send(FrontendMessage.copyFail("COPY is not used here"));
                 default -> {} // Completions and notices are not needed.
             }
         }
@@ -192,15 +174,11 @@ public final class PostgresSession implements AutoCloseable {
 
     /** Sends a simple query. The caller reads the answer with {@link #next}. */
     public void query(String sql) throws IOException {
-        send(new FrontendMessage.Query(sql));
+        send(FrontendMessage.query(Messages.raw(sql)));
     }
 
-    private void send(FrontendMessage... messages) throws IOException {
-        var out = new WireWriter();
-        for (FrontendMessage message : messages) {
-            FrontendEncoder.encode(message, out);
-        }
-        ByteBuffer bytes = ByteBuffer.wrap(out.toByteArray());
+    private void send(Buffer messages) throws IOException {
+ByteBuffer bytes = ByteBuffer.wrap(messages.getBytes());
         for (channel.write(bytes); bytes.hasRemaining(); channel.write(bytes)) {
             await(SelectionKey.OP_WRITE);
         }
@@ -208,7 +186,7 @@ public final class PostgresSession implements AutoCloseable {
 
     /** Waits for the next message. */
     public Reply next() throws IOException {
-        require(HEADER_BYTES);
+        require(Frames.HEADER_BYTES);
         char type = (char) in.get();
         int length = in.getInt() - Integer.BYTES;
         if (length < 0 || length > MESSAGE_BYTES_MAX) {

@@ -1,5 +1,6 @@
 package io.omnisql.node.postgres.client;
 
+import io.omnisql.node.postgres.protocol.Frames;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,14 +8,14 @@ import java.nio.channels.SocketChannel;
 
 /** A session on which the primary streams its WAL. One thread reads; any thread may send reports or close it. Sending never blocks. */
 public final class ReplicationConnection implements AutoCloseable {
-    private static final int HEADER_BYTES = 5;
+    
     private static final int STATUS_BYTES = 34;
     private static final int FEEDBACK_BYTES = 25;
 
     private final PostgresSession session;
     private final SocketChannel channel;
     private final ByteBuffer out =
-            ByteBuffer.allocateDirect(HEADER_BYTES + STATUS_BYTES).limit(0); // Guarded by this.
+            ByteBuffer.allocateDirect(Frames.HEADER_BYTES + STATUS_BYTES).limit(0); // Guarded by this.
 
     /** @param channel of the session; it is non-blocking */
     ReplicationConnection(PostgresSession session, SocketChannel channel) {

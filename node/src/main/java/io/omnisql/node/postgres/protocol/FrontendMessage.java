@@ -1,109 +1,90 @@
 package io.omnisql.node.postgres.protocol;
 
+import static io.omnisql.node.postgres.protocol.Messages.appendCount;
+import static io.omnisql.node.postgres.protocol.Messages.appendTexts;
+import static io.omnisql.node.postgres.protocol.Messages.appendValues;
+import static io.omnisql.node.postgres.protocol.Messages.begin;
+import static io.omnisql.node.postgres.protocol.Messages.end;
+
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that a client sends to a PostgreSQL server. */
-@SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
-public sealed interface FrontendMessage {
+/**
+ * Builds the messages that the node sends to PostgreSQL. Texts are {@linkplain Messages raw}. A text with a zero character, or more than
+ * 65,535 values, cause a {@link ProtocolViolation}.
+ */
+public final class FrontendMessage {
+    public static final Buffer SYNC = end(begin('S'));
+    public static final Buffer FLUSH = end(begin('H'));
+    public static final Buffer TERMINATE = end(begin('X'));
 
-    /** A startup packet: it opens a connection and has no type byte. */
-    sealed interface StartupPacket extends FrontendMessage {}
+    /** The list of formats which says that all values are binary. An empty list means text. */
+    public static final List<Integer> BINARY = List.of(1);
 
-    /** Opens a session; {@code user} is among the parameters. */
-    record StartupMessage(int majorVersion, int minorVersion, Map<String, String> parameters) implements StartupPacket {
-        public StartupMessage {
-            parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));
-        }
+    private FrontendMessage() {}
+
+    /** Query. */
+    public static Buffer query(String sql) {
+        return end(appendTexts(begin('Q'), sql));
     }
 
-    /** Requests TLS. The answer is one byte. */
-    record SSLRequest() implements StartupPacket {}
-
-    /** Requests GSSAPI encryption. The answer is one byte. */
-    record GSSENCRequest() implements StartupPacket {}
-
-    /** Cancels the current statement of another session. It needs a connection of its own. */
-    record CancelRequest(int processId, byte[] secretKey) implements StartupPacket {}
-
-    /** The client's first message in a SASL exchange. Without data, the server sends the first challenge. */
-    record SASLInitialResponse(String mechanism, byte @Nullable [] data) implements FrontendMessage {}
-
-    /**
-     * A further message in a SASL exchange. The decoder returns it for every message of type 'p' (a password, a SASL or GSSAPI response),
-     * because only the state of the authentication shows which one it is.
-     */
-    record SASLResponse(byte[] data) implements FrontendMessage {}
-
-    /** Executes a string with any number of statements. */
-    record Query(String sql) implements FrontendMessage {}
-
-    /** Prepares a statement. The server infers parameter types that are 0. */
-    record Parse(String statement, String sql, List<Integer> parameterTypes) implements FrontendMessage {
-        public Parse {
-            parameterTypes = List.copyOf(parameterTypes);
-        }
+    /** Parse. PostgreSQL infers the types of further parameters. */
+    public static Buffer parse(String statement, String sql, List<Integer> types) {
+        Buffer parse = appendCount(appendTexts(begin('P'), statement, sql), types.size());
+        types.forEach(parse::appendInt);
+        return end(parse);
     }
 
-    /** Binds parameters to a prepared statement. A list of formats is empty (all text), has one format for all values, or one for each. */
-    record Bind(
-            String portal,
-            String statement,
-            List<Integer> parameterFormats,
-            List<byte @Nullable []> parameters,
-            List<Integer> resultFormats)
-            implements FrontendMessage {
-        public Bind {
-            parameterFormats = List.copyOf(parameterFormats);
-            parameters = Collections.unmodifiableList(new ArrayList<>(parameters));
-            resultFormats = List.copyOf(resultFormats);
-        }
+    /** Bind for the unnamed portal. */
+    public static Buffer bind(
+            String statement, List<Integer> formats, List<byte @Nullable []> parameters, List<Integer> resultFormats) {
+        Buffer bind = appendFormats(appendTexts(begin('B'), "", statement), formats);
+        return end(appendFormats(appendValues(bind, parameters), resultFormats));
     }
 
-    /** Requests the description of a statement or a portal. */
-    record Describe(Target target, String name) implements FrontendMessage {}
-
-    /** Closes a statement or a portal. */
-    record Close(Target target, String name) implements FrontendMessage {}
-
-    /** The kind of object that {@link Describe} or {@link Close} names. */
-    enum Target {
-        STATEMENT('S'),
-        PORTAL('P');
-
-        private final char code;
-
-        Target(char code) {
-            this.code = code;
-        }
-
-        char code() {
-            return code;
-        }
+    /** Describe for a statement (S) or a portal (P). */
+    public static Buffer describe(char kind, String name) {
+        return end(appendTexts(begin('D'), kind + name));
     }
 
-    /** Runs a portal; {@code rowsMax} 0 means all rows. */
-    record Execute(String portal, int rowsMax) implements FrontendMessage {}
+    /** Execute for all rows of a portal. */
+    public static Buffer execute(String portal) {
+        return end(appendTexts(begin('E'), portal).appendInt(0));
+    }
 
-    /** Requests all output that the server has buffered. */
-    record Flush() implements FrontendMessage {}
+    /** Close for a statement (S) or a portal (P). */
+    public static Buffer close(char kind, String name) {
+        return end(appendTexts(begin('C'), kind + name));
+    }
 
-    /** Ends an implicit transaction. After an error, the server skips all messages up to this one. */
-    record Sync() implements FrontendMessage {}
+    /** FunctionCall with binary arguments and a binary result. */
+    public static Buffer functionCall(int function, byte[]... arguments) {
+        Buffer call = appendFormats(begin('F').appendInt(function), BINARY);
+        return end(appendValues(call, Arrays.<byte @Nullable []>asList(arguments)).appendUnsignedShort(BINARY.getFirst()));
+    }
 
-    /** Closes the connection. */
-    record Terminate() implements FrontendMessage {}
+    /** CopyFail. */
+    public static Buffer copyFail(String reason) {
+        return end(appendTexts(begin('f'), reason));
+    }
 
-    /** A piece of COPY data. */
-    record CopyData(byte[] data) implements FrontendMessage {}
+    /** Parse, Bind, Describe and Execute for a session in UTF-8. The texts are not raw; null stands for NULL. */
+    public static Buffer run(String sql, List<@Nullable String> parameters) {
+        List<byte @Nullable []> values = new ArrayList<>(parameters.size());
+        parameters.forEach(value -> values.add(value == null ? null : value.getBytes(StandardCharsets.UTF_8)));
+        return parse("", Messages.raw(sql), List.of())
+                .appendBuffer(bind("", List.of(), values, List.of()))
+                .appendBuffer(describe('P', ""))
+                .appendBuffer(execute(""));
+    }
 
-    /** The end of COPY data. */
-    record CopyDone() implements FrontendMessage {}
-
-    /** The client aborts its COPY. */
-    record CopyFail(String reason) implements FrontendMessage {}
+    private static Buffer appendFormats(Buffer message, List<Integer> formats) {
+        appendCount(message, formats.size());
+        formats.forEach(message::appendUnsignedShort);
+        return message;
+    }
 }

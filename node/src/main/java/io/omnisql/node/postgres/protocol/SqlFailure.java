@@ -1,7 +1,7 @@
 package io.omnisql.node.postgres.protocol;
 
 /** Carries an error for the client through calls and futures. It is an expected outcome, so it has no stack trace. */
-public final class SqlFailure extends RuntimeException {
+public sealed class SqlFailure extends RuntimeException permits ProtocolViolation {
     private static final long serialVersionUID = 1L;
     private final transient SqlError error;
 

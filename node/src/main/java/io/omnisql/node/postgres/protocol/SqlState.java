@@ -2,7 +2,6 @@ package io.omnisql.node.postgres.protocol;
 
 /** The SQLSTATE codes that OmniSQL uses, with the names of PostgreSQL's appendix A. */
 public final class SqlState {
-    public static final String SUCCESSFUL_COMPLETION = "00000";
     public static final String CONNECTION_FAILURE = "08006";
     public static final String PROTOCOL_VIOLATION = "08P01";
     public static final String FEATURE_NOT_SUPPORTED = "0A000";

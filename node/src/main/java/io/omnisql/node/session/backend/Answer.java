@@ -1,7 +1,7 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.postgres.protocol.BackendMessage;
 import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.session.wire.Messages;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,10 +34,10 @@ public record Answer(List<Buffer> messages, boolean isCut) {
     List<List<byte @Nullable []>> rows() {
         Buffer error = error();
         if (error != null) {
-            throw new SqlFailure(Messages.toError(error));
+            throw new SqlFailure(BackendMessage.toError(error));
         }
         List<List<byte @Nullable []>> rows = new ArrayList<>();
-        all('D').forEach(row -> rows.add(Messages.values(row)));
+        all('D').forEach(row -> rows.add(BackendMessage.values(row)));
         return rows;
     }
 }

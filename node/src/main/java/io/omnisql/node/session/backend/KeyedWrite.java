@@ -1,14 +1,16 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.Request;
-import io.omnisql.node.session.wire.Frames;
-import io.omnisql.node.session.wire.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -103,7 +105,7 @@ public final class KeyedWrite {
                         .end())
                 .compose(answer -> {
                     Buffer error = answer.error();
-                    if (mayInstall && error != null && Messages.sqlState(error).equals(SqlState.INVALID_SCHEMA_NAME)) {
+                    if (mayInstall && error != null && BackendMessage.sqlState(error).equals(SqlState.INVALID_SCHEMA_NAME)) {
                         // If the installation fails, another session has won the race, or the second claim reports the
                         // problem.
                         return rollBack()
@@ -162,7 +164,7 @@ public final class KeyedWrite {
             throw new SqlFailure(StoredResult.MISMATCH);
         }
         Future<List<Buffer>> others = isQuery()
-                ? call(Messages.close('S', "").appendBuffer(Messages.SYNC)).map(List.of())
+                ? call(FrontendMessage.close('S', "").appendBuffer(FrontendMessage.SYNC)).map(List.of())
                 : call(described(false)).map(answer -> checked(answer).messages());
         return others.compose(messages -> merge(messages, results.iterator())).compose(ignored -> rollBack());
     }
@@ -205,7 +207,7 @@ public final class KeyedWrite {
         Buffer messages = Buffer.buffer();
         for (Message message : request.messages()) {
             if (message.type() == 'E') {
-                messages.appendBuffer(Messages.describePortal(Objects.requireNonNull(message.name())));
+                messages.appendBuffer(FrontendMessage.describe('P', Objects.requireNonNull(message.name())));
             }
             if (message.type() != 'E' || executes) {
                 messages.appendBuffer(message.bytes());
@@ -226,7 +228,7 @@ public final class KeyedWrite {
         if (target.loss() != null) {
             return Future.failedFuture(failure);
         }
-        fail(Messages.error(failure instanceof SqlFailure refused ? refused.error() : StoredResult.MISMATCH));
+        fail(BackendMessage.error(failure instanceof SqlFailure refused ? refused.error() : StoredResult.MISMATCH));
         return rollBack();
     }
 
@@ -242,7 +244,7 @@ public final class KeyedWrite {
     private Future<Void> rollBack() {
         return call(new Script().add("ROLLBACK").end()).compose(answer -> {
             Buffer error = answer.error();
-            boolean isCancelled = error != null && Messages.sqlState(error).equals(SqlState.QUERY_CANCELED);
+            boolean isCancelled = error != null && BackendMessage.sqlState(error).equals(SqlState.QUERY_CANCELED);
             return isCancelled ? rollBack() : Future.succeededFuture();
         });
     }

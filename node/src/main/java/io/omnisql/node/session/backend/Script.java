@@ -1,8 +1,6 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.postgres.protocol.FrontendMessage.Bind;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Execute;
-import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -15,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Script {
     private static final String STATEMENT = "omnisql:node";
-    static final List<Integer> BINARY = List.of(1);
-    private static final Buffer CLOSE = Messages.close('S', STATEMENT);
+    
+    private static final Buffer CLOSE = FrontendMessage.close('S', STATEMENT);
 
     private final Buffer messages = Buffer.buffer();
 
@@ -27,30 +25,33 @@ public final class Script {
 
     /** Appends a statement with a raw text. */
     public Script add(String sql, byte[]... parameters) {
-        return prepare(sql, List.of()).execute(BINARY, Arrays.<byte @Nullable []>asList(parameters), BINARY);
+        return prepare(sql, List.of()).execute(Arrays.<byte @Nullable []>asList(parameters));
     }
 
     /** Prepares a statement for {@link #execute}. */
     Script prepare(String sql, List<Integer> types) {
-        messages.appendBuffer(CLOSE).appendBuffer(Messages.parse(STATEMENT, sql, types));
+        messages.appendBuffer(CLOSE).appendBuffer(FrontendMessage.parse(STATEMENT, sql, types));
         return this;
     }
 
+    Script execute(List<byte @Nullable []> parameters) {
+        return execute(FrontendMessage.BINARY, parameters, FrontendMessage.BINARY);
+    }
+
     Script execute(List<Integer> formats, List<byte @Nullable []> parameters, List<Integer> resultFormats) {
-        messages.appendBuffer(Messages.encode(new Bind("", STATEMENT, formats, parameters, resultFormats)));
-        messages.appendBuffer(Messages.encode(new Execute("", 0)));
+        messages.appendBuffer(FrontendMessage.bind(STATEMENT, formats, parameters, resultFormats)).appendBuffer(FrontendMessage.execute(""));
         return this;
     }
 
     /** Appends a message that fails, so that an open block is aborted. */
     public Script fail() {
-        messages.appendBuffer(CLOSE).appendBuffer(Messages.encode(new Execute(STATEMENT, 0)));
+        messages.appendBuffer(CLOSE).appendBuffer(FrontendMessage.execute(STATEMENT));
         return this;
     }
 
     /** The messages, with one Sync at the end. */
     public Buffer end() {
-        return closed().appendBuffer(Messages.SYNC);
+        return closed().appendBuffer(FrontendMessage.SYNC);
     }
 
     /** The messages without a Sync. */

@@ -1,8 +1,8 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
-import io.omnisql.node.session.leader.CancelKey;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;

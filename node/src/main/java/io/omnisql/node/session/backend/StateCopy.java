@@ -1,11 +1,12 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.omnisql.node.session.routing.Prepared;
-import io.omnisql.node.session.wire.Messages;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +21,9 @@ final class StateCopy {
             "SELECT pg_catalog.set_config(pg_catalog.convert_from($1, 'UTF8'), pg_catalog.convert_from($2, 'UTF8'), false)";
 
     /** Follows each definition. PostgreSQL answers it only if the definition has succeeded. */
-    private static final Buffer CONFIRMATION = Messages.parse("omnisql:copied", "", List.of())
-            .appendBuffer(Messages.message('D', Buffer.buffer("Somnisql:copied\0")))
-            .appendBuffer(Messages.close('S', "omnisql:copied"));
+    private static final Buffer CONFIRMATION = FrontendMessage.parse("omnisql:copied", "", List.of())
+            .appendBuffer(FrontendMessage.describe('S', "omnisql:copied"))
+            .appendBuffer(FrontendMessage.close('S', "omnisql:copied"));
 
     private StateCopy() {}
 
@@ -54,19 +55,19 @@ final class StateCopy {
         for (String name : List.copyOf(target.statements().keySet())) {
             if (!Objects.equals(target.statements().get(name), wanted.get(name))) {
                 target.statements().remove(name);
-                messages.appendBuffer(Messages.close('S', name));
+                messages.appendBuffer(FrontendMessage.close('S', name));
             }
         }
-        messages.appendBuffer(Messages.SYNC);
+        messages.appendBuffer(FrontendMessage.SYNC);
         List<Map.Entry<String, Prepared>> missing = new ArrayList<>();
         wanted.forEach((name, definition) -> {
             Buffer defining = target.statements().containsKey(name) ? null : defining(definition);
             if (defining != null) {
                 missing.add(Map.entry(name, definition));
-                messages.appendBuffer(defining).appendBuffer(CONFIRMATION).appendBuffer(Messages.SYNC);
+                messages.appendBuffer(defining).appendBuffer(CONFIRMATION).appendBuffer(FrontendMessage.SYNC);
             }
         });
-        if (messages.length() == Messages.SYNC.length()) {
+        if (messages.length() == FrontendMessage.SYNC.length()) {
             return Future.succeededFuture();
         }
         return target.call(messages, 1 + missing.size(), limit)
@@ -94,9 +95,6 @@ final class StateCopy {
     }
 
     private static void set(Script script, String name, @Nullable String value) {
-        List<byte @Nullable []> parameters = new ArrayList<>();
-        parameters.add(Script.utf8(name));
-        parameters.add(value == null ? null : Script.utf8(value));
-        script.execute(Script.BINARY, parameters, Script.BINARY);
+        script.execute(Arrays.<byte @Nullable []>asList(Script.utf8(name), value == null ? null : Script.utf8(value)));
     }
 }

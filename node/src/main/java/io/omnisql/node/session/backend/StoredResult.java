@@ -1,13 +1,15 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.BackendMessage.Column;
+import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.session.wire.Frames;
-import io.omnisql.node.session.wire.Messages;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +29,7 @@ record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer comp
             "the idempotency key was already used for a different request",
             "Use a new key for each write.");
 
-    /** After its name, a column has these fields in a RowDescription. */
-    private static final int TYPE_OFFSET = 6;
-
-    private static final int FORMAT_OFFSET = 16;
-    private static final int FIELD_BYTES = 18;
+    
 
     /** Splits what was stored. A role can store any bytes under its own keys, so they are checked. */
     static List<StoredResult> parse(byte[] stored) {
@@ -57,12 +55,7 @@ record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer comp
     /** The description with all columns in text format, as in the answer to a Query. */
     @Nullable
     Buffer textDescription() {
-        if (description == null) {
-            return null;
-        }
-        Buffer copy = Buffer.buffer(description.getBytes());
-        columns(copy).forEach(at -> copy.setShort(at + FORMAT_OFFSET, (short) 0));
-        return copy;
+        return description == null ? null : BackendMessage.inTextFormat(description);
     }
 
     /**
@@ -73,46 +66,24 @@ record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer comp
      */
     @Nullable
     Buffer conversionTo(@Nullable Buffer wanted) {
-        List<Integer> types = types(description);
-        if (!types.equals(types(wanted))) {
+        List<Integer> types = columns(description, Column::type);
+        if (!types.equals(columns(wanted, Column::type))) {
             throw new SqlFailure(MISMATCH);
         }
-        if (rows.isEmpty() || formats(description).equals(formats(wanted))) {
+        List<Integer> formats = columns(description, Column::format);
+        List<Integer> wantedFormats = columns(wanted, Column::format);
+        if (rows.isEmpty() || formats.equals(wantedFormats)) {
             return null;
         }
         String select = IntStream.rangeClosed(1, types.size())
                 .mapToObj(number -> "$" + number)
                 .collect(Collectors.joining(", ", "SELECT ", ""));
         Script script = new Script().prepare(select, types);
-        rows.forEach(row -> script.execute(formats(description), Messages.values(row), formats(wanted)));
+        rows.forEach(row -> script.execute(formats, BackendMessage.values(row), wantedFormats));
         return script.end();
     }
 
-    private static List<Integer> types(@Nullable Buffer description) {
-        return description == null
-                ? List.of()
-                : columns(description).stream()
-                        .map(at -> description.getInt(at + TYPE_OFFSET))
-                        .toList();
-    }
-
-    private static List<Integer> formats(@Nullable Buffer description) {
-        return description == null
-                ? List.of()
-                : columns(description).stream()
-                        .map(at -> description.getUnsignedShort(at + FORMAT_OFFSET))
-                        .toList();
-    }
-
-    /** The offsets of the fields of each column. */
-    private static List<Integer> columns(Buffer description) {
-        List<Integer> offsets = new ArrayList<>();
-        int at = Frames.HEADER_BYTES + Short.BYTES;
-        while (at < description.length()) {
-            at += Messages.text(description, at).length() + 1;
-            offsets.add(at);
-            at += FIELD_BYTES;
-        }
-        return offsets;
+    private static List<Integer> columns(@Nullable Buffer description, Function<Column, Integer> field) {
+        return description == null ? List.of() : BackendMessage.columns(description).stream().map(field).toList();
     }
 }

@@ -1,13 +1,14 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.session.leader.CancelKey;
+import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.Site;
-import io.omnisql.node.session.wire.Frames;
 import io.omnisql.node.session.wire.Link;
-import io.omnisql.node.session.wire.Messages;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -203,7 +204,7 @@ public final class Target {
     public void close(boolean isIdle) {
         if (loss == null) {
             if (isIdle && call == null) {
-                write(Messages.TERMINATE);
+                write(FrontendMessage.TERMINATE);
             }
             loss = Loss.UNEXPLAINED;
             if (link != null) {
@@ -233,10 +234,10 @@ public final class Target {
         char type = answers.type();
         if (type == Control.TYPE) {
             control(Control.decode(answers));
-        } else if (Messages.isFatal(answers)) {
-            Buffer fatal = answers.isLast() ? answers.bytes() : Messages.fatal(Messages.toError(answers.bytes()));
+        } else if (BackendMessage.isFatal(answers)) {
+            Buffer fatal = answers.isLast() ? answers.bytes() : BackendMessage.fatal(BackendMessage.toError(answers.bytes()));
             lose(new Loss(false, false, fatal));
-        } else if (type == 'N' && answers.isFirst() && announcesShutdown(Messages.sqlState(answers.bytes()))) {
+        } else if (type == 'N' && answers.isFirst() && announcesShutdown(BackendMessage.sqlState(answers.bytes()))) {
             lose(Loss.UNEXPLAINED);
         } else if (call != null && type != 'A') {
             collect(call);
@@ -248,7 +249,7 @@ public final class Target {
     /** A backend sends a warning, and no error, when its server stops in immediate mode or after a crash. */
     private boolean announcesShutdown(String sqlState) {
         boolean isShutdown = sqlState.equals(SqlState.CRASH_SHUTDOWN) || sqlState.equals(SqlState.ADMIN_SHUTDOWN);
-        return isShutdown && Messages.field(answers.bytes(), 'R').equals("quickdie");
+        return isShutdown && BackendMessage.field(answers.bytes(), 'R').equals("quickdie");
     }
 
     private void control(Control message) {
@@ -262,8 +263,7 @@ public final class Target {
     private void collect(Call open) {
         Buffer message = answers.bytes();
         if (answers.type() == 'K') {
-            Buffer body = Messages.body(message);
-            key = new CancelKey(body.getInt(0), body.getInt(Integer.BYTES));
+            key = CancelKey.at(message, Frames.HEADER_BYTES);
         } else if (answers.type() != 'Z') {
             open.bytes += answers.isLast() ? message.length() + MESSAGE_OVERHEAD_BYTES : ANSWER_BYTES_MAX + 1;
             if (open.bytes <= ANSWER_BYTES_MAX) {

@@ -1,10 +1,12 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.postgres.protocol.FrontendMessage.StartupMessage;
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.protocol.StartupPacket;
+import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.node.session.routing.Site;
-import io.omnisql.node.session.wire.Frames;
-import io.omnisql.node.session.wire.Messages;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -66,7 +68,7 @@ public final class Targets {
         String database = parameters.getOrDefault("database", "");
         all.put("database", database.isEmpty() ? parameters.getOrDefault("user", "") : database);
         var beside = new Target(loop, target.server(), new Unattended(owner));
-        return beside.open(startup(all), Messages.query(sql), limit).andThen(done -> beside.close(true));
+        return beside.open(startup(all), FrontendMessage.query(sql), limit).andThen(done -> beside.close(true));
     }
 
     /** Ends the targets whose server has been replaced. */
@@ -97,16 +99,16 @@ public final class Targets {
     }
 
     private static Buffer startup(Map<String, String> parameters) {
-        return Messages.encode(new StartupMessage(3, 0, parameters));
+        return new StartupMessage(StartupPacket.VERSION, parameters).encode();
     }
 
     /** Class 57 means that the server starts or stops. */
     private static Throwable refusal(Target target, Throwable failure) {
         Target.Loss loss = target.loss();
         Buffer fatal = loss == null ? null : loss.fatal();
-        return fatal == null || Messages.sqlState(fatal).startsWith("57")
+        return fatal == null || BackendMessage.sqlState(fatal).startsWith("57")
                 ? failure
-                : new SqlFailure(Messages.toError(fatal));
+                : new SqlFailure(BackendMessage.toError(fatal));
     }
 
     /** The owner of a target that only runs a call. */

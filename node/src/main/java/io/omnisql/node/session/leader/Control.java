@@ -1,13 +1,11 @@
 package io.omnisql.node.session.leader;
 
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.ProtocolViolation;
-import io.omnisql.node.session.wire.Frames;
-import io.omnisql.node.session.wire.Messages;
+import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.buffer.Buffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.EnumSet;
-import java.util.Set;
 
 /**
  * The messages that the client's node and the leader's node add to PostgreSQL's protocol. Their type is one that PostgreSQL never sends
@@ -29,10 +27,13 @@ public sealed interface Control {
     /**
      * Client's node to leader's node, before a client's request or a later part of it.
      *
+     * @param needsConfirmation whether the leadership must be confirmed before the request runs
+     * @param needsBarrier whether the answers wait until all earlier WAL is decided
+     * @param needsMajority whether the session ends if the request runs while commits have been impossible for the timeout
      * @param timeout how long the request may wait for a majority
      * @param watchId the id that the request's transaction logs with its result; empty for none
      */
-    record Start(Set<Demand> demands, Duration timeout, String watchId) implements Control {}
+    record Start(boolean needsConfirmation, boolean needsBarrier, boolean needsMajority, Duration timeout, String watchId) implements Control {}
 
     /** Leader's node to client's node, before ReadyForQuery: this applied index covers all that the request has written or read. */
     record Applied(long index) implements Control {}
@@ -45,81 +46,48 @@ public sealed interface Control {
      */
     record Lost(boolean hadNoEffect, boolean isStalled) implements Control {}
 
-    /** What a request asks of the leader's node. */
-    enum Demand {
-        /** Confirm the leadership before the request runs. */
-        CONFIRMATION,
-        /** Hold the answers until all earlier WAL is decided. */
-        BARRIER,
-        /** End the session if the request runs while commits have been impossible for the timeout. */
-        MAJORITY
-    }
+    
 
     /** The message as bytes. */
     default Buffer encode() {
-        Buffer body = Buffer.buffer(64);
-        Buffer _ = switch (this) {
-            case Open(long term, Buffer startup) ->
-                body.appendByte((byte) 'o').appendLong(term).appendBuffer(startup);
-            case CancelBackend(long term, CancelKey key) ->
-                body.appendByte((byte) 'b')
-                        .appendLong(term)
-                        .appendInt(key.processId())
-                        .appendInt(key.secret());
-            case CancelSession(CancelKey key) ->
-                body.appendByte((byte) 'c').appendInt(key.processId()).appendInt(key.secret());
-            case Start(Set<Demand> demands, Duration timeout, String watchId) ->
-                body.appendByte((byte) 's')
-                        .appendByte(bits(demands))
-                        .appendLong(timeout.toMillis())
-                        .appendString(watchId);
-            case Applied(long index) -> body.appendByte((byte) 'a').appendLong(index);
+        Buffer out = Messages.begin(TYPE);
+        return Messages.end(switch (this) {
+            case Open(long term, Buffer startup) -> out.appendByte((byte) 'o').appendLong(term).appendBuffer(startup);
+            case CancelBackend(long term, CancelKey key) -> key.appendTo(out.appendByte((byte) 'b').appendLong(term));
+            case CancelSession(CancelKey key) -> key.appendTo(out.appendByte((byte) 'c'));
+            case Start start -> out.appendByte((byte) 's')
+                    .appendByte(bits(start.needsConfirmation, start.needsBarrier, start.needsMajority))
+                    .appendLong(start.timeout.toMillis())
+                    .appendString(start.watchId);
+            case Applied(long index) -> out.appendByte((byte) 'a').appendLong(index);
             case Lost(boolean hadNoEffect, boolean isStalled) ->
-                body.appendByte((byte) 'l')
-                        .appendByte((byte) (hadNoEffect ? 1 : 0))
-                        .appendByte((byte) (isStalled ? 1 : 0));
-        };
-        return Messages.message(TYPE, body);
+                out.appendByte((byte) 'l').appendByte(bits(hadNoEffect, isStalled, false));
+        });
     }
 
     /** Reads the current frame, which must be a whole control message. */
     static Control decode(Frames frame) {
-        if (frame.type() != TYPE || !frame.isLast()) {
+        if (frame.type() != TYPE || !frame.isLast() || frame.size() == Frames.HEADER_BYTES) {
             throw new ProtocolViolation("expected a control message from the other node");
         }
-        Buffer body = Messages.body(frame.bytes());
-        return switch (body.getByte(0)) {
-            case 'o' -> new Open(body.getLong(1), body.slice(9, body.length()));
-            case 'b' -> new CancelBackend(body.getLong(1), new CancelKey(body.getInt(9), body.getInt(13)));
-            case 'c' -> new CancelSession(new CancelKey(body.getInt(1), body.getInt(5)));
-            case 's' ->
-                new Start(
-                        demands(body.getByte(1)),
-                        Duration.ofMillis(body.getLong(2)),
-                        new String(body.getBytes(10, body.length()), StandardCharsets.US_ASCII));
-            case 'a' -> new Applied(body.getLong(1));
-            case 'l' -> new Lost(body.getByte(1) != 0, body.getByte(2) != 0);
+        Buffer in = frame.bytes();
+        int at = Frames.HEADER_BYTES + 1;
+        return switch (frame.firstByte()) {
+            case 'o' -> new Open(in.getLong(at), in.slice(at + Long.BYTES, in.length()));
+            case 'b' -> new CancelBackend(in.getLong(at), CancelKey.at(in, at + Long.BYTES));
+            case 'c' -> new CancelSession(CancelKey.at(in, at));
+            case 's' -> new Start(bit(in, 0), bit(in, 1), bit(in, 2), Duration.ofMillis(in.getLong(at + 1)), Messages.text(in, at + 1 + Long.BYTES));
+            case 'a' -> new Applied(in.getLong(at));
+            case 'l' -> new Lost(bit(in, 0), bit(in, 1));
             default -> throw new ProtocolViolation("unknown control message from the other node");
         };
     }
 
-    private static byte bits(Set<Demand> demands) {
-        return (byte) ((demands.contains(Demand.CONFIRMATION) ? 1 : 0)
-                | (demands.contains(Demand.BARRIER) ? 2 : 0)
-                | (demands.contains(Demand.MAJORITY) ? 4 : 0));
+    private static byte bits(boolean first, boolean second, boolean third) {
+        return (byte) ((first ? 1 : 0) | (second ? 2 : 0) | (third ? 4 : 0));
     }
 
-    private static Set<Demand> demands(byte bits) {
-        Set<Demand> demands = EnumSet.noneOf(Demand.class);
-        if ((bits & 1) != 0) {
-            demands.add(Demand.CONFIRMATION);
-        }
-        if ((bits & 2) != 0) {
-            demands.add(Demand.BARRIER);
-        }
-        if ((bits & 4) != 0) {
-            demands.add(Demand.MAJORITY);
-        }
-        return demands;
+    private static boolean bit(Buffer message, int index) {
+        return (message.getByte(Frames.HEADER_BYTES + 1) & (1 << index)) != 0;
     }
 }

@@ -1,15 +1,14 @@
 package io.omnisql.node.session.leader;
 
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.Outbox;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.replication.reads.ReadRequest;
-import io.omnisql.node.session.leader.Control.Demand;
-import io.omnisql.node.session.wire.Frames;
 import io.omnisql.node.session.wire.Link;
-import io.omnisql.node.session.wire.Messages;
-import io.omnisql.node.session.wire.Outbox;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -146,14 +145,14 @@ final class PrimaryLink implements Link {
             running = new Running();
         }
         running.timeout = start.timeout();
-        running.needsBarrier |= start.demands().contains(Demand.BARRIER);
+        running.needsBarrier |= start.needsBarrier();
         if (!start.watchId().isEmpty()) {
             running.watched = new WatchedCommit(start.watchId(), toPostgres, toClient);
         }
-        if (start.demands().contains(Demand.MAJORITY)) {
+        if (start.needsMajority()) {
             stall.start(start.timeout());
         }
-        if (start.demands().contains(Demand.CONFIRMATION)) {
+        if (start.needsConfirmation()) {
             long deadline = System.nanoTime() + start.timeout().toNanos();
             var read = new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, deadline);
             admitAfter(Stages.onLoop(loop, tenure.replication().awaitRead(read)).compose(this::confirmed), true);
@@ -184,10 +183,10 @@ final class PrimaryLink implements Link {
     }
 
     private void takeAnswer() {
-        if (Messages.isFatal(answers)) {
+        if (BackendMessage.isFatal(answers)) {
             // PostgreSQL sends the same error when it stops. The barrier fails then, and the client keeps its
             // connection.
-            isTerminated = Messages.sqlState(answers.bytes()).equals(SqlState.ADMIN_SHUTDOWN);
+            isTerminated = BackendMessage.sqlState(answers.bytes()).equals(SqlState.ADMIN_SHUTDOWN);
             answers.passTo(toClient);
         } else if (running == null || running.status != 0) {
             answers.passTo(toClient);
@@ -232,7 +231,7 @@ final class PrimaryLink implements Link {
     private void deliver(Outbox out, char status, boolean isCut) {
         if (status != 0) {
             out.add(new Control.Applied(tenure.replication().appliedIndex()).encode());
-            out.add(Messages.ready(status));
+            out.add(BackendMessage.ready(status));
             running = null;
             stall.stop();
         }

@@ -1,11 +1,12 @@
 package io.omnisql.node.session.leader;
 
+import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.node.postgres.protocol.Outbox;
 import io.omnisql.node.replication.WatchedWrite;
-import io.omnisql.node.session.wire.Frames;
-import io.omnisql.node.session.wire.Messages;
-import io.omnisql.node.session.wire.Outbox;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,18 +24,22 @@ final class WatchedCommit {
     /** The fixed object id of pg_logical_emit_message(boolean, text, bytea, boolean). */
     private static final int EMIT_MESSAGE = 3578;
 
+    private static final byte[] TRANSACTIONAL = {1};
+    private static final byte[] PREFIX = WatchedWrite.PREFIX.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NO_FLUSH = {0};
+
     private static final int RESULT_BYTES_MAX = WatchedWrite.CONTENT_BYTES_MAX - WatchedWrite.ID_CHARS - (1 << 10);
 
     /** If this fails, PostgreSQL skips the Query that follows. As a Query of its own, it would not. */
-    private static final Buffer BEGIN = Messages.parse("", "BEGIN", List.of())
-            .appendBuffer(Messages.encode(new FrontendMessage.Bind("", "", List.of(), List.of(), List.of())))
-            .appendBuffer(Messages.encode(new FrontendMessage.Execute("", 0)));
+    private static final Buffer BEGIN = FrontendMessage.parse("", "BEGIN", List.of())
+            .appendBuffer(FrontendMessage.bind("", List.of(), List.of(), List.of()))
+            .appendBuffer(FrontendMessage.execute(""));
 
     /** The answer to the Close marks the end of the client's answers. */
-    private static final Buffer END_MARK = Messages.close('P', "omnisql:none").appendBuffer(Messages.FLUSH);
+    private static final Buffer END_MARK = FrontendMessage.close('P', "omnisql:none").appendBuffer(FrontendMessage.FLUSH);
 
-    private static final Buffer COMMIT = Messages.query("COMMIT");
-    private static final Buffer ROLLBACK = Messages.query("ROLLBACK");
+    private static final Buffer COMMIT = FrontendMessage.query("COMMIT");
+    private static final Buffer ROLLBACK = FrontendMessage.query("ROLLBACK");
 
     private enum Phase {
         /** The node's BEGIN runs. */
@@ -139,7 +144,7 @@ final class WatchedCommit {
             lastCompletion = null;
         } else if (phase == Phase.BEGINNING || (phase == Phase.RUNNING && !isQuery)) {
             if (hasSync || isQuery) {
-                toPostgres.add(Messages.SYNC);
+                toPostgres.add(FrontendMessage.SYNC);
             }
             phase = Phase.ABORTING;
         }
@@ -176,14 +181,7 @@ final class WatchedCommit {
                 content.appendBuffer(lastCompletion);
             }
         }
-        short binary = 1;
-        Buffer call = Buffer.buffer(content.length() + 64).appendInt(EMIT_MESSAGE);
-        call.appendShort((short) 1).appendShort(binary).appendShort((short) 4);
-        call.appendInt(1).appendByte((byte) 1); // transactional
-        call.appendInt(WatchedWrite.PREFIX.length()).appendString(WatchedWrite.PREFIX);
-        call.appendInt(content.length()).appendBuffer(content);
-        call.appendInt(1).appendByte((byte) 0); // no flush
-        toPostgres.add(Messages.message('F', call.appendShort(binary)));
+        toPostgres.add(FrontendMessage.functionCall(EMIT_MESSAGE, TRANSACTIONAL, PREFIX, content.getBytes(), NO_FLUSH));
     }
 
     private void keep(Frames frame) {

@@ -1,11 +1,13 @@
 package io.omnisql.node.session.login;
 
-import io.omnisql.node.postgres.protocol.BackendMessage.NegotiateProtocolVersion;
-import io.omnisql.node.postgres.protocol.FrontendMessage.StartupMessage;
+import io.omnisql.node.postgres.protocol.BackendMessage;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.postgres.protocol.StartupPacket;
+import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.node.session.routing.ClientSettings;
+import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,7 +25,7 @@ import java.util.Set;
  * @param settings the node's defaults with the settings {@code omnisql.*} among the parameters
  */
 public record Startup(String role, Map<String, String> parameters, ClientSettings settings) {
-    private static final int PROTOCOL_MAJOR = 3;
+    
     private static final int NAME_BYTES_MAX = 63;
     private static final Set<String> FALSE = Set.of("false", "off", "no", "0");
 
@@ -67,19 +69,20 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
      *
      * @throws SqlFailure if the client needs another major version
      */
-    public static Optional<NegotiateProtocolVersion> negotiation(StartupMessage client) {
-        if (client.majorVersion() != PROTOCOL_MAJOR) {
+    public static Optional<Buffer> negotiation(StartupMessage client) {
+        int major = client.version() >>> Short.SIZE;
+        if (major != StartupPacket.VERSION >>> Short.SIZE) {
             throw new SqlFailure(
                     SqlState.FEATURE_NOT_SUPPORTED,
-                    "unsupported frontend protocol " + client.majorVersion() + "." + client.minorVersion()
+                    "unsupported frontend protocol " + major + "." + (client.version() & 0xFFFF)
                             + ": this server speaks 3.0");
         }
         List<String> unknown = client.parameters().keySet().stream()
                 .filter(name -> name.startsWith(PROTOCOL_OPTION))
                 .toList();
-        return client.minorVersion() == 0 && unknown.isEmpty()
+        return client.version() == StartupPacket.VERSION && unknown.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new NegotiateProtocolVersion(PROTOCOL_MAJOR << Short.SIZE, unknown));
+                : Optional.of(BackendMessage.negotiation(StartupPacket.VERSION, unknown));
     }
 
     private static ClientSettings with(ClientSettings settings, String name, String value, ClientSettings defaults) {

@@ -1,7 +1,7 @@
 package io.omnisql.node.session.routing;
 
+import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.omnisql.node.session.sql.Statement;
-import io.omnisql.node.session.wire.Messages;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -75,7 +75,7 @@ public record Request(List<Message> messages, boolean isComplete, List<Statement
     /** This part with a Sync in place of its last message. */
     public Request synced() {
         List<Message> synced = new ArrayList<>(messages);
-        synced.set(synced.size() - 1, Message.plain('S', Messages.SYNC));
+        synced.set(synced.size() - 1, Message.plain('S', FrontendMessage.SYNC));
         return of(synced, true);
     }
 

@@ -1,13 +1,14 @@
 package io.omnisql.node.session.routing;
 
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.ProtocolViolation;
 import io.omnisql.node.session.sql.Classifier;
 import io.omnisql.node.session.sql.Dialect;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.node.session.sql.Statement.Kind;
 import io.omnisql.node.session.sql.Statement.Trait;
-import io.omnisql.node.session.wire.Frames;
-import io.omnisql.node.session.wire.Messages;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -175,7 +176,7 @@ public final class RequestReader {
                 new ArrayList<>(Classifier.classify(frame.getBytes(BODY, frame.length() - 1), dialect));
         statements.replaceAll(this::resolved);
         return new Message(
-                'Q', isShowAll(statements) ? Messages.query(defaults.showAllQuery()) : frame, null, statements, null);
+                'Q', isShowAll(statements) ? FrontendMessage.query(defaults.showAllQuery()) : frame, null, statements, null);
     }
 
     private Message parse(Buffer frame, Dialect dialect) {
@@ -187,7 +188,7 @@ public final class RequestReader {
             List<Statement> statements = Classifier.classify(sql, dialect);
             // PostgreSQL refuses a Parse with several statements.
             Statement statement = statements.isEmpty() ? Statement.EMPTY : statements.getFirst();
-            sent = isShowAll(statements) ? Messages.parse(name, defaults.showAllQuery(), List.of()) : frame;
+            sent = isShowAll(statements) ? FrontendMessage.parse(name, defaults.showAllQuery(), List.of()) : frame;
             definition = Prepared.byMessage(statement, Buffer.buffer(sent.getBytes()));
         }
         remember(parsed, truncated(name), definition.statement());

@@ -1,5 +1,6 @@
 package io.omnisql.node.session.routing;
 
+import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
@@ -9,7 +10,6 @@ import io.omnisql.node.session.routing.Route.Freshness;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.node.session.sql.Statement.Kind;
 import io.omnisql.node.session.sql.Statement.Trait;
-import io.omnisql.node.session.wire.Messages;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;

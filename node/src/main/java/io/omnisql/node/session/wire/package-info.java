@@ -1,3 +1,3 @@
-/** Connections as streams of PostgreSQL's messages, which are passed on without being decoded. */
+/** Connections as byte streams with back pressure, and waits on their event loop. */
 @org.jspecify.annotations.NullMarked
 package io.omnisql.node.session.wire;

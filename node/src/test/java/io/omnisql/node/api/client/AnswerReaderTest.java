@@ -2,25 +2,20 @@ package io.omnisql.node.api.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.postgres.protocol.BackendEncoder;
 import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.BackendMessage.CommandComplete;
-import io.omnisql.node.postgres.protocol.BackendMessage.DataRow;
-import io.omnisql.node.postgres.protocol.BackendMessage.ErrorResponse;
-import io.omnisql.node.postgres.protocol.BackendMessage.ReadyForQuery;
-import io.omnisql.node.postgres.protocol.BackendMessage.TransactionStatus;
 import io.omnisql.node.postgres.protocol.ErrorFields;
-import io.omnisql.node.postgres.protocol.FrameSplitter;
-import io.omnisql.node.postgres.protocol.Piece;
-import java.nio.charset.StandardCharsets;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class AnswerReaderTest {
     private static final int BYTES_MAX = 100;
-    private static final BackendMessage READY = new ReadyForQuery(TransactionStatus.IDLE);
-    private static final BackendMessage COMPLETE = new CommandComplete("SELECT 2");
+    private static final Buffer READY = BackendMessage.ready('I');
+    private static final Buffer COMPLETE = Messages.message('C', Buffer.buffer("SELECT 2\0"));
 
     private final AtomicInteger used = new AtomicInteger();
     private final AtomicInteger cancels = new AtomicInteger();
@@ -28,13 +23,13 @@ class AnswerReaderTest {
             new AnswerReader(bytes -> used.addAndGet(bytes) <= BYTES_MAX, cancels::incrementAndGet);
 
     /** The messages arrive byte by byte, and then the session ends. */
-    private Answer read(BackendMessage... messages) {
-        var splitter = FrameSplitter.ofBackend(1 << 10, "D");
-        for (BackendMessage message : messages) {
-            for (byte next : BackendEncoder.encode(message)) {
-                splitter.push(new byte[] {next});
-                for (Piece piece = splitter.next(); piece != null; piece = splitter.next()) {
-                    reader.take(piece);
+    private Answer read(Buffer... messages) {
+        var frames = new Frames();
+        for (Buffer message : messages) {
+            for (int at = 0; at < message.length(); at++) {
+                frames.add(message.getBuffer(at, at + 1));
+                while (frames.next(0)) {
+                    reader.take(frames);
                 }
             }
         }
@@ -42,12 +37,12 @@ class AnswerReaderTest {
         return reader.answer().join();
     }
 
-    private static DataRow row(String value) {
-        return new DataRow(List.of(value.getBytes(StandardCharsets.UTF_8)));
+    private static Buffer row(String value) {
+        return BackendMessage.row(value);
     }
 
-    private static ErrorResponse error(String sqlState) {
-        return new ErrorResponse(ErrorFields.error(sqlState, "why"));
+    private static Buffer error(String sqlState) {
+        return BackendMessage.error(SqlError.of(sqlState, "why"));
     }
 
     @Test
@@ -60,9 +55,19 @@ class AnswerReaderTest {
     }
 
     @Test
+    void rowsMaySpanChunks() {
+        String large = "x".repeat(100_000);
+        used.set(Integer.MIN_VALUE);
+
+        var answer = (Answer.Committed) read(row("a"), row(large), row(large), row("b"), COMPLETE, READY);
+
+        assertThat(answer.results().getFirst().rows()).containsExactly(List.of("a"), List.of(large), List.of(large), List.of("b"));
+    }
+
+    @Test
     void errorBeforeReadyForQueryMeansNoEffect() {
         assertThat(read(COMPLETE, error("23505"), READY))
-                .isEqualTo(new Answer.Failed(error("23505").fields(), 1));
+                .isEqualTo(new Answer.Failed(ErrorFields.error("23505", "why"), 1));
     }
 
     @Test

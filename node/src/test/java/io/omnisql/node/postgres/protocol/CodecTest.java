@@ -2,69 +2,108 @@ package io.omnisql.node.postgres.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
-import java.nio.ByteBuffer;
+import io.omnisql.node.postgres.protocol.BackendMessage.Column;
+import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CodecTest {
+    private static final StartupMessage STARTUP =
+            new StartupMessage(StartupPacket.VERSION, Map.of("user", "änne", "database", "", "options", "-c omnisql.read_level=local"));
 
-    @ParameterizedTest
-    @MethodSource("io.omnisql.node.postgres.protocol.SampleMessages#startup")
-    void decodesStartupPackets(FrontendMessage.StartupPacket packet) {
-        ByteBuffer body = ByteBuffer.wrap(FrontendEncoder.encode(packet)).position(Integer.BYTES);
-
-        assertThat(FrontendDecoder.UTF_8.startup(body))
-                .usingRecursiveComparison()
-                .isEqualTo(packet);
+    private static StartupPacket decode(Buffer packet) {
+        return StartupPacket.decode(packet.slice(Integer.BYTES, packet.length()));
     }
 
-    @ParameterizedTest
-    @MethodSource("io.omnisql.node.postgres.protocol.SampleMessages#backend")
-    void decodesBackendMessages(BackendMessage message) {
-        byte[] encoded = BackendEncoder.encode(message);
-
-        var splitter = FrameSplitter.ofBackend(1_000);
-        splitter.push(encoded);
-        var frame = (Piece.Frame) splitter.next();
-
-        assertThat(frame).isNotNull();
-        var decoded = BackendDecoder.UTF_8.decode(frame.type(), frame.body());
-        assertThat(decoded).usingRecursiveComparison().isEqualTo(message);
-        assertThat(BackendEncoder.encode(decoded)).isEqualTo(encoded);
+    private static Buffer packet(int code, String content) {
+        return Buffer.buffer().appendInt(0).appendInt(code).appendString(content, "ISO-8859-1");
     }
 
     @Test
-    void encodesASimpleQuery() {
-        assertThat(FrontendEncoder.encode(new FrontendMessage.Query("a"))).containsExactly('Q', 0, 0, 0, 6, 'a', 0);
+    void decodesStartupPackets() {
+        assertThat(decode(STARTUP.encode())).isEqualTo(STARTUP);
+        assertThat(decode(new CancelKey(7, -9).request())).isEqualTo(new CancelKey(7, -9));
+        assertThat(decode(packet((1234 << 16) | 5679, ""))).isEqualTo(new StartupPacket.SslRequest());
+        assertThat(decode(packet((1234 << 16) | 5680, ""))).isEqualTo(new StartupPacket.GssRequest());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "user", "user|", "user|ana", "user|ana|", "user|ana|||", "user|ana||x", "|user|ana||"})
+    void refusesMalformedParameters(String content) {
+        assertThatThrownBy(() -> decode(packet(StartupPacket.VERSION, content.replace('|', '\0'))))
+                .isInstanceOf(ProtocolViolation.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5678, 5679, 5680, 1})
+    void refusesRequestsOfAnotherLength(int minor) {
+        assertThatThrownBy(() -> decode(packet((1234 << 16) | minor, "abc"))).isInstanceOf(ProtocolViolation.class);
     }
 
     @Test
     void refusesInvalidUtf8() {
-        byte[] malformed = {0, 3, 0, 0, (byte) 0xC3, 0x28, 0};
+        assertThatThrownBy(() -> decode(packet(StartupPacket.VERSION, "user\0Ã(\0\0")))
+                .hasMessageStartingWith(SqlState.CHARACTER_NOT_IN_REPERTOIRE);
+    }
 
-        assertThatThrownBy(() -> FrontendDecoder.UTF_8.startup(ByteBuffer.wrap(malformed)))
-                .isInstanceOfSatisfying(
-                        ProtocolViolation.class,
-                        violation -> assertThat(violation.sqlState()).isEqualTo(SqlState.CHARACTER_NOT_IN_REPERTOIRE));
+    @Test
+    void damagedStartupPacketIsDecodedOrRefusedWithAnErrorForTheClient() {
+        for (int seed = 0; seed < 2_000; seed++) {
+            var random = new Random(seed);
+            Buffer whole = random.nextBoolean() ? STARTUP.encode() : new CancelKey(1, 2).request();
+            Buffer damaged = whole.getBuffer(0, random.nextInt(2 * Integer.BYTES, whole.length() + 1));
+            damaged.setByte(random.nextInt(damaged.length()), (byte) random.nextInt());
+
+            Throwable thrown = catchThrowable(() -> decode(damaged));
+
+            assertThat(thrown == null || thrown instanceof SqlFailure).as("seed %d: %s", seed, thrown).isTrue();
+        }
+    }
+
+    @Test
+    void encodesASimpleQuery() {
+        assertThat(FrontendMessage.query("a").getBytes()).containsExactly('Q', 0, 0, 0, 6, 'a', 0);
     }
 
     @Test
     void refusesTextWithAZeroByte() {
-        assertThatThrownBy(() -> FrontendEncoder.encode(new FrontendMessage.Query("a\0b")))
-                .isInstanceOf(ProtocolViolation.class);
+        assertThatThrownBy(() -> FrontendMessage.query("a\0b")).isInstanceOf(ProtocolViolation.class);
     }
 
     @Test
     void readsTheFieldsOfAnError() {
-        var fields =
-                ErrorFields.error("22012", "division by zero").withDetail("d").withHint(null);
+        var error = new SqlError("22012", "division by zéro", "d", null);
 
-        assertThat(fields.severity()).isEqualTo("ERROR");
-        assertThat(fields.sqlState()).isEqualTo("22012");
-        assertThat(fields.message()).isEqualTo("division by zero");
-        assertThat(fields.detail()).isEqualTo("d");
-        assertThat(fields.hint()).isNull();
+        assertThat(BackendMessage.toError(BackendMessage.error(error))).isEqualTo(error);
+        assertThat(ErrorFields.of(BackendMessage.warning(error)).severity()).isEqualTo("WARNING");
+    }
+
+    @Test
+    void readsNullAndEmptyValues() {
+        Buffer row = Messages.begin('D').appendUnsignedShort(3).appendInt(2).appendString("ä").appendInt(-1).appendInt(0);
+
+        assertThat(BackendMessage.texts(Messages.end(row))).containsExactly("ä", null, "");
+    }
+
+    @Test
+    void readsColumnsAndChangesTheirFormat() {
+        Buffer description = Messages.begin('T').appendUnsignedShort(2);
+        for (String name : List.of("größe", "")) {
+            description.appendString(name + '\0').appendInt(16_385).appendUnsignedShort(2);
+            description.appendInt(23).appendUnsignedShort(4).appendInt(-1).appendUnsignedShort(1);
+        }
+
+        assertThat(BackendMessage.columns(Messages.end(description)))
+                .containsExactly(new Column("größe", 16_385, 2, 23, 4, -1, 1), new Column("", 16_385, 2, 23, 4, -1, 1));
+        assertThat(BackendMessage.columns(BackendMessage.inTextFormat(description)))
+                .containsExactly(new Column("größe", 16_385, 2, 23, 4, -1, 0), new Column("", 16_385, 2, 23, 4, -1, 0));
     }
 }

@@ -5,14 +5,13 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.postgres.protocol.FrontendMessage.Bind;
-import io.omnisql.node.postgres.protocol.FrontendMessage.Execute;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.ProtocolViolation;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.session.sql.Dialect;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.node.session.sql.Statement.Kind;
-import io.omnisql.node.session.wire.Messages;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,8 +40,7 @@ class RequestReaderTest {
     }
 
     private static Buffer run(String statement) {
-        return Messages.encode(new Bind("", statement, List.of(), List.of(), List.of()))
-                .appendBuffer(Messages.encode(new Execute("", 0)));
+        return FrontendMessage.bind(statement, List.of(), List.of(), List.of()).appendBuffer(FrontendMessage.execute(""));
     }
 
     @ParameterizedTest
@@ -69,14 +67,14 @@ class RequestReaderTest {
 
     @Test
     void executeRunsTheStatementThatWasPreparedInThisOrAnEarlierRequest() {
-        Buffer first = Messages.parse("w", "DELETE FROM t", List.of())
+        Buffer first = FrontendMessage.parse("w", "DELETE FROM t", List.of())
                 .appendBuffer(run("w"))
-                .appendBuffer(Messages.SYNC);
+                .appendBuffer(FrontendMessage.SYNC);
         Request defining = read(reader, first).getFirst();
         prepared.set("w", defining.messages().getFirst().prepared());
         reader.requestEnded(true);
 
-        Request later = read(reader, run("w").appendBuffer(run("other")).appendBuffer(Messages.query("EXECUTE w")))
+        Request later = read(reader, run("w").appendBuffer(run("other")).appendBuffer(FrontendMessage.query("EXECUTE w")))
                 .getFirst();
 
         assertThat(defining.executed()).extracting(Statement::kind).containsExactly(Kind.WRITE);
@@ -86,7 +84,7 @@ class RequestReaderTest {
 
     @Test
     void largeRequestIsKeptWhileTheBudgetLastsAndStreamedOtherwise() {
-        Buffer large = Messages.query("SELECT '" + "x".repeat(BUDGET_BYTES) + "'");
+        Buffer large = FrontendMessage.query("SELECT '" + "x".repeat(BUDGET_BYTES) + "'");
         var other = new RequestReader(prepared, requests, DEFAULTS);
         assertThat(read(reader, large.getBuffer(0, 100))).isEmpty();
 
@@ -121,8 +119,8 @@ class RequestReaderTest {
 
     @Test
     void preparedStatementsOfASessionAreLimitedAndCanBeTakenBack() {
-        Buffer parse = Messages.parse("s", "SELECT '" + "x".repeat(BUDGET_BYTES / 4) + "'", List.of());
-        Prepared large = requireNonNull(read(reader, parse.appendBuffer(Messages.SYNC))
+        Buffer parse = FrontendMessage.parse("s", "SELECT '" + "x".repeat(BUDGET_BYTES / 4) + "'", List.of());
+        Prepared large = requireNonNull(read(reader, parse.appendBuffer(FrontendMessage.SYNC))
                 .getFirst()
                 .messages()
                 .getFirst()

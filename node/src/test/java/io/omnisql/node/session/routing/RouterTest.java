@@ -3,11 +3,11 @@ package io.omnisql.node.session.routing;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.session.routing.Router.ClusterView;
 import io.omnisql.node.session.routing.Router.SessionView;
 import io.omnisql.node.session.sql.Dialect;
-import io.omnisql.node.session.wire.Messages;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +80,7 @@ class RouterTest {
     private static Request request(String sql) {
         var budget = new MemoryBudget(1 << 20);
         var reader = new RequestReader(new PreparedStatements(budget), budget, DEFAULTS);
-        reader.add(Messages.query(sql));
+        reader.add(FrontendMessage.query(sql));
         return requireNonNull(reader.next(Dialect.STANDARD));
     }
 

@@ -1,5 +1,6 @@
-package io.omnisql.node.session.wire;
+package io.omnisql.node.postgres.protocol;
 
+import io.omnisql.node.session.wire.Link;
 import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
-package io.omnisql.node.session.wire;
+package io.omnisql.node.postgres.protocol;
 
-import io.omnisql.node.postgres.protocol.ProtocolViolation;
 import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +77,13 @@ public final class Frames {
         return take(true, size);
     }
 
+    /** Extends the current frame, a whole message, over the whole messages of the same type that have arrived after it. */
+    public void joinFollowing(int bytesMax) {
+        for (int size = nextSize(); size > 0 && size <= Math.min(unread(), bytesMax - size()) && nextType() == type; size = nextSize()) {
+            end += size;
+        }
+    }
+
     /** The size of the next message with its header; 0 if the header is incomplete or the current message has more pieces. */
     public int nextSize() {
         if (missing > 0 || unread() < HEADER_BYTES) {
@@ -141,6 +147,11 @@ public final class Frames {
     /** The current frame, without a copy. */
     public Buffer bytes() {
         return source.slice(start, end);
+    }
+
+    /** The size of the current frame. */
+    public int size() {
+        return end - start;
     }
 
     /** The first byte after the header, such as the status in ReadyForQuery. */

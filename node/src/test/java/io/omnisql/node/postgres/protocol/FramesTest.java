@@ -1,9 +1,8 @@
-package io.omnisql.node.session.wire;
+package io.omnisql.node.postgres.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.postgres.protocol.ProtocolViolation;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +80,7 @@ class FramesTest {
 
     @Test
     void adjacentMessagesArePassedOnWithoutACopy() {
-        Buffer received = Messages.query("a").appendBuffer(Messages.query("b"));
+        Buffer received = FrontendMessage.query("a").appendBuffer(FrontendMessage.query("b"));
         Frames frames = Frames.of(received);
         var out = new Outbox();
         while (frames.next()) {
