@@ -92,8 +92,7 @@ final class ClientLogin implements Link.Listener {
         advance();
     }
 
-    @Override
-    public void drained() {}
+    
 
     @Override
     public void closed() {

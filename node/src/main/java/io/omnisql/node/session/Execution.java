@@ -7,10 +7,8 @@ import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadLevel;
-import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.node.session.RequestListener.ReadPlace;
 import io.omnisql.node.session.RequestListener.WriteOutcome;
 import io.omnisql.node.session.backend.KeyedWrite;
@@ -34,50 +32,35 @@ import io.omnisql.node.session.sql.Statement.Trait;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one request from its route to its answer: it waits for a server and for the read level, prepares the target, runs an {@link
- * Exchange}, and starts over where that is safe. Event loop only.
+ * Takes one request from its route to its answer: it prepares the target, runs an {@link Exchange}, and starts over where that is safe.
+ * {@link ClusterWait} has the waits before an attempt, and {@link Recovery} the decisions after a lost one. Event loop only.
  */
 final class Execution {
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
-
     /** A server gets this long for the node's own statements, however short the session's timeout is. */
     private static final Duration CALL_MIN = Duration.ofSeconds(5);
-
-    /** The request itself may be what crashes PostgreSQL. One failover can cost two attempts. */
-    private static final int LOSSES_MAX = 2;
 
     private sealed interface Step {}
 
     /** The request waits for the cluster. The wait may be ended at any time. */
-    private record Waiting(Future<?> condition, boolean endsWithChange) implements Step {}
+    private record Waiting(boolean endsWithChange) implements Step {}
 
     /** The node runs statements of its own, or the client's within a keyed write at this target. */
-    private record Calling(Future<?> call, @Nullable Target keyed) implements Step {}
+    private record Calling(@Nullable Target keyed) implements Step {}
 
     /** The request runs. It takes its next part when {@code admission} has completed. */
     private record Running(Exchange exchange, Route.Run route, Future<?> admission) implements Step {}
 
     private record Ended() implements Step {}
 
-    private static final Step BETWEEN_ATTEMPTS = new Calling(Future.succeededFuture(), null);
-
-    /** What an earlier attempt may have done. */
-    private enum Doubt {
-        NONE,
-        QUERY_WROTE,
-        KEY_COMMITTED
-    }
+    private static final Step BETWEEN_ATTEMPTS = new Calling(null);
 
     private final Session session;
     private final SessionState state;
@@ -86,17 +69,16 @@ final class Execution {
     private final Request request;
     private final Effects effects;
     private final long arrivalNanos = System.nanoTime();
-    private final Set<Site> excluded = EnumSet.noneOf(Site.class);
+    private final ClusterWait wait;
+private final Recovery recovery;
     private Step step = BETWEEN_ATTEMPTS;
     private Transaction transaction;
-    private long waitingSinceNanos = arrivalNanos;
-    private Doubt doubt = Doubt.NONE;
-    private @Nullable WatchedWrite watch;
+    
     private Future<?> cancelling = Future.succeededFuture();
     private boolean isCancelled;
-    private boolean isRefusedByStandby;
+    
     private boolean usesKey;
-    private int losses;
+    
 
     Execution(Session session, Request request, Transaction transaction) {
         this.session = session;
@@ -106,7 +88,9 @@ final class Execution {
         this.request = request;
         this.transaction = transaction;
         this.effects = new Effects(isInBlock(), request.executed());
-    }
+this.wait = new ClusterWait(session, arrivalNanos);
+this.recovery = new Recovery(session, effects);
+}
 
     // ---- before the request runs
 
@@ -127,7 +111,7 @@ final class Execution {
         } else if (!state.statements().hasRoom() && request.definesStatement()) {
             refuse(Errors.TOO_MANY_STATEMENTS);
         } else {
-            switch (route(request)) {
+            switch (wait.route(request, transaction instanceof Transaction.Block open ? open.target().site() : null)) {
                 case Route.Refuse(SqlError error) -> refuse(error);
                 case Route.Wait(ClientSettings settings) -> pause(settings);
                 case Route.Run run -> awaitFreshness(run);
@@ -142,31 +126,24 @@ final class Execution {
                         && (firstKind() == Kind.COMMIT || request.mentioned().isEmpty()));
     }
 
-    private Route route(Request part) {
-        Site block = step instanceof Running running
-                ? running.route.site()
-                : transaction instanceof Transaction.Block open ? open.target().site() : null;
-        return Router.route(part, state.view(block), session.shared().servers().view(excluded));
-    }
-
     private void pause(ClientSettings settings) {
-        Duration left = timeLeft(settings);
-        SqlError refusal = replication.unavailability().orElse(null);
-        if (refusal != null || !left.isPositive()) {
+        SqlError refusal = wait.refusal(settings);
+        if (refusal == null) {
+            await(new Waiting(true), wait.pause(), ignored -> dispatch());
+        } else {
             reportRead(settings, ReadPlace.REFUSED);
-            giveUp(refusal != null ? refusal : replication.isReadReplica() ? Errors.NO_POSTGRES : Errors.NO_LEADER);
-            return;
+            giveUp(refusal);
         }
-        excluded.removeIf(site -> site == Site.LEADER || !isRefusedByStandby);
-        Future<Boolean> over = Stages.within(
-                session.loop(), RETRY_INTERVAL, Promise.<Boolean>promise().future(), true);
-        await(new Waiting(over, true), over, ignored -> dispatch());
     }
 
     private void awaitFreshness(Route.Run run) {
-        Future<ReadGrant> grant = grant(run, request);
-        await(new Waiting(grant, false), grant, granted -> {
-            if (granted.succeeded() && granted.result() instanceof ReadGrant.Refused(SqlError error)) {
+        Future<ReadGrant> grant = wait.freshness(run, request);
+        if (grant.result() instanceof ReadGrant.Local) {
+            prepare(run);
+            return;
+        }
+        await(new Waiting(false), grant, granted -> {
+            if (granted.result() instanceof ReadGrant.Refused(SqlError error)) {
                 reportRead(run.settings(), ReadPlace.REFUSED);
                 giveUp(error);
             } else if (granted.failed()) {
@@ -175,29 +152,6 @@ final class Execution {
                 prepare(run);
             }
         });
-    }
-
-    private Future<ReadGrant> grant(Route.Run run, Request part) {
-        ClientSettings settings = run.settings();
-        long deadline = System.nanoTime() + timeLeft(settings).toNanos();
-        var granted = new ReadGrant.Local(0);
-        if (run.freshness() == Freshness.OWN_NODE) {
-            long index = Math.max(settings.notBefore(), state.writtenIndex());
-            return awaitRead(new ReadRequest(settings.readLevel(), index, settings.maxStaleness(), deadline));
-        }
-        if (run.freshness() != Freshness.ANY && settings.notBefore() > state.seenIndex()) {
-            return awaitRead(new ReadRequest(ReadLevel.LOCAL, settings.notBefore(), Duration.ZERO, deadline));
-        }
-        if (effects.has(Kind.SHOW) && part.showsAppliedIndex()) {
-            // The node that hands out a token tries to show the write itself. The token is valid in any case.
-            return awaitRead(new ReadRequest(ReadLevel.LOCAL, state.writtenIndex(), Duration.ZERO, deadline))
-                    .map(granted);
-        }
-        return Future.succeededFuture(granted);
-    }
-
-    private Future<ReadGrant> awaitRead(ReadRequest read) {
-        return Stages.onLoop(session.loop(), replication.awaitRead(read));
     }
 
     /** Opens the target if necessary, and gives it the session's state. */
@@ -220,7 +174,7 @@ final class Execution {
         if (request.replacesUnnamedStatement() && !state.isAt(target)) {
             state.statements().set("", null);
         }
-        call(state.copyTo(target, mustBeReadOnly(), limit), copied -> {
+        call(state.copyTo(target, recovery.mustBeReadOnly(), limit), copied -> {
             if (copied.succeeded()) {
                 proceed(target, () -> begin(run, target));
             } else if (copied.cause() instanceof SqlFailure
@@ -244,7 +198,7 @@ final class Execution {
     }
 
     private void avoid(Site site) {
-        excluded.add(site);
+        wait.avoid(site);
         dispatch();
     }
 
@@ -268,8 +222,7 @@ final class Execution {
                 transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
                 dispatch();
             });
-        } else if (doubt == Doubt.QUERY_WROTE) {
-            call(
+        } else if (recovery.mayQueryHaveWritten()) { call(
                     SessionState.callsVolatileFunction(target, request.executed(), limit),
                     isVolatile -> proceed(target, () -> {
                         if (isVolatile.failed() || isVolatile.result()) {
@@ -285,23 +238,17 @@ final class Execution {
         }
     }
 
-    /** A query that is repeated must not write a second time. Sequences may skip values. */
-    private boolean mustBeReadOnly() {
-        return doubt == Doubt.QUERY_WROTE
-                && !effects.has(Trait.SEQUENCE)
-                && !effects.has(Kind.BEGIN)
-                && !effects.changesSession();
-    }
+    
 
     // ---- while it runs
 
     private void send(Route.Run run, Target target) {
         if (run.delivery() == Delivery.WATCHED && target.server() instanceof Server.OfTerm primary) {
-            watch = replication.watch(primary.term());
+            recovery.watch(primary.term(), run.settings().timeout());
         }
         boolean isHere = !(target.server() instanceof Server.OfTerm primary) || primary.isHere();
         reportRead(run.settings(), isHere ? ReadPlace.HERE : ReadPlace.LEADER);
-        boolean mayBeRepeated = watch != null || !effects.mayCommit() || run.site() == Site.STANDBY;
+        boolean mayBeRepeated = recovery.isWatching() || !effects.mayCommit() || run.site() == Site.STANDBY;
         output.begin(mayBeRepeated && request.isComplete() && !isInBlock());
         var exchange = new Exchange(target, state, output, isInBlock());
         step = new Running(exchange, run, Future.succeededFuture());
@@ -323,14 +270,14 @@ final class Execution {
 
     private Control.Start start(Route.Run run, Effects sent) {
         // The commit of a watched write waits, and covers the WAL of its sequences.
-        boolean needsBarrier = (sent.has(Trait.SEQUENCE) && watch == null) || (mayWrite(sent) && state.commitsWithoutWaiting());
+        boolean needsBarrier = (sent.has(Trait.SEQUENCE) && !recovery.isWatching()) || (mayWrite(sent) && state.commitsWithoutWaiting());
         boolean needsConfirmation = run.freshness() == Freshness.CONFIRMED_LEADER;
         boolean needsMajority = run.settings().readLevel() != ReadLevel.LOCAL || mayWrite(sent) || needsBarrier || needsConfirmation;
-        return new Control.Start(needsConfirmation, needsBarrier, needsMajority, run.settings().timeout(), watch == null ? "" : watch.id());
+        return new Control.Start(needsConfirmation, needsBarrier, needsMajority, run.settings().timeout(), recovery.watchId());
     }
 
     private boolean mayWrite(Effects sent) {
-        return sent.mayCommit() || (sent.readsOutsideBlock() && (sent.callsRoutines() || isRefusedByStandby));
+        return sent.mayCommit() || (sent.readsOutsideBlock() && (sent.callsRoutines() || wait.needsPrimary()));
     }
 
     /** Whether the request runs and needs more messages. */
@@ -345,15 +292,15 @@ final class Execution {
     void resume(Request part) {
         Running running = (Running) step;
         Exchange exchange = running.exchange;
-        waitingSinceNanos = System.nanoTime();
-        Route route = part.executed().isEmpty() ? running.route : route(part);
+        wait.restart();
+        Route route = part.executed().isEmpty() ? running.route : wait.route(part, running.route.site());
         Route.Run run = route instanceof Route.Run next ? next : running.route;
         if (route instanceof Route.Refuse && run.site() == Site.STANDBY) {
             exchange.target().lose(Loss.STALLED);
             return;
         }
         Future<ReadGrant> grant =
-                part.mentioned().isEmpty() ? Future.succeededFuture(new ReadGrant.Local(0)) : grant(run, part);
+                part.mentioned().isEmpty() ? Future.succeededFuture(new ReadGrant.Local(0)) : wait.freshness(run, part);
         await(new Running(exchange, running.route, grant), grant, granted -> {
             if (granted.result() instanceof ReadGrant.Local) {
                 send(exchange, run, part);
@@ -376,18 +323,17 @@ final class Execution {
     }
 
     private void runKeyed(Route.Run run, Target target) {
-        var exchange = new Exchange(target, state, output, false);
-        exchange.announce(request);
+        Exchange exchange = announced(target);
         String key = Objects.requireNonNull(run.settings().idempotencyKey());
         var write = new KeyedWrite(session.targets(), target, request, key, start(run, effects));
         Future<List<Buffer>> answers = write.run(effects.mayCommit());
-        await(new Calling(answers, target), answers, answered -> {
+        await(new Calling(target), answers, answered -> {
             if (answered.succeeded()) {
                 usesKey = write.hasUsedKey();
                 play(exchange, answered.result(), target.appliedIndex());
                 return;
             }
-            doubt = write.mayHaveCommitted() ? Doubt.KEY_COMMITTED : doubt;
+            recovery.after(write);
             state.rollBack();
             if (Objects.requireNonNull(target.loss()).isStalled()) {
                 giveUp(Errors.NO_LEADER);
@@ -395,6 +341,13 @@ final class Execution {
                 repeat();
             }
         });
+    }
+
+    /** An exchange for a request outside a block whose answer the node will {@link #play}. */
+    private Exchange announced(Target target) {
+        var exchange = new Exchange(target, state, output, false);
+        exchange.announce(request);
+        return exchange;
     }
 
     /** Answers the request with messages that the node has collected. */
@@ -424,12 +377,12 @@ final class Execution {
             if (exchange.status() != 'I') {
                 target.close(true);
             }
-            isRefusedByStandby = true;
             discard();
-            avoid(Site.STANDBY);
+wait.requirePrimary();
+dispatch();
             return;
         }
-        if (mustBeReadOnly()
+        if (recovery.mustBeReadOnly()
                 && exchange.hasFailedWith(SqlState.READ_ONLY_SQL_TRANSACTION)
                 && exchange.canBeRepeated()) {
             discard();
@@ -439,12 +392,21 @@ final class Execution {
         if (!Router.seesNoData(exchange.effects()) || exchange.effects().mayCommit()) {
             state.saw(appliedIndex, target.site() == Site.LEADER && mayWrite(exchange.effects()));
         }
-        // A request to cancel must not hit a later statement.
         boolean isIdle = exchange.status() == 'I' && target.loss() == null;
-        call(
-                cancelling.compose(ignored ->
-                        isIdle ? state.transactionEnded(target) : Future.succeededFuture(List.<SqlError>of())),
-                surveyed -> surveyed(exchange, surveyed));
+        if (cancelling.isComplete()) {
+            survey(exchange, isIdle);
+        } else { // A request to cancel must not hit a later statement.
+            call(cancelling, handled -> survey(exchange, isIdle));
+        }
+    }
+
+    private void survey(Exchange exchange, boolean isIdle) {
+        Future<List<SqlError>> survey = isIdle ? state.transactionEnded(exchange.target()) : null;
+        if (survey == null) {
+            complete(exchange);
+        } else {
+            call(survey, result -> surveyed(exchange, result));
+        }
     }
 
     private void surveyed(Exchange exchange, AsyncResult<List<SqlError>> survey) {
@@ -465,14 +427,18 @@ final class Execution {
         } else if (target.loss() == null && target.site() == Site.LEADER) {
             state.surveyFailed();
         }
-        if (exchange.effects().mayCommit()) {
-            reportWrite(exchange.hasFailed() ? WriteOutcome.FAILED : WriteOutcome.DONE);
-        }
-        boolean isIdle = exchange.status() == 'I';
-        end(isIdle ? Transaction.NONE : new Transaction.Block(target, exchange.status()), true, exchange.hasFailed());
+        complete(exchange);
         if (isStateLost) {
             session.end(Errors.SETTINGS_LOST);
         }
+    }
+
+    private void complete(Exchange exchange) {
+        if (exchange.effects().mayCommit()) {
+            reportWrite(exchange.hasFailed() ? WriteOutcome.FAILED : WriteOutcome.DONE);
+        }
+        char status = exchange.status();
+        end(status == 'I' ? Transaction.NONE : new Transaction.Block(exchange.target(), status), true, exchange.hasFailed());
     }
 
     // ---- failures
@@ -485,60 +451,27 @@ final class Execution {
     }
 
     private void interrupted(Exchange exchange, Loss loss) {
-        Loss known = exchange.isWithinOnlyCopy() ? new Loss(true, loss.isStalled(), null) : loss;
-        switch (Recovery.of(
-                exchange.target().site(), known, exchange.effects(), watch != null, exchange.canBeRepeated())) {
-            case Recovery.Repeat(boolean mayHaveWritten) -> {
-                doubt = mayHaveWritten ? Doubt.QUERY_WROTE : doubt;
-                discard();
-                repeat();
-            }
-            case Recovery.AskLog() -> askLog(exchange);
-            case Recovery.Fail(SqlError error) -> abandon(exchange, error);
-        }
-    }
-
-    private void askLog(Exchange exchange) {
-        Duration timeout = ((Running) step).route.settings().timeout();
-        Future<WatchedWrite.Outcome> logged =
-                Stages.onLoop(session.loop(), Objects.requireNonNull(watch).outcome());
-        Future<WatchedWrite.Outcome> outcome =
-                Stages.within(session.loop(), timeout, logged, new WatchedWrite.Outcome.Unknown());
-        call(outcome, known -> {
-            boolean canBeRepeated = exchange.canBeRepeated();
-            switch (known.result()) {
-                case WatchedWrite.Outcome.Committed committed -> committed(exchange, committed);
-                case WatchedWrite.Outcome.RolledBack()
-                when canBeRepeated -> {
+        call(recovery.after(exchange, loss), verdict -> {
+            switch (verdict.result()) {
+                case Recovery.Repeat() -> {
                     discard();
                     repeat();
                 }
-                case WatchedWrite.Outcome.RolledBack() -> abandon(exchange, Errors.ROLLED_BACK);
-                case WatchedWrite.Outcome.Unknown() -> abandon(exchange, Errors.UNKNOWN_OUTCOME);
+                case Recovery.Replay(Buffer answer, long index) -> {
+                    discard();
+                    play(announced(exchange.target()), List.of(answer), index);
+                }
+                case Recovery.Fail(SqlError error) -> abandon(exchange, error);
             }
         });
     }
 
-    private void committed(Exchange lost, WatchedWrite.Outcome.Committed outcome) {
-        byte[] result = new byte[outcome.result().remaining()];
-        outcome.result().duplicate().get(result);
-        state.saw(outcome.index(), true);
-        if (result.length == 0 || !lost.canBeRepeated()) {
-            abandon(lost, Errors.RESULT_LOST);
-            return;
-        }
-        discard();
-        var exchange = new Exchange(lost.target(), state, output, false);
-        exchange.announce(request);
-        play(exchange, List.of(Buffer.buffer(result)), outcome.index());
-    }
-
     private void repeat() {
-        waitingSinceNanos = System.nanoTime();
-        if (++losses > LOSSES_MAX) {
-            giveUp(Errors.ROLLED_BACK);
-        } else {
+        wait.restart();
+        if (recovery.mayRepeat()) {
             dispatch();
+        } else {
+            giveUp(Errors.ROLLED_BACK);
         }
     }
 
@@ -546,7 +479,7 @@ final class Execution {
     private void discard() {
         output.discard();
         state.rollBack();
-        stopWatching();
+        recovery.stopWatching();
         step = BETWEEN_ATTEMPTS;
     }
 
@@ -566,10 +499,7 @@ final class Execution {
     }
 
     private void giveUp(SqlError error) {
-        refuse(
-                doubt == Doubt.KEY_COMMITTED || (doubt == Doubt.QUERY_WROTE && effects.callsRoutines())
-                        ? Errors.UNKNOWN_OUTCOME
-                        : error);
+        refuse(recovery.errorFor(error));
     }
 
     /** Answers with an error although no PostgreSQL has got the request. Like any error, it aborts an open block. */
@@ -654,7 +584,7 @@ final class Execution {
 
     /** Whether PostgreSQL would commit the request without the client, but the node has taken over the commit. */
     boolean mustFinish() {
-        return watch != null || (step instanceof Calling calling && calling.keyed != null);
+        return recovery.isWatching() || (step instanceof Calling calling && calling.keyed != null);
     }
 
     /** Stops a query that nobody waits for. */
@@ -666,22 +596,17 @@ final class Execution {
 
     void close() {
         step = new Ended();
-        stopWatching();
+        recovery.stopWatching();
     }
 
-    private void stopWatching() {
-        if (watch != null) {
-            watch.close();
-            watch = null;
-        }
-    }
+    
 
     private <T> void call(Future<T> call, Consumer<AsyncResult<T>> next) {
-        await(new Calling(call, null), call, next);
+        await(new Calling(null), call, next);
     }
 
     /** Continues when the future completes, unless something else has ended the step before. */
-    @SuppressWarnings("ReferenceEquality") // Equal steps may share a completed future.
+    @SuppressWarnings("ReferenceEquality") // An equal step may be a later one.
     private <T> void await(Step waiting, Future<T> future, Consumer<AsyncResult<T>> next) {
         if (step instanceof Ended) {
             return;
@@ -708,9 +633,7 @@ final class Execution {
                 : request.mentioned().getFirst().kind();
     }
 
-    private Duration timeLeft(ClientSettings settings) {
-        return settings.timeout().minusNanos(System.nanoTime() - waitingSinceNanos);
-    }
+    
 
     private static Duration callLimit(ClientSettings settings) {
         return settings.timeout().compareTo(CALL_MIN) > 0 ? settings.timeout() : CALL_MIN;
@@ -719,12 +642,12 @@ final class Execution {
     private void reportRead(ClientSettings settings, ReadPlace place) {
         if (effects.has(Kind.READ) && !effects.mayCommit()) {
             session.shared()
-                    .listener()
+                    .listener().get()
                     .readRouted(settings.readLevel(), place, Duration.ofNanos(System.nanoTime() - arrivalNanos));
         }
     }
 
     private void reportWrite(WriteOutcome outcome) {
-        session.shared().listener().writeEnded(outcome, Duration.ofNanos(System.nanoTime() - arrivalNanos));
+        session.shared().listener().get().writeEnded(outcome, Duration.ofNanos(System.nanoTime() - arrivalNanos));
     }
 }

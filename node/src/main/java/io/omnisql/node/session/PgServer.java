@@ -214,7 +214,7 @@ public final class PgServer implements SqlServer {
 
     @Override
     public void setListener(RequestListener listener) {
-        shared.setListener(listener);
+        shared.listener().set(listener);
     }
 
     @Override

@@ -1,42 +1,147 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.node.replication.WatchedWrite.Outcome;
+import io.omnisql.node.session.backend.KeyedWrite;
 import io.omnisql.node.session.backend.Target.Loss;
 import io.omnisql.node.session.routing.Effects;
 import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.node.session.wire.Stages;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
-/** What happens with a request whose target was lost before the end of its answer. */
-sealed interface Recovery {
-    /**
-     * The request runs again.
-     *
-     * @param mayHaveWritten whether it is a query whose functions may have committed a write
-     */
-    record Repeat(boolean mayHaveWritten) implements Recovery {}
+/**
+ * Decides what happens with one request whose target is lost before the end of its answer, and remembers what the lost attempts may have
+ * done. Event loop only.
+ */
+final class Recovery {
+    /** The request itself may be what crashes PostgreSQL. One failover can cost two attempts. */
+    private static final int LOSSES_MAX = 2;
 
-    /** The log tells the outcome. */
-    record AskLog() implements Recovery {}
+    /** What follows a loss. */
+    sealed interface Verdict {}
+
+    /** The request runs again. */
+    record Repeat() implements Verdict {}
+
+    /** The write has committed at this index, and the log has its answer. */
+    record Replay(Buffer answer, long index) implements Verdict {}
 
     /** The client gets this error. */
-    record Fail(SqlError error) implements Recovery {}
+    record Fail(SqlError error) implements Verdict {}
 
-    /**
-     * A pure function.
-     *
-     * @param canBeRepeated whether the node still has the whole request, and the client has seen no answer
-     */
-    static Recovery of(Site site, Loss loss, Effects effects, boolean isWatched, boolean canBeRepeated) {
-        boolean isInDoubt = site == Site.LEADER && !loss.hadNoEffect();
-        boolean mayHaveWritten = isInDoubt && effects.readsOutsideBlock();
-        if (isInDoubt && effects.mayCommit()) {
-            return isWatched && !loss.isStalled() ? new AskLog() : new Fail(Errors.UNKNOWN_OUTCOME);
+    private enum Doubt {
+        NONE,
+        QUERY_WROTE,
+        KEY_COMMITTED
+    }
+
+    private final Session session;
+    private final Effects effects;
+    private @Nullable WatchedWrite watch;
+    private Duration watchTimeout = Duration.ZERO;
+    private Doubt doubt = Doubt.NONE;
+    private int losses;
+
+    Recovery(Session session, Effects effects) {
+        this.session = session;
+        this.effects = effects;
+    }
+
+    /** Watches the log for the outcome of the next attempt. After a loss, the request waits for it at most for the timeout. */
+    void watch(Term term, Duration timeout) {
+        watch = session.shared().replication().watch(term);
+        watchTimeout = timeout;
+    }
+
+    boolean isWatching() {
+        return watch != null;
+    }
+
+    /** The id that the attempt must log; empty if it is not watched. */
+    String watchId() {
+        return watch == null ? "" : watch.id();
+    }
+
+    void stopWatching() {
+        if (watch != null) {
+            watch.close();
+            watch = null;
         }
-        if (canBeRepeated && !loss.isStalled()) {
-            return new Repeat(mayHaveWritten);
+    }
+
+    /** The verdict on an attempt whose target is lost. The future never fails. */
+    Future<Verdict> after(Exchange lost, Loss loss) {
+        Effects sent = lost.effects();
+        boolean isInDoubt = lost.target().site() == Site.LEADER && !loss.hadNoEffect() && !lost.isWithinOnlyCopy();
+        if (isInDoubt && sent.mayCommit()) {
+            return watch == null || loss.isStalled() ? fail(Errors.UNKNOWN_OUTCOME) : askLog(watch, lost);
         }
-        if (mayHaveWritten && effects.callsRoutines()) {
-            return new Fail(Errors.UNKNOWN_OUTCOME);
+        boolean mayHaveWritten = isInDoubt && sent.readsOutsideBlock();
+        if (lost.canBeRepeated() && !loss.isStalled()) {
+            doubt = mayHaveWritten ? Doubt.QUERY_WROTE : doubt;
+            return Future.succeededFuture(new Repeat());
         }
-        return new Fail(loss.isStalled() && !effects.endsInBlock() ? Errors.NO_LEADER : Errors.ROLLED_BACK);
+        if (mayHaveWritten && sent.callsRoutines()) {
+            return fail(Errors.UNKNOWN_OUTCOME);
+        }
+        return fail(loss.isStalled() && !sent.endsInBlock() ? Errors.NO_LEADER : Errors.ROLLED_BACK);
+    }
+
+    /** The target of a keyed write is lost. */
+    void after(KeyedWrite lost) {
+        doubt = lost.mayHaveCommitted() ? Doubt.KEY_COMMITTED : doubt;
+    }
+
+    /** Counts a repetition. Returns false if there have been too many. */
+    boolean mayRepeat() {
+        return ++losses <= LOSSES_MAX;
+    }
+
+    /** Whether the request is a query whose functions may have committed a write in a lost attempt. */
+    boolean mayQueryHaveWritten() {
+        return doubt == Doubt.QUERY_WROTE;
+    }
+
+    /** A query that is repeated must not write a second time. Sequences may skip values. */
+    boolean mustBeReadOnly() {
+        return mayQueryHaveWritten()
+                && !effects.has(Trait.SEQUENCE)
+                && !effects.has(Kind.BEGIN)
+                && !effects.changesSession();
+    }
+
+    /** The error for a request that is given up for this reason. It must not deny a write that a lost attempt may have committed. */
+    SqlError errorFor(SqlError reason) {
+        boolean mayHaveCommitted = doubt == Doubt.KEY_COMMITTED || (mayQueryHaveWritten() && effects.callsRoutines());
+        return mayHaveCommitted ? Errors.UNKNOWN_OUTCOME : reason;
+    }
+
+    private Future<Verdict> askLog(WatchedWrite write, Exchange lost) {
+        Future<Outcome> logged = Stages.onLoop(session.loop(), write.outcome());
+        return Stages.within(session.loop(), watchTimeout, logged, new Outcome.Unknown())
+                .map(outcome -> switch (outcome) {
+                    case Outcome.Committed(ByteBuffer result, long index) -> committed(lost, result, index);
+                    case Outcome.RolledBack() -> lost.canBeRepeated() ? new Repeat() : new Fail(Errors.ROLLED_BACK);
+                    case Outcome.Unknown() -> new Fail(Errors.UNKNOWN_OUTCOME);
+                });
+    }
+
+    private Verdict committed(Exchange lost, ByteBuffer result, long index) {
+        session.state().saw(index, true);
+        return result.hasRemaining() && lost.canBeRepeated()
+                ? new Replay(Buffer.buffer().setBytes(0, result.slice()), index)
+                : new Fail(Errors.RESULT_LOST);
+    }
+
+    private static Future<Verdict> fail(SqlError error) {
+        return Future.succeededFuture(new Fail(error));
     }
 }

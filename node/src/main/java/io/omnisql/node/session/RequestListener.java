@@ -5,14 +5,7 @@ import java.time.Duration;
 
 /** Receives the end of client requests, for metrics. Called on event loops, so implementations must only count. */
 public interface RequestListener {
-    /** Ignores all calls. */
-    RequestListener NONE = new RequestListener() {
-        @Override
-        public void writeEnded(WriteOutcome outcome, Duration taken) {}
-
-        @Override
-        public void readRouted(ReadLevel level, ReadPlace place, Duration waited) {}
-    };
+    
 
     /** How a write outside a block, or a COMMIT, ended. */
     enum WriteOutcome {
@@ -32,8 +25,8 @@ public interface RequestListener {
     }
 
     /** A write ended {@code taken} after its arrival. */
-    void writeEnded(WriteOutcome outcome, Duration taken);
+    default void writeEnded(WriteOutcome outcome, Duration taken) {}
 
     /** A read was sent to its place, or refused, after it had waited for this time. */
-    void readRouted(ReadLevel level, ReadPlace place, Duration waited);
+    default void readRouted(ReadLevel level, ReadPlace place, Duration waited) {}
 }

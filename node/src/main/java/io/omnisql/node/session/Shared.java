@@ -4,57 +4,29 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.MemoryBudget;
+import java.util.concurrent.atomic.AtomicReference;
 
-/** What all sessions of a node share. Thread-safe. */
-final class Shared {
+/**
+ * What all sessions of a node share. Thread-safe.
+ *
+ * @param defaults the settings of a session that has changed none
+ */
+record Shared(
+        Servers servers,
+        ClientSettings defaults,
+        SessionRegistry registry,
+        MemoryBudget statementMemory,
+        MemoryBudget requestMemory,
+        AtomicReference<RequestListener> listener) {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
-    private final Servers servers;
-    private final ClientSettings defaults;
-    private final SessionRegistry registry;
-    private final MemoryBudget statementMemory = new MemoryBudget(HEAP_BYTES / 6);
-
-    /** A request takes several times its size until it is answered. */
-    private final MemoryBudget requestMemory = new MemoryBudget(HEAP_BYTES / 10);
-
-    private volatile RequestListener listener = RequestListener.NONE;
-
+    /** Requests get the smaller budget, because a request takes several times its size until it is answered. */
     Shared(Servers servers, ClientSettings defaults, SessionRegistry registry) {
-        this.servers = servers;
-        this.defaults = defaults;
-        this.registry = registry;
-    }
-
-    Servers servers() {
-        return servers;
+        this(servers, defaults, registry, new MemoryBudget(HEAP_BYTES / 6), new MemoryBudget(HEAP_BYTES / 10),
+                new AtomicReference<>(new RequestListener() {}));
     }
 
     Replication replication() {
         return servers.replication();
-    }
-
-    /** The settings of a session that has changed none. */
-    ClientSettings defaults() {
-        return defaults;
-    }
-
-    SessionRegistry registry() {
-        return registry;
-    }
-
-    MemoryBudget statementMemory() {
-        return statementMemory;
-    }
-
-    MemoryBudget requestMemory() {
-        return requestMemory;
-    }
-
-    RequestListener listener() {
-        return listener;
-    }
-
-    void setListener(RequestListener next) {
-        listener = next;
     }
 }

@@ -11,6 +11,7 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.node.replication.WatchedWrite.Outcome;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.replication.reads.ReadRequest;

@@ -1,6 +1,8 @@
 package io.omnisql.node.session.admission;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.EventExecutor;
@@ -18,6 +20,7 @@ import java.util.Iterator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.microprofile.config.Config;
 import org.jboss.logging.Logger;
@@ -25,7 +28,7 @@ import org.jboss.logging.Logger;
 /**
  * Limits the connections to the HTTP port and to the management port whose clients have not sent a valid password or token. Each such
  * connection may stay open for at most {@value #UNAUTHENTICATED_SECONDS} seconds. Quarkus opens these ports and has no such limits, so
- * this class adds a {@link ConnectionAcceptor} to its servers. Thread-safe.
+ * this class adds a handler to its servers. Thread-safe.
  */
 @Singleton
 public class HttpConnections {
@@ -86,13 +89,45 @@ public class HttpConnections {
         while (channels.hasNext()) {
             Channel channel = channels.next();
             if (channel.localAddress() instanceof InetSocketAddress local && missing.remove(local.getPort())) {
-                channel.pipeline().addFirst(new ConnectionAcceptor(UNAUTHENTICATED_MAX, places));
+                channel.pipeline().addFirst(new Acceptor());
                 LOG.debugf("Connections are limited: port=%d", local.getPort());
             }
         }
         if (!missing.isEmpty() && searches > 1) {
             var _ = ((EventLoop) acceptor)
                     .schedule(() -> guard(acceptor, missing, searches - 1), SEARCH_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Gives each connection of one listening socket a place, and closes it when its client does not authenticate in time. */
+    private final class Acceptor extends ChannelInboundHandlerAdapter {
+        private final UnauthenticatedConnections unauthenticated = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);
+
+        @Override
+        public void channelRead(ChannelHandlerContext server, Object accepted) {
+            server.fireChannelRead(accepted); // First: a connection can be closed only when it has an event loop.
+            if (accepted instanceof Channel connection && connection.remoteAddress() instanceof InetSocketAddress client) {
+                limit(connection, client);
+            }
+        }
+
+        private void limit(Channel connection, InetSocketAddress client) {
+            Connection key = Connection.of(connection);
+            UnauthenticatedConnections.Place place = unauthenticated.add(ClientNetwork.of(client.getAddress()), () -> {
+var _ = connection.close();
+});
+            places.put(key, place);
+            Runnable expire = () -> {
+                if (place.leave()) {
+                    var _ = connection.close();
+                }
+            };
+            ScheduledFuture<?> end = connection.eventLoop().schedule(expire, UNAUTHENTICATED_SECONDS, TimeUnit.SECONDS);
+            connection.closeFuture().addListener(closed -> {
+                boolean _ = end.cancel(false);
+                places.remove(key, place);
+                boolean _ = place.leave();
+            });
         }
     }
 }

@@ -35,6 +35,9 @@ public final class SessionState {
     private final PendingChanges pending = new PendingChanges();
     private Map<String, String> initialBasics = Map.of();
     private Map<String, String> basics = Map.of();
+private boolean isReadOnly;
+private boolean isSerializable;
+private boolean isCommitSynchronous;
     /** The settings that differ from those at the start. Never changed in place. */
     private Map<String, String> changed = Map.of();
 
@@ -88,8 +91,7 @@ public final class SessionState {
                 block,
                 last == null || last.loss() != null ? null : last.site(),
                 isTiedToLeader() ? Site.LEADER : holder,
-                "on".equals(basics.get(Survey.READ_ONLY)),
-                "serializable".equals(basics.get(Survey.ISOLATION)));
+                isReadOnly, isSerializable);
     }
 
     /** The prepared statements. */
@@ -120,7 +122,7 @@ public final class SessionState {
     /** Whether a commit may return before it is decided. */
     public boolean commitsWithoutWaiting() {
         return pending.has(Trait.COMMIT_MODE)
-                || !WAITING_COMMIT_MODES.contains(basics.getOrDefault(Survey.COMMIT_MODE, ""));
+                || !isCommitSynchronous;
     }
 
     /** An applied index that covers the session's writes. */
@@ -237,10 +239,10 @@ public final class SessionState {
      * Gives an idle target the session's settings and prepared statements. Fails with {@link SqlFailure} if PostgreSQL refuses a setting.
      * A statement that it refuses stays undefined there.
      *
-     * @param isReadOnly whether the next transaction must be READ ONLY
+     * @param mustBeReadOnly whether the next transaction must be READ ONLY
      */
-    public Future<Void> copyTo(Target target, boolean isReadOnly, Duration limit) {
-        Map<String, String> wanted = isReadOnly ? with(changed, Survey.READ_ONLY, "on") : changed;
+    public Future<Void> copyTo(Target target, boolean mustBeReadOnly, Duration limit) {
+        Map<String, String> wanted = mustBeReadOnly ? with(changed, Survey.READ_ONLY, "on") : changed;
         Future<Void> copied = StateCopy.settings(target, wanted, limit);
         if (isAt(target) && hasLastAllStatements) {
             return copied;
@@ -258,10 +260,10 @@ public final class SessionState {
     }
 
     /**
-     * Asks the target, which has just become idle, what the transaction has changed; usually there is nothing to ask. Returns the
-     * warnings about invalid settings. Fails with {@link SqlFailure} if the answer is an error.
+     * Asks the target, which has just become idle, what the transaction has changed. Returns the warnings about invalid settings,
+     * or fails with {@link SqlFailure} if the answer is an error. Usually there is nothing to ask, and the result is null.
      */
-    public Future<List<SqlError>> transactionEnded(Target target) {
+    public @Nullable Future<List<SqlError>> transactionEnded(Target target) {
         inTransaction = settings;
         reportedBeforeBlock.clear();
         boolean resets = pending.has(Trait.RESETS) && !changed.isEmpty();
@@ -273,7 +275,7 @@ public final class SessionState {
                 || (pending.has(Trait.RELEASES) && holder != null);
         if (!forSettings && !forResources && !resets && !pending.has(Trait.OWN_SETTINGS)) {
             pending.clear();
-            return Future.succeededFuture(List.of());
+return null;
         }
         Script script = Survey.script();
         if (forSettings) {
@@ -346,6 +348,9 @@ public final class SessionState {
             }
         }
         basics = surveyed;
+        isReadOnly = "on".equals(basics.get(Survey.READ_ONLY));
+        isSerializable = "serializable".equals(basics.get(Survey.ISOLATION));
+        isCommitSynchronous = WAITING_COMMIT_MODES.contains(basics.getOrDefault(Survey.COMMIT_MODE, ""));
         inTransaction = settings;
         return invalid;
     }

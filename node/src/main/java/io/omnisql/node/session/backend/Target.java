@@ -34,10 +34,10 @@ public final class Target {
         void handle(Runnable event);
 
         /** A frame that does not belong to a call. */
-        void received(Target target, Frames frame);
+        default void received(Target target, Frames frame) {}
 
         /** The target has ended. An open call fails afterwards. */
-        void lost(Target target, Loss loss);
+        default void lost(Target target, Loss loss) {}
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.StartupPacket;
@@ -67,7 +66,7 @@ public final class Targets {
         var all = new HashMap<>(startup);
         String database = parameters.getOrDefault("database", "");
         all.put("database", database.isEmpty() ? parameters.getOrDefault("user", "") : database);
-        var beside = new Target(loop, target.server(), new Unattended(owner));
+        var beside = new Target(loop, target.server(), owner::handle);
         return beside.open(startup(all), FrontendMessage.query(sql), limit).andThen(done -> beside.close(true));
     }
 
@@ -111,17 +110,5 @@ public final class Targets {
                 : new SqlFailure(BackendMessage.toError(fatal));
     }
 
-    /** The owner of a target that only runs a call. */
-    private record Unattended(Target.Owner session) implements Target.Owner {
-        @Override
-        public void handle(Runnable event) {
-            session.handle(event);
-        }
-
-        @Override
-        public void received(Target target, Frames frame) {}
-
-        @Override
-        public void lost(Target target, Target.Loss loss) {}
-    }
+    
 }

@@ -44,8 +44,7 @@ public final class Relay implements Link.Listener {
         }
     }
 
-    @Override
-    public void drained() {}
+    
 
     @Override
     public void closed() {

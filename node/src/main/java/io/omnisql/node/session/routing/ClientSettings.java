@@ -60,37 +60,18 @@ public record ClientSettings(
      */
     public ClientSettings with(String name, @Nullable String given, ClientSettings defaults) {
         String value = given == null || given.isEmpty() ? null : given;
-        return switch (name) {
-            case READ_LEVEL -> withReadLevel(value == null ? defaults.readLevel : level(value));
-            case NOT_BEFORE -> withNotBefore(value == null ? defaults.notBefore : index(value));
-            case MAX_STALENESS -> withMaxStaleness(value == null ? defaults.maxStaleness : staleness(value));
-            case IDEMPOTENCY_KEY -> withIdempotencyKey(value == null ? null : key(value));
-            case TIMEOUT -> withTimeout(value == null ? defaults.timeout : timeout(value));
-            case APPLIED_INDEX ->
-                throw new SqlFailure(SqlError.of(
-                        SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"omnisql.applied_index\" cannot be changed"));
-            default -> throw unknown(name);
-        };
-    }
-
-    private ClientSettings withReadLevel(ReadLevel level) {
-        return new ClientSettings(level, notBefore, maxStaleness, idempotencyKey, timeout);
-    }
-
-    private ClientSettings withNotBefore(long index) {
-        return new ClientSettings(readLevel, index, maxStaleness, idempotencyKey, timeout);
-    }
-
-    private ClientSettings withMaxStaleness(Duration bound) {
-        return new ClientSettings(readLevel, notBefore, bound, idempotencyKey, timeout);
-    }
-
-    private ClientSettings withIdempotencyKey(@Nullable String key) {
-        return new ClientSettings(readLevel, notBefore, maxStaleness, key, timeout);
-    }
-
-    private ClientSettings withTimeout(Duration longest) {
-        return new ClientSettings(readLevel, notBefore, maxStaleness, idempotencyKey, longest);
+        if (name.equals(APPLIED_INDEX)) {
+            throw new SqlFailure(SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"omnisql.applied_index\" cannot be changed");
+        }
+        if (!NAMES.contains(name)) {
+            throw unknown(name);
+        }
+        return new ClientSettings(
+                !name.equals(READ_LEVEL) ? readLevel : value == null ? defaults.readLevel : level(value),
+                !name.equals(NOT_BEFORE) ? notBefore : value == null ? defaults.notBefore : index(value),
+                !name.equals(MAX_STALENESS) ? maxStaleness : value == null ? defaults.maxStaleness : staleness(value),
+                !name.equals(IDEMPOTENCY_KEY) ? idempotencyKey : value == null ? null : key(value),
+                !name.equals(TIMEOUT) ? timeout : value == null ? defaults.timeout : timeout(value));
     }
 
     /** A combination that satisfies both: the stronger value of each setting. */

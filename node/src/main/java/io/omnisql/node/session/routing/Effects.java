@@ -10,10 +10,11 @@ import java.util.Set;
 /** What a sequence of statements does if none of them fails. Not thread-safe. */
 public final class Effects {
     private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
-    private final Set<Kind> outsideBlock = EnumSet.noneOf(Kind.class);
+    
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
     private boolean isInBlock;
-    private boolean commitsBlock;
+    private boolean commits;
+private boolean readsOutsideBlock;
     private boolean callsRoutines;
 
     /** @param isInBlock whether a transaction block is open before the first statement */
@@ -29,10 +30,8 @@ public final class Effects {
             kinds.add(kind);
             traits.addAll(statement.traits());
             callsRoutines |= !statement.routines().isEmpty();
-            if (!isInBlock) {
-                outsideBlock.add(kind);
-            }
-            commitsBlock |= kind == Kind.COMMIT && isInBlock;
+            readsOutsideBlock |= !isInBlock && kind == Kind.READ;
+            commits |= isInBlock ? kind == Kind.COMMIT : kind == Kind.WRITE || kind == Kind.COPY_IN || kind == Kind.OTHER;
             if (kind == Kind.BEGIN) {
                 isInBlock = true;
             } else if (kind == Kind.COMMIT || kind == Kind.ROLLBACK) {
@@ -68,16 +67,12 @@ public final class Effects {
 
     /** Whether a write is committed, apart from writes that a query hides. */
     public boolean mayCommit() {
-        return commitsBlock
-                || outsideBlock.contains(Kind.WRITE)
-                || outsideBlock.contains(Kind.COPY_IN)
-                || outsideBlock.contains(Kind.OTHER)
-                || has(Trait.UNREAD);
+        return commits || has(Trait.UNREAD);
     }
 
     /** Whether a query runs outside a block. It commits what its functions write. */
     public boolean readsOutsideBlock() {
-        return outsideBlock.contains(Kind.READ);
+        return readsOutsideBlock;
     }
 
     /** Whether a statement may change the session beyond its transaction. */

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message of the client, or one piece of a large message.
+ * A message of the client, one piece of a large message, or a run of CopyData messages.
  *
  * @param type the type in PostgreSQL's protocol, or {@link #CONTINUATION}
  * @param name the statement of Parse and of a Close for a statement; the portal of Execute; otherwise null

@@ -68,8 +68,12 @@ public record Request(List<Message> messages, boolean isComplete, List<Statement
 
     /** Whether it runs {@code SHOW omnisql.applied_index}. */
     public boolean showsAppliedIndex() {
-        return executed.stream()
-                .anyMatch(statement -> statement.name().equals(ClientSettings.PREFIX + ClientSettings.APPLIED_INDEX));
+        for (Statement statement : executed) {
+            if (statement.kind() == Statement.Kind.SHOW && statement.name().equals(ClientSettings.PREFIX + ClientSettings.APPLIED_INDEX)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** This part with a Sync in place of its last message. */

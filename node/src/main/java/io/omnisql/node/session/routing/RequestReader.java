@@ -147,12 +147,11 @@ public final class RequestReader {
     }
 
     private Message message(Dialect dialect) {
-        Buffer frame = input.bytes();
         char type = input.type();
-        if (type == 'd' && !(input.isFirst() && input.isLast())) {
-            // COPY ignores the boundaries of messages, and may end while a large one is still arriving.
-            return Message.plain(type, Messages.message(type, input.isFirst() ? Messages.body(frame) : frame));
+        if (type == 'd') {
+            return Message.plain(type, copyData());
         }
+        Buffer frame = input.bytes();
         if (!input.isFirst()) {
             return Message.plain(Message.CONTINUATION, frame);
         }
@@ -166,6 +165,15 @@ public final class RequestReader {
             case 'F' -> new Message(type, frame, null, List.of(FUNCTION_CALL), null);
             default -> Message.plain(type, frame);
         };
+    }
+
+    private Buffer copyData() {
+        if (input.isFirst() && input.isLast()) {
+            input.joinFollowing(FREE_BYTES - bytes); // Some clients send a message for each row.
+            return input.bytes();
+        }
+        // COPY ignores the boundaries of messages, and may end while a large one is still arriving.
+        return Messages.message('d', input.isFirst() ? Messages.body(input.bytes()) : input.bytes());
     }
 
     private Message query(Buffer frame, Dialect dialect) {

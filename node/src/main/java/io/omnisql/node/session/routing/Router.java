@@ -71,7 +71,7 @@ public final class Router {
     private final ClusterView cluster;
     private final ClientSettings settings;
     private final Effects executed;
-    private final Effects mentioned;
+    
 
     private Router(Request request, SessionView session, ClusterView cluster) {
         this.request = request;
@@ -79,7 +79,7 @@ public final class Router {
         this.cluster = cluster;
         this.settings = settings(request, session);
         this.executed = new Effects(session.block() != null, request.executed());
-        this.mentioned = new Effects(session.block() != null, request.mentioned());
+        
     }
 
     /** The route of a request, or of its first part. */
@@ -153,9 +153,8 @@ public final class Router {
     }
 
     private boolean suitsOwnNode() {
-        if (session.holder() == Site.LEADER || !request.isComplete()) {
-            return false;
-        }
+        if (session.holder() == Site.LEADER || !request.isComplete()) { return false; }
+Effects mentioned = mentioned();
         if (seesNoData(mentioned) && !mentioned.has(Trait.CHAIN)) {
             Site preferred = session.last() != null
                     ? session.last()
@@ -165,10 +164,10 @@ public final class Router {
         if (mentioned.has(Kind.CURSOR) && session.holder() == Site.STANDBY) {
             return true;
         }
-        return settings.readLevel() != ReadLevel.LEADER && !session.isSerializable() && onlyReads();
+        return settings.readLevel() != ReadLevel.LEADER && !session.isSerializable() && onlyReads(mentioned);
     }
 
-    private boolean onlyReads() {
+    private boolean onlyReads(Effects mentioned) {
         for (Statement statement : request.mentioned()) {
             boolean mayWrite =
                     statement.kind() == Kind.BEGIN && !statement.has(Trait.READ_ONLY) && !session.isReadOnly();
@@ -203,9 +202,13 @@ public final class Router {
                 && session.holder() != Site.LEADER;
     }
 
+    private Effects mentioned() {
+        return new Effects(session.block() != null, request.mentioned());
+    }
+
     private Route atOwnNode(Site site) {
         return new Route.Run(
-                site, settings, seesNoData(mentioned) ? Freshness.ANY : Freshness.OWN_NODE, Delivery.PLAIN);
+                site, settings, seesNoData(mentioned()) ? Freshness.ANY : Freshness.OWN_NODE, Delivery.PLAIN);
     }
 
     private Route atLeader(Delivery delivery) {

@@ -25,7 +25,7 @@ public interface Link {
         void received(Buffer bytes);
 
         /** The link is no longer full. */
-        void drained();
+        default void drained() {}
 
         /** The other side has closed the link, and all its bytes were delivered. */
         void closed();

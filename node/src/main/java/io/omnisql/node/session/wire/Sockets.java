@@ -35,8 +35,7 @@ public final class Sockets implements AutoCloseable {
                 @Override
                 public void received(Buffer bytes) {}
 
-                @Override
-                public void drained() {}
+                
 
                 @Override
                 public void closed() {

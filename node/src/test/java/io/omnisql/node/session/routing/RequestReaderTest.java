@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.ProtocolViolation;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RequestReaderTest {
     private static final int BUDGET_BYTES = 1 << 20;
+private static final int EMPTY_MESSAGE_BYTES = Frames.HEADER_BYTES + 4;
     private static final ClientSettings DEFAULTS = ClientSettings.defaults(ReadLevel.LEADER, Duration.ofSeconds(1));
 
     private final MemoryBudget requests = new MemoryBudget(BUDGET_BYTES);
@@ -59,7 +61,7 @@ class RequestReaderTest {
 
         assertThat(read(reader, bytes).stream()
                         .map(part -> part.messages().stream()
-                                .map(message -> "" + message.type())
+                                .map(message -> ("" + message.type()).repeat(message.bytes().length() / EMPTY_MESSAGE_BYTES))
                                 .collect(joining()))
                         .collect(joining(" ")))
                 .isEqualTo(expected);
@@ -109,6 +111,19 @@ class RequestReaderTest {
         }
 
         assertThat(joined).isEqualTo(data);
+    }
+
+    @Test
+    void smallCopyDataMessagesThatArriveTogetherStayTogether() {
+        Buffer rows = Buffer.buffer();
+        for (int i = 0; i < 20_000; i++) {
+            rows.appendBuffer(Messages.message('d', Buffer.buffer(i + "\n")));
+        }
+
+        List<Message> runs = read(reader, rows).stream().flatMap(part -> part.messages().stream()).toList();
+
+        assertThat(runs).hasSize(Math.ceilDiv(rows.length(), 60_000));
+        assertThat(runs.stream().map(Message::bytes).reduce(Buffer.buffer(), Buffer::appendBuffer)).isEqualTo(rows);
     }
 
     @Test
