@@ -92,8 +92,6 @@ final class ClientLogin implements Link.Listener {
         advance();
     }
 
-    
-
     @Override
     public void closed() {
         finish();
@@ -157,7 +155,7 @@ final class ClientLogin implements Link.Listener {
 
     /** The protocol defines no answer, so a client cannot find out which keys exist. It waits until the connection closes. */
     private void cancel(CancelKey key) {
- proceedTo(new Working());
+        proceedTo(new Working());
         NodeId issuer = SessionRegistry.issuer(key);
         Future<Void> handled =
                 issuer == null || issuer.equals(shared.replication().self())
@@ -201,7 +199,7 @@ final class ClientLogin implements Link.Listener {
                 .onSuccess(verifier -> {
                     if (step instanceof Working) {
                         proceedTo(new Authenticating(startup, new ScramExchange(verifier)));
-client.write(ScramExchange.REQUEST);
+                        client.write(ScramExchange.REQUEST);
                         advance();
                     }
                 });

@@ -89,7 +89,8 @@ final class ClientOutput {
         if (own.equals(ClientSettings.APPLIED_INDEX)) {
             add(BackendMessage.row(Long.toString(Math.max(replication.appliedIndex(), state.seenIndex()))));
         } else if (ClientSettings.NAMES.contains(own) && !own.equals(ClientSettings.IDEMPOTENCY_KEY)) {
-            add(BackendMessage.row(state.shown(own, String.valueOf(BackendMessage.texts(row).getFirst()))));
+            add(BackendMessage.row(
+                    state.shown(own, String.valueOf(BackendMessage.texts(row).getFirst()))));
         } else if (setting.equals(IN_HOT_STANDBY)) {
             add(BackendMessage.row(onOff(replication.isReadReplica())));
         } else if (setting.equals("transaction_read_only") && isAloneAtStandby && !replication.isReadReplica()) {

@@ -45,7 +45,8 @@ final class ClusterWait {
 
     /** The route of the request or of a later part, with the servers that it can use now. */
     Route route(Request part, @Nullable Site block) {
-        return Router.route(part, session.state().view(block), session.shared().servers().view(unreachable));
+        return Router.route(
+                part, session.state().view(block), session.shared().servers().view(unreachable));
     }
 
     /** Keeps the request from this site until after the next pause. */
@@ -90,13 +91,16 @@ final class ClusterWait {
         SessionState state = session.state();
         if (run.freshness() == Freshness.OWN_NODE) {
             long index = Math.max(settings.notBefore(), state.writtenIndex());
-            return await(new ReadRequest(settings.readLevel(), index, settings.maxStaleness(), deadlineNanos(settings)));
+            return await(
+                    new ReadRequest(settings.readLevel(), index, settings.maxStaleness(), deadlineNanos(settings)));
         }
         if (run.freshness() != Freshness.ANY && settings.notBefore() > state.seenIndex()) {
             return awaitIndex(settings.notBefore(), settings);
         }
         // The node that hands out a token tries to show the write itself. The token is valid in any case.
-        return part.showsAppliedIndex() ? awaitIndex(state.writtenIndex(), settings).compose(any -> GRANTED) : GRANTED;
+        return part.showsAppliedIndex()
+                ? awaitIndex(state.writtenIndex(), settings).compose(any -> GRANTED)
+                : GRANTED;
     }
 
     private Future<ReadGrant> awaitIndex(long index, ClientSettings settings) {

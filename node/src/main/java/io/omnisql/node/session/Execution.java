@@ -70,15 +70,14 @@ final class Execution {
     private final Effects effects;
     private final long arrivalNanos = System.nanoTime();
     private final ClusterWait wait;
-private final Recovery recovery;
+    private final Recovery recovery;
     private Step step = BETWEEN_ATTEMPTS;
     private Transaction transaction;
-    
+
     private Future<?> cancelling = Future.succeededFuture();
     private boolean isCancelled;
-    
+
     private boolean usesKey;
-    
 
     Execution(Session session, Request request, Transaction transaction) {
         this.session = session;
@@ -88,9 +87,9 @@ private final Recovery recovery;
         this.request = request;
         this.transaction = transaction;
         this.effects = new Effects(isInBlock(), request.executed());
-this.wait = new ClusterWait(session, arrivalNanos);
-this.recovery = new Recovery(session, effects);
-}
+        this.wait = new ClusterWait(session, arrivalNanos);
+        this.recovery = new Recovery(session, effects);
+    }
 
     // ---- before the request runs
 
@@ -111,7 +110,11 @@ this.recovery = new Recovery(session, effects);
         } else if (!state.statements().hasRoom() && request.definesStatement()) {
             refuse(Errors.TOO_MANY_STATEMENTS);
         } else {
-            switch (wait.route(request, transaction instanceof Transaction.Block open ? open.target().site() : null)) {
+            switch (wait.route(
+                    request,
+                    transaction instanceof Transaction.Block open
+                            ? open.target().site()
+                            : null)) {
                 case Route.Refuse(SqlError error) -> refuse(error);
                 case Route.Wait(ClientSettings settings) -> pause(settings);
                 case Route.Run run -> awaitFreshness(run);
@@ -222,8 +225,9 @@ this.recovery = new Recovery(session, effects);
                 transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
                 dispatch();
             });
-        } else if (recovery.mayQueryHaveWritten()) { call(
-                    SessionState.callsVolatileFunction(target, request.executed(), limit),
+        } else if (recovery.mayQueryHaveWritten()) {
+            call(
+                    state.routines().isAnyVolatile(target, request.executed(), limit),
                     isVolatile -> proceed(target, () -> {
                         if (isVolatile.failed() || isVolatile.result()) {
                             refuse(Errors.UNKNOWN_OUTCOME);
@@ -233,12 +237,22 @@ this.recovery = new Recovery(session, effects);
                     }));
         } else if (run.delivery() == Delivery.KEYED) {
             runKeyed(run, target);
+        } else if (run.site() == Site.STANDBY && effects.callsRoutines() && !replication.isReadReplica()) {
+            // A standby would grant an advisory lock, although it excludes nobody there.
+            call(
+                    state.routines().takesAdvisoryLock(target, request.executed(), limit),
+                    takesLock -> proceed(target, () -> {
+                        if (takesLock.failed() || takesLock.result()) {
+                            wait.requirePrimary();
+                            dispatch();
+                        } else {
+                            send(run, target);
+                        }
+                    }));
         } else {
             send(run, target);
         }
     }
-
-    
 
     // ---- while it runs
 
@@ -270,10 +284,13 @@ this.recovery = new Recovery(session, effects);
 
     private Control.Start start(Route.Run run, Effects sent) {
         // The commit of a watched write waits, and covers the WAL of its sequences.
-        boolean needsBarrier = (sent.has(Trait.SEQUENCE) && !recovery.isWatching()) || (mayWrite(sent) && state.commitsWithoutWaiting());
+        boolean needsBarrier = (sent.has(Trait.SEQUENCE) && !recovery.isWatching())
+                || (mayWrite(sent) && state.commitsWithoutWaiting());
         boolean needsConfirmation = run.freshness() == Freshness.CONFIRMED_LEADER;
-        boolean needsMajority = run.settings().readLevel() != ReadLevel.LOCAL || mayWrite(sent) || needsBarrier || needsConfirmation;
-        return new Control.Start(needsConfirmation, needsBarrier, needsMajority, run.settings().timeout(), recovery.watchId());
+        boolean needsMajority =
+                run.settings().readLevel() != ReadLevel.LOCAL || mayWrite(sent) || needsBarrier || needsConfirmation;
+        return new Control.Start(
+                needsConfirmation, needsBarrier, needsMajority, run.settings().timeout(), recovery.watchId());
     }
 
     private boolean mayWrite(Effects sent) {
@@ -378,8 +395,8 @@ this.recovery = new Recovery(session, effects);
                 target.close(true);
             }
             discard();
-wait.requirePrimary();
-dispatch();
+            wait.requirePrimary();
+            dispatch();
             return;
         }
         if (recovery.mustBeReadOnly()
@@ -438,7 +455,10 @@ dispatch();
             reportWrite(exchange.hasFailed() ? WriteOutcome.FAILED : WriteOutcome.DONE);
         }
         char status = exchange.status();
-        end(status == 'I' ? Transaction.NONE : new Transaction.Block(exchange.target(), status), true, exchange.hasFailed());
+        end(
+                status == 'I' ? Transaction.NONE : new Transaction.Block(exchange.target(), status),
+                true,
+                exchange.hasFailed());
     }
 
     // ---- failures
@@ -599,8 +619,6 @@ dispatch();
         recovery.stopWatching();
     }
 
-    
-
     private <T> void call(Future<T> call, Consumer<AsyncResult<T>> next) {
         await(new Calling(null), call, next);
     }
@@ -633,8 +651,6 @@ dispatch();
                 : request.mentioned().getFirst().kind();
     }
 
-    
-
     private static Duration callLimit(ClientSettings settings) {
         return settings.timeout().compareTo(CALL_MIN) > 0 ? settings.timeout() : CALL_MIN;
     }
@@ -642,7 +658,8 @@ dispatch();
     private void reportRead(ClientSettings settings, ReadPlace place) {
         if (effects.has(Kind.READ) && !effects.mayCommit()) {
             session.shared()
-                    .listener().get()
+                    .listener()
+                    .get()
                     .readRouted(settings.readLevel(), place, Duration.ofNanos(System.nanoTime() - arrivalNanos));
         }
     }

@@ -172,8 +172,7 @@ public final class PgServer implements SqlServer {
             Context loop = known.get(Math.floorMod(nextLoop.getAndIncrement(), known.size()));
             return new LocalClient(shared, loop, Startup.of(startup, shared.defaults()), receiver).open();
         } catch (SqlFailure e) {
-            return CompletableFuture.failedFuture(
-                    new PostgresError(e.error()));
+            return CompletableFuture.failedFuture(new PostgresError(e.error()));
         }
     }
 

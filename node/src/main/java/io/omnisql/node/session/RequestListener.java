@@ -5,7 +5,6 @@ import java.time.Duration;
 
 /** Receives the end of client requests, for metrics. Called on event loops, so implementations must only count. */
 public interface RequestListener {
-    
 
     /** How a write outside a block, or a COMMIT, ended. */
     enum WriteOutcome {

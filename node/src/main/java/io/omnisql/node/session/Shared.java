@@ -22,7 +22,12 @@ record Shared(
 
     /** Requests get the smaller budget, because a request takes several times its size until it is answered. */
     Shared(Servers servers, ClientSettings defaults, SessionRegistry registry) {
-        this(servers, defaults, registry, new MemoryBudget(HEAP_BYTES / 6), new MemoryBudget(HEAP_BYTES / 10),
+        this(
+                servers,
+                defaults,
+                registry,
+                new MemoryBudget(HEAP_BYTES / 6),
+                new MemoryBudget(HEAP_BYTES / 10),
                 new AtomicReference<>(new RequestListener() {}));
     }
 

@@ -20,7 +20,13 @@ sealed interface ClientMessage {
 
     record Parse(String statement, String sql, List<Integer> types) implements ClientMessage {}
 
-    record Bind(String portal, String statement, List<Integer> formats, List<byte[]> parameters, List<Integer> resultFormats) implements ClientMessage {}
+    record Bind(
+            String portal,
+            String statement,
+            List<Integer> formats,
+            List<byte[]> parameters,
+            List<Integer> resultFormats)
+            implements ClientMessage {}
 
     record Describe(Target target, String name) implements ClientMessage {}
 
@@ -47,11 +53,13 @@ sealed interface ClientMessage {
     default Buffer encode() {
         return switch (this) {
             case StartupMessage(int major, int minor, Map<String, String> parameters) -> {
-                Buffer packet = Buffer.buffer().appendInt(0).appendUnsignedShort(major).appendUnsignedShort(minor);
+                Buffer packet =
+                        Buffer.buffer().appendInt(0).appendUnsignedShort(major).appendUnsignedShort(minor);
                 parameters.forEach((name, value) -> packet.appendBuffer(texts(name, value)));
                 yield packet.appendByte((byte) 0).setInt(0, packet.length());
             }
-            case SASLInitialResponse first -> Messages.message('p', texts(first.mechanism).appendBuffer(value(first.data)));
+            case SASLInitialResponse first ->
+                Messages.message('p', texts(first.mechanism).appendBuffer(value(first.data)));
             case SASLResponse next -> Messages.message('p', Buffer.buffer(next.data));
             case Query query -> Messages.message('Q', texts(query.sql));
             case Parse parse -> {
@@ -65,8 +73,10 @@ sealed interface ClientMessage {
                 bind.parameters.forEach(parameter -> body.appendBuffer(value(parameter)));
                 yield Messages.message('B', body.appendBuffer(formats(bind.resultFormats)));
             }
-            case Describe(Target target, String name) -> Messages.message('D', texts(target.name().charAt(0) + name));
-            case Close(Target target, String name) -> Messages.message('C', texts(target.name().charAt(0) + name));
+            case Describe(Target target, String name) ->
+                Messages.message('D', texts(target.name().charAt(0) + name));
+            case Close(Target target, String name) ->
+                Messages.message('C', texts(target.name().charAt(0) + name));
             case Execute execute -> Messages.message('E', texts(execute.portal).appendInt(execute.rowsMax));
             case Flush _ -> Messages.message('H', texts());
             case Sync _ -> Messages.message('S', texts());
@@ -83,7 +93,9 @@ sealed interface ClientMessage {
     }
 
     private static Buffer value(byte @Nullable [] value) {
-        return value == null ? Buffer.buffer().appendInt(-1) : Buffer.buffer().appendInt(value.length).appendBytes(value);
+        return value == null
+                ? Buffer.buffer().appendInt(-1)
+                : Buffer.buffer().appendInt(value.length).appendBytes(value);
     }
 
     private static Buffer formats(List<Integer> formats) {

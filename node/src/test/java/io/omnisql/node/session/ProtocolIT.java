@@ -213,7 +213,8 @@ class ProtocolIT {
         client.run("SET client_encoding = 'SJIS'", "SET omnisql.read_level = local");
         String endsLikeBackslash = "\u0095\\";
 
-        client.send(FrontendMessage.query("SELECT E'" + endsLikeBackslash + "'; SET app.x = '" + endsLikeBackslash + "'"));
+        client.send(
+                FrontendMessage.query("SELECT E'" + endsLikeBackslash + "'; SET app.x = '" + endsLikeBackslash + "'"));
 
         assertThat(client.answer()).endsWith("C[SET] Z[I]");
         client.run("INSERT INTO t VALUES (1, current_setting('app.x'))", "SET client_encoding = 'UTF8'");

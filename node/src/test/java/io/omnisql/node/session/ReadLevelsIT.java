@@ -31,6 +31,7 @@ class ReadLevelsIT {
                     CREATE UNLOGGED TABLE cache AS SELECT 7;
                     CREATE FUNCTION add() RETURNS boolean LANGUAGE plpgsql AS
                       'BEGIN INSERT INTO t VALUES (0); RETURN pg_is_in_recovery(); END';
+                    CREATE FUNCTION try_lock() RETURNS boolean RETURN pg_try_advisory_xact_lock(1);
                     CREATE FUNCTION enter(text) RETURNS text LANGUAGE sql AS $$SELECT set_config('app.tenant', $1, false)$$""");
         }
         CLUSTER.cluster().awaitReady();
@@ -60,6 +61,7 @@ class ReadLevelsIT {
                 "SELECT pg_is_in_recovery() FROM cache",
                 "SELECT pg_is_in_recovery() WHERE txid_current() > 0",
                 "SELECT pg_is_in_recovery() WHERE pg_try_advisory_xact_lock(1)",
+                "SELECT pg_is_in_recovery() WHERE try_lock()",
                 "BEGIN READ ONLY; SELECT pg_is_in_recovery() FROM cache",
                 "BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY; SELECT pg_is_in_recovery()",
                 "SET default_transaction_isolation = serializable; SELECT pg_is_in_recovery() FROM cache"

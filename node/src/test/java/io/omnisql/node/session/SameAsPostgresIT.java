@@ -188,9 +188,8 @@ class SameAsPostgresIT {
                 WireClient there = new Server(plain.port(), "leader").openWithTable()) {
             List<String> history = new ArrayList<>();
             for (int i = 0; i < REQUESTS; i++) {
-                ClientMessage[] request = i % 10 == 9
-                        ? new ClientMessage[] {new Query("COMMIT; TABLE t ORDER BY id")}
-                        : request(random);
+                ClientMessage[] request =
+                        i % 10 == 9 ? new ClientMessage[] {new Query("COMMIT; TABLE t ORDER BY id")} : request(random);
                 String expected = normal(there.exchange(request));
                 history.add(Arrays.toString(request) + " -> " + expected);
                 assertThat(normal(here.exchange(request)))

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What sessions do in each state of the cluster. */
@@ -68,6 +69,9 @@ class ScriptedClusterTest {
                 CREATE VIEW slow AS SELECT 1 AS one FROM pg_advisory_xact_lock_shared(1);
                 CREATE FUNCTION enter(text) RETURNS text LANGUAGE sql AS $$SELECT set_config('app.tenant', $1, false)$$;
                 CREATE FUNCTION take_lock() RETURNS void LANGUAGE sql AS 'SELECT pg_advisory_lock(2)';
+                CREATE FUNCTION "Outer"() RETURNS int LANGUAGE plpgsql AS 'BEGIN PERFORM public.Take_Lock (); RETURN 1; END';
+                CREATE FUNCTION try_lock() RETURNS boolean RETURN pg_try_advisory_xact_lock(2);
+                CREATE FUNCTION fac(n int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN CASE n WHEN 0 THEN 1 ELSE n * fac(n - 1) END; END';
                 CREATE ROLE visitor; GRANT visitor TO app""");
     }
 
@@ -214,6 +218,21 @@ class ScriptedClusterTest {
             assertThat(client.isSilentFor(MOMENT)).isTrue();
             cluster.capacity.complete(null);
             assertThat(client.answer()).isEqualTo("C[COPY 2] Z[I]");
+        }
+    }
+
+    @Nested
+    class AdvisoryLocks {
+        @ParameterizedTest
+        @CsvSource({"take_lock(), true", "\"Outer\"(), true", "try_lock(), true", "fac(3), false"})
+        void queryRunsAtTheLeaderIfItsFunctionsTakeOne(String call, boolean isAtLeader) throws IOException {
+            WireClient client = open(FOLLOWER, "omnisql.read_level=local");
+            String leader = client.value("/* omnisql: read_level=leader */ SELECT pg_backend_pid()");
+
+            for (int i = 0; i < 2; i++) {
+                assertThat(client.value("SELECT pg_backend_pid() FROM " + call).equals(leader))
+                        .isEqualTo(isAtLeader);
+            }
         }
     }
 

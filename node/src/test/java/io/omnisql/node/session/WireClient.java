@@ -244,8 +244,8 @@ final class WireClient implements AutoCloseable {
                         .map(value -> value == null ? "null" : new String(value, UTF_8))
                         .collect(joining("|"));
             case 'E', 'N' ->
-                (BackendMessage.sqlState(message) + " " + BackendMessage.toError(message).message() + " "
-                                + BackendMessage.field(message, 'P'))
+                (BackendMessage.sqlState(message) + " "
+                                + BackendMessage.toError(message).message() + " " + BackendMessage.field(message, 'P'))
                         .strip();
             case 'S' ->
                 Messages.body(message).toString(UTF_8).replace('\0', ' ').strip();

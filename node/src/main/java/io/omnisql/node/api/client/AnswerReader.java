@@ -24,7 +24,7 @@ final class AnswerReader {
     private final List<Result> results = new ArrayList<>();
     private @Nullable List<Column> columns;
     private final Outbox rows = new Outbox();
- private List<Buffer> chunks = new ArrayList<>();
+    private List<Buffer> chunks = new ArrayList<>();
     private List<ErrorFields> notices = new ArrayList<>();
     private @Nullable ErrorFields error;
     private boolean isTooLarge;
@@ -61,7 +61,8 @@ final class AnswerReader {
             case 'N' -> notices.add(ErrorFields.of(frame.bytes()));
             case 'C' -> {
                 chunks.add(rows.take());
-                results.add(new Result(Messages.text(frame.bytes(), Frames.HEADER_BYTES), columns, decoded(chunks), notices));
+                results.add(new Result(
+                        Messages.text(frame.bytes(), Frames.HEADER_BYTES), columns, decoded(chunks), notices));
                 columns = null;
                 chunks = new ArrayList<>();
                 notices = new ArrayList<>();

@@ -83,7 +83,8 @@ public final class LocalClient implements AutoCloseable {
      */
     public Answer execute(List<Statement> statements, long deadlineNanos, IntPredicate memory) {
         Buffer messages = Buffer.buffer();
-        statements.forEach(statement -> messages.appendBuffer(FrontendMessage.run(statement.sql(), statement.parameters())));
+        statements.forEach(
+                statement -> messages.appendBuffer(FrontendMessage.run(statement.sql(), statement.parameters())));
         return awaitAnswer(send(messages.appendBuffer(FrontendMessage.SYNC), memory), deadlineNanos);
     }
 
@@ -153,8 +154,6 @@ public final class LocalClient implements AutoCloseable {
         var used = new AtomicInteger();
         return bytes -> used.addAndGet(bytes) <= BYTES_MAX;
     }
-
-    
 
     /** Passes the session's messages to the reader of the current request. */
     private static final class Inbox implements LocalSessions.Receiver {

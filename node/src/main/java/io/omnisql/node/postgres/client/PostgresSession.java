@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * fails.
  */
 public final class PostgresSession implements AutoCloseable {
-    
+
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
@@ -178,7 +178,7 @@ public final class PostgresSession implements AutoCloseable {
     }
 
     private void send(Buffer messages) throws IOException {
-ByteBuffer bytes = ByteBuffer.wrap(messages.getBytes());
+        ByteBuffer bytes = ByteBuffer.wrap(messages.getBytes());
         for (channel.write(bytes); bytes.hasRemaining(); channel.write(bytes)) {
             await(SelectionKey.OP_WRITE);
         }

@@ -8,7 +8,7 @@ import java.nio.channels.SocketChannel;
 
 /** A session on which the primary streams its WAL. One thread reads; any thread may send reports or close it. Sending never blocks. */
 public final class ReplicationConnection implements AutoCloseable {
-    
+
     private static final int STATUS_BYTES = 34;
     private static final int FEEDBACK_BYTES = 25;
 

@@ -97,8 +97,14 @@ public final class BackendMessage {
         for (int at : columnOffsets(description)) {
             String name = text(description, at);
             Buffer fields = description.slice(at + name.length() + 1, description.length());
-            columns.add(new Column(Messages.utf8(name), fields.getInt(0), fields.getShort(4), fields.getInt(6),
-                    fields.getShort(10), fields.getInt(12), fields.getShort(16)));
+            columns.add(new Column(
+                    Messages.utf8(name),
+                    fields.getInt(0),
+                    fields.getShort(4),
+                    fields.getInt(6),
+                    fields.getShort(10),
+                    fields.getInt(12),
+                    fields.getShort(16)));
         }
         return columns;
     }

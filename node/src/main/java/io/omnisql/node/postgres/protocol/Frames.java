@@ -79,7 +79,9 @@ public final class Frames {
 
     /** Extends the current frame, a whole message, over the whole messages of the same type that have arrived after it. */
     public void joinFollowing(int bytesMax) {
-        for (int size = nextSize(); size > 0 && size <= Math.min(unread(), bytesMax - size()) && nextType() == type; size = nextSize()) {
+        for (int size = nextSize();
+                size > 0 && size <= Math.min(unread(), bytesMax - size()) && nextType() == type;
+                size = nextSize()) {
             end += size;
         }
     }

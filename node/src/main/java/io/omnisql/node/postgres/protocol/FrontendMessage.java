@@ -64,7 +64,8 @@ public final class FrontendMessage {
     /** FunctionCall with binary arguments and a binary result. */
     public static Buffer functionCall(int function, byte[]... arguments) {
         Buffer call = appendFormats(begin('F').appendInt(function), BINARY);
-        return end(appendValues(call, Arrays.<byte @Nullable []>asList(arguments)).appendUnsignedShort(BINARY.getFirst()));
+        return end(
+                appendValues(call, Arrays.<byte @Nullable []>asList(arguments)).appendUnsignedShort(BINARY.getFirst()));
     }
 
     /** CopyFail. */

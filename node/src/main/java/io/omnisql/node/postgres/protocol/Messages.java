@@ -79,7 +79,9 @@ public final class Messages {
     static Buffer appendValues(Buffer message, List<byte @Nullable []> values) {
         appendCount(message, values.size());
         for (byte[] value : values) {
-            Buffer _ = value == null ? message.appendInt(-1) : message.appendInt(value.length).appendBytes(value);
+            Buffer _ = value == null
+                    ? message.appendInt(-1)
+                    : message.appendInt(value.length).appendBytes(value);
         }
         return message;
     }

@@ -100,7 +100,10 @@ public sealed interface StartupPacket {
     /** Refuses malformed text, because a repair would change the client's values. */
     private static String decodeUtf8(Buffer text) {
         try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(text.getBytes())).toString();
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(text.getBytes()))
+                    .toString();
         } catch (CharacterCodingException malformed) {
             throw new SqlFailure(SqlState.CHARACTER_NOT_IN_REPERTOIRE, "invalid byte sequence for encoding \"UTF8\"");
         }

@@ -106,7 +106,8 @@ public class HttpConnections {
         @Override
         public void channelRead(ChannelHandlerContext server, Object accepted) {
             server.fireChannelRead(accepted); // First: a connection can be closed only when it has an event loop.
-            if (accepted instanceof Channel connection && connection.remoteAddress() instanceof InetSocketAddress client) {
+            if (accepted instanceof Channel connection
+                    && connection.remoteAddress() instanceof InetSocketAddress client) {
                 limit(connection, client);
             }
         }
@@ -114,8 +115,8 @@ public class HttpConnections {
         private void limit(Channel connection, InetSocketAddress client) {
             Connection key = Connection.of(connection);
             UnauthenticatedConnections.Place place = unauthenticated.add(ClientNetwork.of(client.getAddress()), () -> {
-var _ = connection.close();
-});
+                var _ = connection.close();
+            });
             places.put(key, place);
             Runnable expire = () -> {
                 if (place.leave()) {

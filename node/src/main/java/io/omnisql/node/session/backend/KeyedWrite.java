@@ -105,7 +105,9 @@ public final class KeyedWrite {
                         .end())
                 .compose(answer -> {
                     Buffer error = answer.error();
-                    if (mayInstall && error != null && BackendMessage.sqlState(error).equals(SqlState.INVALID_SCHEMA_NAME)) {
+                    if (mayInstall
+                            && error != null
+                            && BackendMessage.sqlState(error).equals(SqlState.INVALID_SCHEMA_NAME)) {
                         // If the installation fails, another session has won the race, or the second claim reports the
                         // problem.
                         return rollBack()
@@ -164,7 +166,8 @@ public final class KeyedWrite {
             throw new SqlFailure(StoredResult.MISMATCH);
         }
         Future<List<Buffer>> others = isQuery()
-                ? call(FrontendMessage.close('S', "").appendBuffer(FrontendMessage.SYNC)).map(List.of())
+                ? call(FrontendMessage.close('S', "").appendBuffer(FrontendMessage.SYNC))
+                        .map(List.of())
                 : call(described(false)).map(answer -> checked(answer).messages());
         return others.compose(messages -> merge(messages, results.iterator())).compose(ignored -> rollBack());
     }
@@ -244,7 +247,8 @@ public final class KeyedWrite {
     private Future<Void> rollBack() {
         return call(new Script().add("ROLLBACK").end()).compose(answer -> {
             Buffer error = answer.error();
-            boolean isCancelled = error != null && BackendMessage.sqlState(error).equals(SqlState.QUERY_CANCELED);
+            boolean isCancelled =
+                    error != null && BackendMessage.sqlState(error).equals(SqlState.QUERY_CANCELED);
             return isCancelled ? rollBack() : Future.succeededFuture();
         });
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Script {
     private static final String STATEMENT = "omnisql:node";
-    
+
     private static final Buffer CLOSE = FrontendMessage.close('S', STATEMENT);
 
     private final Buffer messages = Buffer.buffer();
@@ -39,7 +39,8 @@ public final class Script {
     }
 
     Script execute(List<Integer> formats, List<byte @Nullable []> parameters, List<Integer> resultFormats) {
-        messages.appendBuffer(FrontendMessage.bind(STATEMENT, formats, parameters, resultFormats)).appendBuffer(FrontendMessage.execute(""));
+        messages.appendBuffer(FrontendMessage.bind(STATEMENT, formats, parameters, resultFormats))
+                .appendBuffer(FrontendMessage.execute(""));
         return this;
     }
 

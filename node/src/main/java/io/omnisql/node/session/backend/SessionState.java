@@ -33,11 +33,12 @@ public final class SessionState {
     private final PreparedStatements statements;
     private final ClientSettings defaults;
     private final PendingChanges pending = new PendingChanges();
+    private final Routines routines = new Routines();
     private Map<String, String> initialBasics = Map.of();
     private Map<String, String> basics = Map.of();
-private boolean isReadOnly;
-private boolean isSerializable;
-private boolean isCommitSynchronous;
+    private boolean isReadOnly;
+    private boolean isSerializable;
+    private boolean isCommitSynchronous;
     /** The settings that differ from those at the start. Never changed in place. */
     private Map<String, String> changed = Map.of();
 
@@ -91,12 +92,18 @@ private boolean isCommitSynchronous;
                 block,
                 last == null || last.loss() != null ? null : last.site(),
                 isTiedToLeader() ? Site.LEADER : holder,
-                isReadOnly, isSerializable);
+                isReadOnly,
+                isSerializable);
     }
 
     /** The prepared statements. */
     public PreparedStatements statements() {
         return statements;
+    }
+
+    /** What the session knows about functions. */
+    public Routines routines() {
+        return routines;
     }
 
     /** How PostgreSQL reads the session's next text. */
@@ -121,8 +128,7 @@ private boolean isCommitSynchronous;
 
     /** Whether a commit may return before it is decided. */
     public boolean commitsWithoutWaiting() {
-        return pending.has(Trait.COMMIT_MODE)
-                || !isCommitSynchronous;
+        return pending.has(Trait.COMMIT_MODE) || !isCommitSynchronous;
     }
 
     /** An applied index that covers the session's writes. */
@@ -275,7 +281,7 @@ private boolean isCommitSynchronous;
                 || (pending.has(Trait.RELEASES) && holder != null);
         if (!forSettings && !forResources && !resets && !pending.has(Trait.OWN_SETTINGS)) {
             pending.clear();
-return null;
+            return null;
         }
         Script script = Survey.script();
         if (forSettings) {
@@ -293,17 +299,6 @@ return null;
     public void surveyFailed() {
         holder = Site.LEADER;
         pending.add(Trait.RELEASES);
-    }
-
-    /** Whether a lost query may have written. Only a volatile function can; any other writer fails in a READ ONLY transaction. */
-    public static Future<Boolean> callsVolatileFunction(Target target, List<Statement> executed, Duration limit) {
-        List<String> routines = executed.stream()
-                .flatMap(statement -> statement.routines().stream())
-                .toList();
-        return routines.isEmpty()
-                ? Future.succeededFuture(false)
-                : target.call(Survey.findVolatile(routines), 1, limit)
-                        .map(answer -> !answer.rows().isEmpty());
     }
 
     /** The ParameterStatus messages and notices of a startup, in their order. */

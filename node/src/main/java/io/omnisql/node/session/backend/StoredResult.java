@@ -29,8 +29,6 @@ record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer comp
             "the idempotency key was already used for a different request",
             "Use a new key for each write.");
 
-    
-
     /** Splits what was stored. A role can store any bytes under its own keys, so they are checked. */
     static List<StoredResult> parse(byte[] stored) {
         List<StoredResult> results = new ArrayList<>();
@@ -84,6 +82,8 @@ record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer comp
     }
 
     private static List<Integer> columns(@Nullable Buffer description, Function<Column, Integer> field) {
-        return description == null ? List.of() : BackendMessage.columns(description).stream().map(field).toList();
+        return description == null
+                ? List.of()
+                : BackendMessage.columns(description).stream().map(field).toList();
     }
 }

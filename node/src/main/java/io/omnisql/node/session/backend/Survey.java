@@ -58,17 +58,22 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
             FROM (%s) AS candidates (name)
             WHERE 'NO_SHOW_ALL' OPERATOR(pg_catalog.=) ANY (pg_catalog.pg_settings_get_flags(name))""";
 
-    private static final String LIST = "pg_catalog.string_to_array(pg_catalog.convert_from($1, 'UTF8'), ',')";
+    /** The names in the parameter that {@link #list} makes. */
+    static final String LIST = "pg_catalog.string_to_array(pg_catalog.convert_from($1, 'UTF8'), ',')";
+    /** The source of a function in pg_proc. */
+    static final String SOURCE =
+            "coalesce(CASE WHEN prosqlbody IS NOT NULL THEN pg_catalog.pg_get_function_sqlbody(oid) END, prosrc)";
+
     private static final String GIVEN_NAMES = "SELECT pg_catalog.unnest(" + LIST + ")";
 
     /** The custom settings that any function sets, if one of the given functions is the client's own. */
     private static final String NAMES_IN_FUNCTIONS = """
             SELECT DISTINCT found.name[1] FROM pg_catalog.pg_proc,
-              pg_catalog.regexp_matches(coalesce(CASE WHEN prosqlbody IS NOT NULL THEN pg_catalog.pg_get_function_sqlbody(oid) END, prosrc),
+              pg_catalog.regexp_matches(%s,
                 $$(?:set_config\\s*\\(\\s*'|\\mset\\s+(?:session\\s+)?)(\\w+\\.[\\w.]+)$$, 'gi') AS found (name)
             WHERE oid OPERATOR(pg_catalog.>=) 16384 AND EXISTS (SELECT FROM pg_catalog.pg_proc
               WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[]) AND oid OPERATOR(pg_catalog.>=) 16384)
-            LIMIT 1000""".formatted(LIST);
+            LIMIT 1000""".formatted(SOURCE, LIST);
 
     private static final String FIND_RESOURCES = """
             SELECT true WHERE EXISTS (SELECT FROM pg_catalog.pg_listening_channels())
@@ -77,10 +82,6 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
                 AND refclassid OPERATOR(pg_catalog.=) 'pg_catalog.pg_namespace'::pg_catalog.regclass)
               OR EXISTS (SELECT FROM pg_catalog.pg_lock_status()
                 WHERE locktype OPERATOR(pg_catalog.=) 'advisory' AND pid OPERATOR(pg_catalog.=) pg_catalog.pg_backend_pid())""";
-
-    private static final String FIND_VOLATILE = """
-            SELECT true FROM pg_catalog.pg_proc WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[])
-              AND oid OPERATOR(pg_catalog.>=) 16384 AND provolatile OPERATOR(pg_catalog.=) 'v' LIMIT 1""".formatted(LIST);
 
     private static final Buffer NEW_SESSION = script().end();
 
@@ -110,11 +111,6 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
         script.add(FIND_RESOURCES);
     }
 
-    /** A script that returns a row if one of these names belongs to a volatile function of a client. */
-    static Buffer findVolatile(Collection<String> routines) {
-        return new Script().add(FIND_VOLATILE, list(routines)).end();
-    }
-
     /** Reads the answer. The number of columns tells which query a row belongs to. */
     static Survey of(Answer answer) {
         Map<String, String> basics = new HashMap<>();
@@ -140,7 +136,7 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
         return name.equals(ROLE) || OWN.contains(name);
     }
 
-    private static byte[] list(Collection<String> rawNames) {
+    static byte[] list(Collection<String> rawNames) {
         String names = String.join(",", rawNames);
         // Other bytes may be invalid in the database's encoding.
         return names.replaceAll("[^ -~]", "?").getBytes(StandardCharsets.US_ASCII);

@@ -235,7 +235,8 @@ public final class Target {
         if (type == Control.TYPE) {
             control(Control.decode(answers));
         } else if (BackendMessage.isFatal(answers)) {
-            Buffer fatal = answers.isLast() ? answers.bytes() : BackendMessage.fatal(BackendMessage.toError(answers.bytes()));
+            Buffer fatal =
+                    answers.isLast() ? answers.bytes() : BackendMessage.fatal(BackendMessage.toError(answers.bytes()));
             lose(new Loss(false, false, fatal));
         } else if (type == 'N' && answers.isFirst() && announcesShutdown(BackendMessage.sqlState(answers.bytes()))) {
             lose(Loss.UNEXPLAINED);

@@ -109,6 +109,4 @@ public final class Targets {
                 ? failure
                 : new SqlFailure(BackendMessage.toError(fatal));
     }
-
-    
 }

@@ -33,7 +33,9 @@ public sealed interface Control {
      * @param timeout how long the request may wait for a majority
      * @param watchId the id that the request's transaction logs with its result; empty for none
      */
-    record Start(boolean needsConfirmation, boolean needsBarrier, boolean needsMajority, Duration timeout, String watchId) implements Control {}
+    record Start(
+            boolean needsConfirmation, boolean needsBarrier, boolean needsMajority, Duration timeout, String watchId)
+            implements Control {}
 
     /** Leader's node to client's node, before ReadyForQuery: this applied index covers all that the request has written or read. */
     record Applied(long index) implements Control {}
@@ -46,23 +48,25 @@ public sealed interface Control {
      */
     record Lost(boolean hadNoEffect, boolean isStalled) implements Control {}
 
-    
-
     /** The message as bytes. */
     default Buffer encode() {
         Buffer out = Messages.begin(TYPE);
-        return Messages.end(switch (this) {
-            case Open(long term, Buffer startup) -> out.appendByte((byte) 'o').appendLong(term).appendBuffer(startup);
-            case CancelBackend(long term, CancelKey key) -> key.appendTo(out.appendByte((byte) 'b').appendLong(term));
-            case CancelSession(CancelKey key) -> key.appendTo(out.appendByte((byte) 'c'));
-            case Start start -> out.appendByte((byte) 's')
-                    .appendByte(bits(start.needsConfirmation, start.needsBarrier, start.needsMajority))
-                    .appendLong(start.timeout.toMillis())
-                    .appendString(start.watchId);
-            case Applied(long index) -> out.appendByte((byte) 'a').appendLong(index);
-            case Lost(boolean hadNoEffect, boolean isStalled) ->
-                out.appendByte((byte) 'l').appendByte(bits(hadNoEffect, isStalled, false));
-        });
+        return Messages.end(
+                switch (this) {
+                    case Open(long term, Buffer startup) ->
+                        out.appendByte((byte) 'o').appendLong(term).appendBuffer(startup);
+                    case CancelBackend(long term, CancelKey key) ->
+                        key.appendTo(out.appendByte((byte) 'b').appendLong(term));
+                    case CancelSession(CancelKey key) -> key.appendTo(out.appendByte((byte) 'c'));
+                    case Start start ->
+                        out.appendByte((byte) 's')
+                                .appendByte(bits(start.needsConfirmation, start.needsBarrier, start.needsMajority))
+                                .appendLong(start.timeout.toMillis())
+                                .appendString(start.watchId);
+                    case Applied(long index) -> out.appendByte((byte) 'a').appendLong(index);
+                    case Lost(boolean hadNoEffect, boolean isStalled) ->
+                        out.appendByte((byte) 'l').appendByte(bits(hadNoEffect, isStalled, false));
+                });
     }
 
     /** Reads the current frame, which must be a whole control message. */
@@ -76,7 +80,13 @@ public sealed interface Control {
             case 'o' -> new Open(in.getLong(at), in.slice(at + Long.BYTES, in.length()));
             case 'b' -> new CancelBackend(in.getLong(at), CancelKey.at(in, at + Long.BYTES));
             case 'c' -> new CancelSession(CancelKey.at(in, at));
-            case 's' -> new Start(bit(in, 0), bit(in, 1), bit(in, 2), Duration.ofMillis(in.getLong(at + 1)), Messages.text(in, at + 1 + Long.BYTES));
+            case 's' ->
+                new Start(
+                        bit(in, 0),
+                        bit(in, 1),
+                        bit(in, 2),
+                        Duration.ofMillis(in.getLong(at + 1)),
+                        Messages.text(in, at + 1 + Long.BYTES));
             case 'a' -> new Applied(in.getLong(at));
             case 'l' -> new Lost(bit(in, 0), bit(in, 1));
             default -> throw new ProtocolViolation("unknown control message from the other node");

@@ -44,8 +44,6 @@ public final class Relay implements Link.Listener {
         }
     }
 
-    
-
     @Override
     public void closed() {
         isPeerGone = true;

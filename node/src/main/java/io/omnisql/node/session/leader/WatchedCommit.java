@@ -36,7 +36,8 @@ final class WatchedCommit {
             .appendBuffer(FrontendMessage.execute(""));
 
     /** The answer to the Close marks the end of the client's answers. */
-    private static final Buffer END_MARK = FrontendMessage.close('P', "omnisql:none").appendBuffer(FrontendMessage.FLUSH);
+    private static final Buffer END_MARK =
+            FrontendMessage.close('P', "omnisql:none").appendBuffer(FrontendMessage.FLUSH);
 
     private static final Buffer COMMIT = FrontendMessage.query("COMMIT");
     private static final Buffer ROLLBACK = FrontendMessage.query("ROLLBACK");

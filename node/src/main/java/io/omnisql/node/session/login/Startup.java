@@ -25,7 +25,7 @@ import java.util.Set;
  * @param settings the node's defaults with the settings {@code omnisql.*} among the parameters
  */
 public record Startup(String role, Map<String, String> parameters, ClientSettings settings) {
-    
+
     private static final int NAME_BYTES_MAX = 63;
     private static final Set<String> FALSE = Set.of("false", "off", "no", "0");
 

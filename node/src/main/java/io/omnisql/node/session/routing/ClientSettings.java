@@ -61,7 +61,8 @@ public record ClientSettings(
     public ClientSettings with(String name, @Nullable String given, ClientSettings defaults) {
         String value = given == null || given.isEmpty() ? null : given;
         if (name.equals(APPLIED_INDEX)) {
-            throw new SqlFailure(SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"omnisql.applied_index\" cannot be changed");
+            throw new SqlFailure(
+                    SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"omnisql.applied_index\" cannot be changed");
         }
         if (!NAMES.contains(name)) {
             throw unknown(name);

@@ -10,11 +10,11 @@ import java.util.Set;
 /** What a sequence of statements does if none of them fails. Not thread-safe. */
 public final class Effects {
     private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
-    
+
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
     private boolean isInBlock;
     private boolean commits;
-private boolean readsOutsideBlock;
+    private boolean readsOutsideBlock;
     private boolean callsRoutines;
 
     /** @param isInBlock whether a transaction block is open before the first statement */
@@ -31,7 +31,8 @@ private boolean readsOutsideBlock;
             traits.addAll(statement.traits());
             callsRoutines |= !statement.routines().isEmpty();
             readsOutsideBlock |= !isInBlock && kind == Kind.READ;
-            commits |= isInBlock ? kind == Kind.COMMIT : kind == Kind.WRITE || kind == Kind.COPY_IN || kind == Kind.OTHER;
+            commits |=
+                    isInBlock ? kind == Kind.COMMIT : kind == Kind.WRITE || kind == Kind.COPY_IN || kind == Kind.OTHER;
             if (kind == Kind.BEGIN) {
                 isInBlock = true;
             } else if (kind == Kind.COMMIT || kind == Kind.ROLLBACK) {

@@ -69,7 +69,8 @@ public record Request(List<Message> messages, boolean isComplete, List<Statement
     /** Whether it runs {@code SHOW omnisql.applied_index}. */
     public boolean showsAppliedIndex() {
         for (Statement statement : executed) {
-            if (statement.kind() == Statement.Kind.SHOW && statement.name().equals(ClientSettings.PREFIX + ClientSettings.APPLIED_INDEX)) {
+            if (statement.kind() == Statement.Kind.SHOW
+                    && statement.name().equals(ClientSettings.PREFIX + ClientSettings.APPLIED_INDEX)) {
                 return true;
             }
         }

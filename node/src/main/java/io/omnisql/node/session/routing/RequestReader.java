@@ -184,7 +184,11 @@ public final class RequestReader {
                 new ArrayList<>(Classifier.classify(frame.getBytes(BODY, frame.length() - 1), dialect));
         statements.replaceAll(this::resolved);
         return new Message(
-                'Q', isShowAll(statements) ? FrontendMessage.query(defaults.showAllQuery()) : frame, null, statements, null);
+                'Q',
+                isShowAll(statements) ? FrontendMessage.query(defaults.showAllQuery()) : frame,
+                null,
+                statements,
+                null);
     }
 
     private Message parse(Buffer frame, Dialect dialect) {

@@ -71,7 +71,6 @@ public final class Router {
     private final ClusterView cluster;
     private final ClientSettings settings;
     private final Effects executed;
-    
 
     private Router(Request request, SessionView session, ClusterView cluster) {
         this.request = request;
@@ -79,7 +78,6 @@ public final class Router {
         this.cluster = cluster;
         this.settings = settings(request, session);
         this.executed = new Effects(session.block() != null, request.executed());
-        
     }
 
     /** The route of a request, or of its first part. */
@@ -153,8 +151,10 @@ public final class Router {
     }
 
     private boolean suitsOwnNode() {
-        if (session.holder() == Site.LEADER || !request.isComplete()) { return false; }
-Effects mentioned = mentioned();
+        if (session.holder() == Site.LEADER || !request.isComplete()) {
+            return false;
+        }
+        Effects mentioned = mentioned();
         if (seesNoData(mentioned) && !mentioned.has(Trait.CHAIN)) {
             Site preferred = session.last() != null
                     ? session.last()

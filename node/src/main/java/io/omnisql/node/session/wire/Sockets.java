@@ -35,8 +35,6 @@ public final class Sockets implements AutoCloseable {
                 @Override
                 public void received(Buffer bytes) {}
 
-                
-
                 @Override
                 public void closed() {
                     closed.complete();

@@ -61,7 +61,8 @@ class AnswerReaderTest {
 
         var answer = (Answer.Committed) read(row("a"), row(large), row(large), row("b"), COMPLETE, READY);
 
-        assertThat(answer.results().getFirst().rows()).containsExactly(List.of("a"), List.of(large), List.of(large), List.of("b"));
+        assertThat(answer.results().getFirst().rows())
+                .containsExactly(List.of("a"), List.of(large), List.of(large), List.of("b"));
     }
 
     @Test

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CodecTest {
-    private static final StartupMessage STARTUP =
-            new StartupMessage(StartupPacket.VERSION, Map.of("user", "änne", "database", "", "options", "-c omnisql.read_level=local"));
+    private static final StartupMessage STARTUP = new StartupMessage(
+            StartupPacket.VERSION, Map.of("user", "änne", "database", "", "options", "-c omnisql.read_level=local"));
 
     private static StartupPacket decode(Buffer packet) {
         return StartupPacket.decode(packet.slice(Integer.BYTES, packet.length()));
@@ -64,7 +64,9 @@ class CodecTest {
 
             Throwable thrown = catchThrowable(() -> decode(damaged));
 
-            assertThat(thrown == null || thrown instanceof SqlFailure).as("seed %d: %s", seed, thrown).isTrue();
+            assertThat(thrown == null || thrown instanceof SqlFailure)
+                    .as("seed %d: %s", seed, thrown)
+                    .isTrue();
         }
     }
 
@@ -88,7 +90,12 @@ class CodecTest {
 
     @Test
     void readsNullAndEmptyValues() {
-        Buffer row = Messages.begin('D').appendUnsignedShort(3).appendInt(2).appendString("ä").appendInt(-1).appendInt(0);
+        Buffer row = Messages.begin('D')
+                .appendUnsignedShort(3)
+                .appendInt(2)
+                .appendString("ä")
+                .appendInt(-1)
+                .appendInt(0);
 
         assertThat(BackendMessage.texts(Messages.end(row))).containsExactly("ä", null, "");
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RequestReaderTest {
     private static final int BUDGET_BYTES = 1 << 20;
-private static final int EMPTY_MESSAGE_BYTES = Frames.HEADER_BYTES + 4;
+    private static final int EMPTY_MESSAGE_BYTES = Frames.HEADER_BYTES + 4;
     private static final ClientSettings DEFAULTS = ClientSettings.defaults(ReadLevel.LEADER, Duration.ofSeconds(1));
 
     private final MemoryBudget requests = new MemoryBudget(BUDGET_BYTES);
@@ -42,7 +42,8 @@ private static final int EMPTY_MESSAGE_BYTES = Frames.HEADER_BYTES + 4;
     }
 
     private static Buffer run(String statement) {
-        return FrontendMessage.bind(statement, List.of(), List.of(), List.of()).appendBuffer(FrontendMessage.execute(""));
+        return FrontendMessage.bind(statement, List.of(), List.of(), List.of())
+                .appendBuffer(FrontendMessage.execute(""));
     }
 
     @ParameterizedTest
@@ -61,7 +62,8 @@ private static final int EMPTY_MESSAGE_BYTES = Frames.HEADER_BYTES + 4;
 
         assertThat(read(reader, bytes).stream()
                         .map(part -> part.messages().stream()
-                                .map(message -> ("" + message.type()).repeat(message.bytes().length() / EMPTY_MESSAGE_BYTES))
+                                .map(message -> ("" + message.type())
+                                        .repeat(message.bytes().length() / EMPTY_MESSAGE_BYTES))
                                 .collect(joining()))
                         .collect(joining(" ")))
                 .isEqualTo(expected);
@@ -76,7 +78,8 @@ private static final int EMPTY_MESSAGE_BYTES = Frames.HEADER_BYTES + 4;
         prepared.set("w", defining.messages().getFirst().prepared());
         reader.requestEnded(true);
 
-        Request later = read(reader, run("w").appendBuffer(run("other")).appendBuffer(FrontendMessage.query("EXECUTE w")))
+        Request later = read(
+                        reader, run("w").appendBuffer(run("other")).appendBuffer(FrontendMessage.query("EXECUTE w")))
                 .getFirst();
 
         assertThat(defining.executed()).extracting(Statement::kind).containsExactly(Kind.WRITE);
@@ -120,10 +123,13 @@ private static final int EMPTY_MESSAGE_BYTES = Frames.HEADER_BYTES + 4;
             rows.appendBuffer(Messages.message('d', Buffer.buffer(i + "\n")));
         }
 
-        List<Message> runs = read(reader, rows).stream().flatMap(part -> part.messages().stream()).toList();
+        List<Message> runs = read(reader, rows).stream()
+                .flatMap(part -> part.messages().stream())
+                .toList();
 
         assertThat(runs).hasSize(Math.ceilDiv(rows.length(), 60_000));
-        assertThat(runs.stream().map(Message::bytes).reduce(Buffer.buffer(), Buffer::appendBuffer)).isEqualTo(rows);
+        assertThat(runs.stream().map(Message::bytes).reduce(Buffer.buffer(), Buffer::appendBuffer))
+                .isEqualTo(rows);
     }
 
     @Test
