@@ -4,7 +4,6 @@ import io.omnisql.node.postgres.protocol.BackendMessage;
 import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.Outbox;
 import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadGrant;
@@ -17,7 +16,6 @@ import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
-import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.Effects;
@@ -40,17 +38,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one request from its route to its answer: it prepares the target, runs an {@link Exchange}, and starts over where that is safe.
- * {@link ClusterWait} has the waits before an attempt, and {@link Recovery} the decisions after a lost one. Event loop only.
+ * Takes one request from its arrival to its answer. Each attempt gets its target from the {@link Preparation} and runs as an {@link
+ * Exchange}. After a lost attempt, the {@link Recovery} says whether another one is safe. Event loop only.
  */
 final class Execution {
-    /** A server gets this long for the node's own statements, however short the session's timeout is. */
-    private static final Duration CALL_MIN = Duration.ofSeconds(5);
-
     private sealed interface Step {}
 
-    /** The request waits for the cluster. The wait may be ended at any time. */
-    private record Waiting(boolean endsWithChange) implements Step {}
+    /** The request has no target yet. */
+    private record Preparing() implements Step {}
 
     /** The node runs statements of its own, or the client's within a keyed write at this target. */
     private record Calling(@Nullable Target keyed) implements Step {}
@@ -60,7 +55,7 @@ final class Execution {
 
     private record Ended() implements Step {}
 
-    private static final Step BETWEEN_ATTEMPTS = new Calling(null);
+    private static final Step PREPARING = new Preparing();
 
     private final Session session;
     private final SessionState state;
@@ -69,14 +64,12 @@ final class Execution {
     private final Request request;
     private final Effects effects;
     private final long arrivalNanos = System.nanoTime();
-    private final ClusterWait wait;
     private final Recovery recovery;
-    private Step step = BETWEEN_ATTEMPTS;
+    private final Preparation preparation;
+    private Step step = PREPARING;
     private Transaction transaction;
-
     private Future<?> cancelling = Future.succeededFuture();
     private boolean isCancelled;
-
     private boolean usesKey;
 
     Execution(Session session, Request request, Transaction transaction) {
@@ -87,14 +80,19 @@ final class Execution {
         this.request = request;
         this.transaction = transaction;
         this.effects = new Effects(isInBlock(), request.executed());
-        this.wait = new ClusterWait(session, arrivalNanos);
         this.recovery = new Recovery(session, effects);
+        this.preparation = new Preparation(session, this, request, recovery);
     }
 
     // ---- before the request runs
 
-    /** Routes the request, at first and whenever an attempt has ended without an answer. */
+    /** Starts an attempt, at first and whenever an attempt has ended without an answer. */
     void dispatch() {
+        if (step instanceof Ended) {
+            return;
+        }
+        step = PREPARING;
+        preparation.stop();
         if (transaction instanceof Transaction.Block block && block.target().loss() != null) {
             transaction = new Transaction.Lost(false);
             state.rollBack();
@@ -110,15 +108,7 @@ final class Execution {
         } else if (!state.statements().hasRoom() && request.definesStatement()) {
             refuse(Errors.TOO_MANY_STATEMENTS);
         } else {
-            switch (wait.route(
-                    request,
-                    transaction instanceof Transaction.Block open
-                            ? open.target().site()
-                            : null)) {
-                case Route.Refuse(SqlError error) -> refuse(error);
-                case Route.Wait(ClientSettings settings) -> pause(settings);
-                case Route.Run run -> awaitFreshness(run);
-            }
+            preparation.start(transaction instanceof Transaction.Block open ? open.target() : null);
         }
     }
 
@@ -129,126 +119,25 @@ final class Execution {
                         && (firstKind() == Kind.COMMIT || request.mentioned().isEmpty()));
     }
 
-    private void pause(ClientSettings settings) {
-        SqlError refusal = wait.refusal(settings);
-        if (refusal == null) {
-            await(new Waiting(true), wait.pause(), ignored -> dispatch());
-        } else {
-            reportRead(settings, ReadPlace.REFUSED);
-            giveUp(refusal);
-        }
+    /** The cluster could not serve the request in time. */
+    void unavailable(ClientSettings settings, SqlError error) {
+        reportRead(settings, ReadPlace.REFUSED);
+        giveUp(error);
     }
 
-    private void awaitFreshness(Route.Run run) {
-        Future<ReadGrant> grant = wait.freshness(run, request);
-        if (grant.result() instanceof ReadGrant.Local) {
-            prepare(run);
-            return;
-        }
-        await(new Waiting(false), grant, granted -> {
-            if (granted.result() instanceof ReadGrant.Refused(SqlError error)) {
-                reportRead(run.settings(), ReadPlace.REFUSED);
-                giveUp(error);
-            } else if (granted.failed()) {
-                pause(run.settings());
-            } else {
-                prepare(run);
-            }
-        });
-    }
-
-    /** Opens the target if necessary, and gives it the session's state. */
-    private void prepare(Route.Run run) {
-        if (transaction instanceof Transaction.Block block) {
-            proceed(block.target(), () -> send(run, block.target()));
-            return;
-        }
-        Duration limit = callLimit(run.settings());
-        Target target = session.targets().get(run.site());
-        if (target != null && !target.server().isCurrent()) {
-            target.lose(Loss.UNEXPLAINED);
-            proceed(target, () -> {});
-            return;
-        }
-        if (target == null) {
-            call(session.targets().open(run.site(), limit), opened -> opened(run, opened));
-            return;
-        }
-        if (request.replacesUnnamedStatement() && !state.isAt(target)) {
-            state.statements().set("", null);
-        }
-        call(state.copyTo(target, recovery.mustBeReadOnly(), limit), copied -> {
-            if (copied.succeeded()) {
-                proceed(target, () -> begin(run, target));
-            } else if (copied.cause() instanceof SqlFailure
-                    && (run.site() == Site.LEADER || replication.isReadReplica())) {
-                session.end(Errors.SETTINGS_LOST);
-            } else {
-                avoid(run.site());
-            }
-        });
-    }
-
-    private void opened(Route.Run run, AsyncResult<Targets.Opened> opened) {
-        if (opened.succeeded()) {
-            prepare(run);
-        } else if (opened.cause() instanceof SqlFailure refused
-                && (run.site() == Site.LEADER || replication.isReadReplica())) {
-            giveUp(refused.error());
-        } else {
-            avoid(run.site());
-        }
-    }
-
-    private void avoid(Site site) {
-        wait.avoid(site);
-        dispatch();
-    }
-
-    private void proceed(Target target, Runnable next) {
-        if (step instanceof Ended) {
-            return;
-        }
+    /** The target is ready for the request. */
+    void run(Route.Run run, Target target) {
         if (isCancelled || target.loss() != null) {
             dispatch();
-        } else {
-            next.run();
-        }
-    }
-
-    private void begin(Route.Run run, Target target) {
-        Duration limit = callLimit(run.settings());
-        if (transaction instanceof Transaction.Lost) {
+        } else if (transaction instanceof Transaction.Lost) {
             // A failed block takes the place of the lost one, so that PostgreSQL gives its usual answers.
-            call(target.call(new Script().add("BEGIN").fail().end(), 1, limit), failed -> {
+            call(target.call(new Script().add("BEGIN").fail().end(), 1, Preparation.callLimit(run)), failed -> {
                 output.revertReports();
                 transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
                 dispatch();
             });
-        } else if (recovery.mayQueryHaveWritten()) {
-            call(
-                    state.routines().isAnyVolatile(target, request.executed(), limit),
-                    isVolatile -> proceed(target, () -> {
-                        if (isVolatile.failed() || isVolatile.result()) {
-                            refuse(Errors.UNKNOWN_OUTCOME);
-                        } else {
-                            send(run, target);
-                        }
-                    }));
         } else if (run.delivery() == Delivery.KEYED) {
             runKeyed(run, target);
-        } else if (run.site() == Site.STANDBY && effects.callsRoutines() && !replication.isReadReplica()) {
-            // A standby would grant an advisory lock, although it excludes nobody there.
-            call(
-                    state.routines().takesAdvisoryLock(target, request.executed(), limit),
-                    takesLock -> proceed(target, () -> {
-                        if (takesLock.failed() || takesLock.result()) {
-                            wait.requirePrimary();
-                            dispatch();
-                        } else {
-                            send(run, target);
-                        }
-                    }));
         } else {
             send(run, target);
         }
@@ -294,7 +183,7 @@ final class Execution {
     }
 
     private boolean mayWrite(Effects sent) {
-        return sent.mayCommit() || (sent.readsOutsideBlock() && (sent.callsRoutines() || wait.needsPrimary()));
+        return sent.mayCommit() || (sent.readsOutsideBlock() && (sent.callsRoutines() || preparation.needsPrimary()));
     }
 
     /** Whether the request runs and needs more messages. */
@@ -309,15 +198,16 @@ final class Execution {
     void resume(Request part) {
         Running running = (Running) step;
         Exchange exchange = running.exchange;
-        wait.restart();
-        Route route = part.executed().isEmpty() ? running.route : wait.route(part, running.route.site());
+        preparation.restartTimeout();
+        Route route = part.executed().isEmpty() ? running.route : preparation.route(part, running.route.site());
         Route.Run run = route instanceof Route.Run next ? next : running.route;
         if (route instanceof Route.Refuse && run.site() == Site.STANDBY) {
             exchange.target().lose(Loss.STALLED);
             return;
         }
-        Future<ReadGrant> grant =
-                part.mentioned().isEmpty() ? Future.succeededFuture(new ReadGrant.Local(0)) : wait.freshness(run, part);
+        Future<ReadGrant> grant = part.mentioned().isEmpty()
+                ? Future.succeededFuture(new ReadGrant.Local(0))
+                : preparation.freshness(run, part);
         await(new Running(exchange, running.route, grant), grant, granted -> {
             if (granted.result() instanceof ReadGrant.Local) {
                 send(exchange, run, part);
@@ -395,7 +285,7 @@ final class Execution {
                 target.close(true);
             }
             discard();
-            wait.requirePrimary();
+            preparation.requirePrimary();
             dispatch();
             return;
         }
@@ -487,7 +377,7 @@ final class Execution {
     }
 
     private void repeat() {
-        wait.restart();
+        preparation.restartTimeout();
         if (recovery.mayRepeat()) {
             dispatch();
         } else {
@@ -500,7 +390,6 @@ final class Execution {
         output.discard();
         state.rollBack();
         recovery.stopWatching();
-        step = BETWEEN_ATTEMPTS;
     }
 
     /** Reports the loss of a target that has got the request. */
@@ -518,14 +407,15 @@ final class Execution {
         }
     }
 
-    private void giveUp(SqlError error) {
+    /** Ends the request between two attempts. */
+    void giveUp(SqlError error) {
         refuse(recovery.errorFor(error));
     }
 
     /** Answers with an error although no PostgreSQL has got the request. Like any error, it aborts an open block. */
     private void refuse(SqlError error) {
         if (transaction instanceof Transaction.Block(Target target, char _)) {
-            call(target.call(new Script().fail().end(), 1, CALL_MIN), failed -> {
+            call(target.call(new Script().fail().end(), 1, Preparation.CALL_MIN), failed -> {
                 output.add(BackendMessage.error(error));
                 end(
                         failed.succeeded() ? new Transaction.Block(target, 'E') : new Transaction.Lost(true),
@@ -565,13 +455,13 @@ final class Execution {
         Target target = switch (step) {
             case Running running -> running.exchange.target();
             case Calling calling -> calling.keyed;
-            case Waiting _, Ended _ -> null;
+            case Preparing _, Ended _ -> null;
         };
-        if (step instanceof Waiting) {
+        if (preparation.waitsForCluster()) {
             dispatch();
         } else if (target != null) {
-            Future<Boolean> handled =
-                    Stages.within(session.loop(), CALL_MIN, target.cancel().map(true), false);
+            Future<Boolean> handled = Stages.within(
+                    session.loop(), Preparation.CALL_MIN, target.cancel().map(true), false);
             cancelling = Future.join(cancelling, handled);
         }
     }
@@ -587,14 +477,14 @@ final class Execution {
     }
 
     void clusterChanged() {
-        if (step instanceof Waiting waiting && waiting.endsWithChange) {
+        if (preparation.waitsForServer()) {
             dispatch();
         }
     }
 
     /** Whether the client's messages are at a target, or its answer is being completed. */
     boolean isUnderWay() {
-        return !(step instanceof Waiting);
+        return !preparation.waitsForCluster();
     }
 
     /** Whether the answer may leave as it arrives. */
@@ -616,6 +506,7 @@ final class Execution {
 
     void close() {
         step = new Ended();
+        preparation.stop();
         recovery.stopWatching();
     }
 
@@ -649,10 +540,6 @@ final class Execution {
         return request.mentioned().isEmpty()
                 ? null
                 : request.mentioned().getFirst().kind();
-    }
-
-    private static Duration callLimit(ClientSettings settings) {
-        return settings.timeout().compareTo(CALL_MIN) > 0 ? settings.timeout() : CALL_MIN;
     }
 
     private void reportRead(ClientSettings settings, ReadPlace place) {

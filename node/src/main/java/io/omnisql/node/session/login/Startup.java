@@ -10,12 +10,14 @@ import io.omnisql.node.session.routing.ClientSettings;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The checked startup parameters of a client.
@@ -28,6 +30,9 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
 
     private static final int NAME_BYTES_MAX = 63;
     private static final Set<String> FALSE = Set.of("false", "off", "no", "0");
+
+    /** PostgreSQL splits options at white space, where a backslash escapes the next character. */
+    private static final Pattern WORD = Pattern.compile("(?:\\\\.|[^\\s\\\\])++", Pattern.DOTALL);
 
     /** The prefix of parameters that request protocol extensions instead of settings. */
     private static final String PROTOCOL_OPTION = "_pq_.";
@@ -103,7 +108,10 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
 
     private static List<String> assignments(String options) {
         List<String> assignments = new ArrayList<>();
-        var words = words(options).iterator();
+        Iterator<String> words = WORD.matcher(options)
+                .results()
+                .map(word -> word.group().replaceAll("(?s)\\\\(.?)", "$1"))
+                .iterator();
         while (words.hasNext()) {
             String word = words.next();
             if (word.equals("-c") && words.hasNext()) {
@@ -118,28 +126,5 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
             }
         }
         return assignments;
-    }
-
-    /** Splits as PostgreSQL does: at white space, where a backslash escapes the next character. */
-    private static List<String> words(String options) {
-        List<String> words = new ArrayList<>();
-        var word = new StringBuilder();
-        boolean isEscaped = false;
-        for (int i = 0; i < options.length(); i++) {
-            char c = options.charAt(i);
-            if (isEscaped || (c != '\\' && " \t\n\r\f\013".indexOf(c) < 0)) {
-                word.append(c);
-                isEscaped = false;
-            } else if (c == '\\') {
-                isEscaped = true;
-            } else if (!word.isEmpty()) {
-                words.add(word.toString());
-                word.setLength(0);
-            }
-        }
-        if (!word.isEmpty()) {
-            words.add(word.toString());
-        }
-        return words;
     }
 }

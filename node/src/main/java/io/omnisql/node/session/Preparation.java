@@ -1,0 +1,262 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.reads.ReadGrant;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.Target;
+import io.omnisql.node.session.backend.Target.Loss;
+import io.omnisql.node.session.routing.ClientSettings;
+import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.routing.Route;
+import io.omnisql.node.session.routing.Route.Freshness;
+import io.omnisql.node.session.routing.Router;
+import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.wire.Stages;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a target for each attempt at one request. It waits for a server and for the read level, opens the target, and gives it the
+ * session's state. It ends with a call of {@link Execution#run}, {@link Execution#giveUp} or {@link Execution#dispatch}. Event loop only.
+ */
+final class Preparation {
+    /** A server gets this long for the node's own statements, however short the session's timeout is. */
+    static final Duration CALL_MIN = Duration.ofSeconds(5);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+    private static final Future<ReadGrant> GRANTED = Future.succeededFuture(new ReadGrant.Local(0));
+
+    private enum Wait {
+        NONE,
+        SERVER,
+        READ_LEVEL,
+        /** PostgreSQL runs statements of the node. Only this wait cannot be ended early. */
+        CALL
+    }
+
+    private final Session session;
+    private final SessionState state;
+    private final Replication replication;
+    private final Execution execution;
+    private final Request request;
+    private final Recovery recovery;
+
+    /** The sites whose servers have just failed the request. */
+    private final Set<Site> unreachable = EnumSet.noneOf(Site.class);
+
+    private Wait wait = Wait.NONE;
+
+    /** Counts the waits that have ended, so that the future of an earlier one has no effect. */
+    private int waits;
+
+    private boolean needsPrimary;
+    private long sinceNanos = System.nanoTime();
+
+    Preparation(Session session, Execution execution, Request request, Recovery recovery) {
+        this.session = session;
+        this.state = session.state();
+        this.replication = session.shared().replication();
+        this.execution = execution;
+        this.request = request;
+        this.recovery = recovery;
+    }
+
+    /** @param block the target of the open transaction block */
+    void start(@Nullable Target block) {
+        switch (route(request, block == null ? null : block.site())) {
+            case Route.Refuse(SqlError error) -> execution.giveUp(error);
+            case Route.Wait(ClientSettings settings) -> awaitServer(settings);
+            case Route.Run run -> awaitReadLevel(run, block);
+        }
+    }
+
+    /** Ends the current wait without a result. */
+    void stop() {
+        wait = Wait.NONE;
+        waits++;
+    }
+
+    boolean waitsForServer() {
+        return wait == Wait.SERVER;
+    }
+
+    boolean waitsForCluster() {
+        return wait == Wait.SERVER || wait == Wait.READ_LEVEL;
+    }
+
+    /** Keeps the request from the standby for good. */
+    void requirePrimary() {
+        needsPrimary = true;
+        unreachable.add(Site.STANDBY);
+    }
+
+    /** Whether the request has turned out to do something that a standby cannot. */
+    boolean needsPrimary() {
+        return needsPrimary;
+    }
+
+    /** Gives the request its whole timeout again. */
+    void restartTimeout() {
+        sinceNanos = System.nanoTime();
+    }
+
+    /** The route of the request or of a later part, with the servers that it can use now. */
+    Route route(Request part, @Nullable Site block) {
+        return Router.route(part, state.view(block), session.shared().servers().view(unreachable));
+    }
+
+    /** Completes when this node's data are fresh enough for the part; usually it is complete already. */
+    Future<ReadGrant> freshness(Route.Run run, Request part) {
+        ClientSettings settings = run.settings();
+        if (run.freshness() == Freshness.OWN_NODE) {
+            long index = Math.max(settings.notBefore(), state.writtenIndex());
+            return read(new ReadRequest(settings.readLevel(), index, settings.maxStaleness(), deadlineNanos(settings)));
+        }
+        if (run.freshness() != Freshness.ANY && settings.notBefore() > state.seenIndex()) {
+            return applied(settings.notBefore(), settings);
+        }
+        // The node that hands out a token tries to show the write itself. The token is valid in any case.
+        return part.showsAppliedIndex()
+                ? applied(state.writtenIndex(), settings).compose(any -> GRANTED)
+                : GRANTED;
+    }
+
+    /** The time that a server gets for the node's own statements. */
+    static Duration callLimit(Route.Run run) {
+        Duration timeout = run.settings().timeout();
+        return timeout.compareTo(CALL_MIN) > 0 ? timeout : CALL_MIN;
+    }
+
+    private void awaitServer(ClientSettings settings) {
+        SqlError refusal = replication.unavailability().orElse(null);
+        if (refusal != null || System.nanoTime() - deadlineNanos(settings) >= 0) {
+            SqlError timeout = replication.isReadReplica() ? Errors.NO_POSTGRES : Errors.NO_LEADER;
+            execution.unavailable(settings, refusal == null ? timeout : refusal);
+            return;
+        }
+        unreachable.removeIf(site -> site == Site.LEADER || !needsPrimary);
+        Promise<Void> over = Promise.promise();
+        long _ = Stages.schedule(session.loop(), RETRY_INTERVAL, over::complete);
+        await(Wait.SERVER, over.future(), ignored -> execution.dispatch());
+    }
+
+    private void awaitReadLevel(Route.Run run, @Nullable Target block) {
+        await(Wait.READ_LEVEL, freshness(run, request), grant -> {
+            if (grant.result() instanceof ReadGrant.Refused(SqlError error)) {
+                execution.unavailable(run.settings(), error);
+            } else if (grant.failed()) {
+                awaitServer(run.settings());
+            } else if (block != null) {
+                execution.run(run, block);
+            } else {
+                open(run);
+            }
+        });
+    }
+
+    private void open(Route.Run run) {
+        Target target = session.targets().get(run.site());
+        if (target == null) {
+            await(Wait.CALL, session.targets().open(run.site(), callLimit(run)), opened -> {
+                if (opened.succeeded()) {
+                    open(run);
+                } else if (opened.cause() instanceof SqlFailure refused && isLastResort(run)) {
+                    execution.giveUp(refused.error());
+                } else {
+                    avoid(run.site());
+                }
+            });
+        } else if (target.server().isCurrent()) {
+            copyState(run, target);
+        } else {
+            target.lose(Loss.UNEXPLAINED);
+            execution.dispatch();
+        }
+    }
+
+    private void copyState(Route.Run run, Target target) {
+        if (request.replacesUnnamedStatement() && !state.isAt(target)) {
+            state.statements().set("", null);
+        }
+        await(Wait.CALL, state.copyTo(target, recovery.mustBeReadOnly(), callLimit(run)), copied -> {
+            if (copied.succeeded()) {
+                checkFunctions(run, target);
+            } else if (copied.cause() instanceof SqlFailure && isLastResort(run)) {
+                session.end(Errors.SETTINGS_LOST);
+            } else {
+                avoid(run.site());
+            }
+        });
+    }
+
+    /** A query must not repeat the write of a function. A standby would grant an advisory lock, although it excludes nobody there. */
+    private void checkFunctions(Route.Run run, Target target) {
+        boolean isRepeated = recovery.mayQueryHaveWritten();
+        if (!isRepeated && isLastResort(run)) {
+            execution.run(run, target);
+            return;
+        }
+        Future<Boolean> isUnsafe = isRepeated
+                ? state.routines().isAnyVolatile(target, request.executed(), callLimit(run))
+                : state.routines().takesAdvisoryLock(target, request.executed(), callLimit(run));
+        await(Wait.CALL, isUnsafe, found -> {
+            if (target.loss() != null) {
+                execution.dispatch();
+            } else if (found.succeeded() && !found.result()) {
+                execution.run(run, target);
+            } else if (isRepeated) {
+                execution.giveUp(Errors.UNKNOWN_OUTCOME);
+            } else {
+                requirePrimary();
+                execution.dispatch();
+            }
+        });
+    }
+
+    /** Whether no other server could run the request. */
+    private boolean isLastResort(Route.Run run) {
+        return run.site() == Site.LEADER || replication.isReadReplica();
+    }
+
+    private void avoid(Site site) {
+        unreachable.add(site);
+        execution.dispatch();
+    }
+
+    private Future<ReadGrant> applied(long index, ClientSettings settings) {
+        return read(new ReadRequest(ReadLevel.LOCAL, index, Duration.ZERO, deadlineNanos(settings)));
+    }
+
+    private Future<ReadGrant> read(ReadRequest read) {
+        return Stages.onLoop(session.loop(), replication.awaitRead(read));
+    }
+
+    private long deadlineNanos(ClientSettings settings) {
+        return sinceNanos + settings.timeout().toNanos();
+    }
+
+    private <T> void await(Wait reason, Future<T> future, Consumer<AsyncResult<T>> next) {
+        if (future.isComplete()) {
+            next.accept(future);
+            return;
+        }
+        wait = reason;
+        int current = waits;
+        var _ = future.onComplete(result -> session.handle(() -> {
+            if (waits == current) {
+                stop();
+                next.accept(result);
+            }
+        }));
+    }
+}
