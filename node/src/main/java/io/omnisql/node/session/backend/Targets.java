@@ -66,7 +66,8 @@ public final class Targets {
         var all = new HashMap<>(startup);
         String database = parameters.getOrDefault("database", "");
         all.put("database", database.isEmpty() ? parameters.getOrDefault("user", "") : database);
-        var beside = new Target(loop, target.server(), owner::handle);
+        // The owner only handles its events: the messages and the loss of this target are not the client's.
+        var beside = new Target(loop, target.server(), event -> owner.handle(event));
         return beside.open(startup(all), FrontendMessage.query(sql), limit).andThen(done -> beside.close(true));
     }
 
