@@ -38,6 +38,10 @@ install_postgresql() {
   }
 }
 
+if ! "$package/runtime/bin/java" -version >/dev/null 2>&1; then
+  echo "install.sh: the Java runtime of the archive does not run here. Create the archive on Linux on $(uname -m)." >&2
+  exit 1
+fi
 install_postgresql
 id omnisql >/dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/omnisql --no-create-home --shell /usr/sbin/nologin omnisql
 install -d -m 0700 -o omnisql -g omnisql /var/lib/omnisql

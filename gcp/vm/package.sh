@@ -10,6 +10,12 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 # shellcheck source=scripts/java-runtime.sh
 . "$root/scripts/java-runtime.sh"
 
+# The archive gets the Java runtime of this machine.
+if [ "$(uname -s)" != Linux ]; then
+  echo "gcp/vm/package.sh: run it on Linux, on the processor architecture of the virtual machines" >&2
+  exit 1
+fi
+
 file=${1:-$root/gcp/vm/target/omnisql-node.tar.gz}
 mkdir -p "$(dirname "$file")"
 work=$(mktemp -d)
@@ -33,4 +39,4 @@ chmod -R a+rX "$package"
 (cd "$package" && find . -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum | cut -c1-16) >"$work/release"
 mv "$work/release" "$package/release"
 tar -C "$work" -czf "$file" omnisql-node
-echo "$file: $(du -h "$file" | cut -f1), release $(cat "$package/release")"
+echo "$file: $(du -h "$file" | cut -f1), release $(cat "$package/release"), for Linux on $(uname -m)"

@@ -15,6 +15,9 @@ umask 077
 
 # Google's client libraries accept the same variable.
 metadata_server=http://${GCE_METADATA_HOST:-169.254.169.254}/computeMetadata/v1
+secret_manager=https://secretmanager.googleapis.com/v1
+# Named by device_name in Terraform.
+device=/dev/disk/by-id/google-omnisql-data
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -25,9 +28,7 @@ fail() {
   exit 1
 }
 
-ask() { curl -sSf --retry 10 --retry-delay 2 --retry-connrefused --max-time 300 "$@"; }
-
-metadata() { ask -H 'Metadata-Flavor: Google' "$metadata_server/instance/$1"; }
+metadata() { curl -sSf --retry 10 --retry-delay 2 --retry-connrefused --max-time 60 -H 'Metadata-Flavor: Google' "$metadata_server/instance/$1"; }
 
 # attribute NAME: empty when it is not set; an answer that does not come is an error.
 attribute() {
@@ -50,6 +51,24 @@ needed() {
 
 token() { metadata service-accounts/default/token | sed -n 's/.*"access_token" *: *"\([^"]*\)".*/\1/p'; }
 
+# google_api STATUSES URL FILE [CURL-OPTION...]: repeats the request until its HTTP status matches the pattern STATUSES, and prints that status.
+# It tries for at least ten minutes: a new grant can take seven to become effective, and until then Google answers 403.
+google_api() {
+  local statuses=$1 url=$2 file=$3 attempt status
+  shift 3
+  for attempt in {1..61}; do
+    [ "$attempt" = 1 ] || sleep 10
+    echo "Authorization: Bearer $(token)" >"$work/authorization"
+    status=$(curl -sS --connect-timeout 10 --max-time 300 -H "@$work/authorization" -o "$file" -w '%{http_code}' "$@" "$url") || status="no complete answer"
+    if [[ $status =~ ^($statuses)$ ]]; then
+      echo "$status"
+      return
+    fi
+    say "request failed: url=$url status=$status attempt=$attempt" >&2
+  done
+  fail "$url still answers $status. Correct the cause, then run: google_metadata_script_runner startup"
+}
+
 # fetch_package URL FILE
 fetch_package() {
   local path object
@@ -59,8 +78,7 @@ fetch_package() {
       path=${1#gs://}
       object=${path#*/}
       object=${object//\//%2F}
-      ask -H "Authorization: Bearer $(token)" -o "$2" \
-        "https://storage.googleapis.com/storage/v1/b/${path%%/*}/o/$object?alt=media"
+      google_api 200 "https://storage.googleapis.com/storage/v1/b/${path%%/*}/o/$object?alt=media" "$2" >/dev/null
       ;;
     *) fail "omnisql-package is neither gs:// nor file://: $1" ;;
   esac
@@ -68,22 +86,23 @@ fetch_package() {
 
 # read_secret VERSION FILE
 read_secret() {
-  ask -H "Authorization: Bearer $(token)" "https://secretmanager.googleapis.com/v1/$1:access" |
-    sed -n 's/.*"data" *: *"\([^"]*\)".*/\1/p' | base64 -d >"$2"
+  google_api 200 "$secret_manager/$1:access" "$work/answer" >/dev/null
+  sed -n 's/.*"data" *: *"\([^"]*\)".*/\1/p' "$work/answer" | base64 -d >"$2"
 }
 
 # fetch_peer_secret NAME FILE. Several machines may each add a version at the first start: the first one counts, for all.
 fetch_peer_secret() {
+  local status
   case "$1" in
     file://*) cp "${1#file://}" "$2" ;;
     projects/*)
-      if ! read_secret "$1/versions/1" "$2" || [ ! -s "$2" ]; then
+      status=$(google_api '200|404' "$secret_manager/$1/versions/1:access" /dev/null)
+      if [ "$status" = 404 ]; then
         say "the nodes have no common secret yet: one is made"
         printf '{"payload":{"data":"%s"}}' "$(od -An -N32 -tx1 /dev/urandom | tr -d ' \n' | base64 -w 0)" >"$work/version"
-        ask -o /dev/null -H "Authorization: Bearer $(token)" -H 'Content-Type: application/json' --data "@$work/version" \
-          "https://secretmanager.googleapis.com/v1/$1:addVersion"
-        read_secret "$1/versions/1" "$2"
+        google_api 200 "$secret_manager/$1:addVersion" /dev/null -H 'Content-Type: application/json' --data "@$work/version" >/dev/null
       fi
+      read_secret "$1/versions/1" "$2"
       ;;
     *) fail "omnisql-peer-secret is neither projects/… nor file://" ;;
   esac
@@ -100,10 +119,8 @@ fetch_password() {
   [ -s "$2" ] || fail "the password is empty"
 }
 
-# The disk named by device_name in Terraform, made once and mounted by its own identity.
+# The data disk is formatted once and mounted by its UUID.
 mount_data_disk() {
-  local device=/dev/disk/by-id/google-omnisql-data
-  [ "$(attribute omnisql-data-disk)" != none ] || return 0
   mountpoint -q /var/lib/omnisql && return 0
   [ -e "$device" ] || fail "the data disk $device is not there; without it the node would start without data"
   if ! blkid "$device" >/dev/null; then
@@ -151,7 +168,11 @@ write_settings() {
   } >"$1"
 }
 
-mount_data_disk
+if [ "$(attribute omnisql-data-disk)" != none ]; then
+  mount_data_disk
+  # Uses the space that a larger data_disk_gb has added.
+  resize2fs "$device" || say "the file system of $device could not be enlarged" >&2
+fi
 fetch_package "$(needed omnisql-package)" "$work/package.tar.gz"
 fetch_password "$(needed omnisql-secret)" "$work/password"
 fetch_peer_secret "$(needed omnisql-peer-secret)" "$work/peer-secret"

@@ -33,6 +33,7 @@ module "cluster" {
   initial_leader      = var.initial_leader
   quorums             = var.quorums
   deletion_protection = var.deletion_protection
+  may_stop            = var.may_stop
   labels              = { app = "omnisql", environment = "vm" }
 
   depends_on = [google_project_service.this]

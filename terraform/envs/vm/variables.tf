@@ -68,3 +68,9 @@ variable "deletion_protection" {
   type        = bool
   default     = true
 }
+
+variable "may_stop" {
+  description = "Number of the one machine that Terraform may stop for a change such as machine_type; null: none. Terraform would stop all at once."
+  type        = number
+  default     = null
+}

@@ -1,4 +1,4 @@
-# A cluster on plain machines: no public addresses, ssh by IAP, the peers' ports for the nodes only.
+# A cluster on plain machines: no public addresses, ssh and SQL by IAP, the peers' ports for the nodes only.
 
 locals {
   regions = distinct([for zone in var.zones : join("-", slice(split("-", zone), 0, 2))])
@@ -118,7 +118,7 @@ resource "google_compute_firewall" "clients" {
 resource "google_compute_firewall" "iap" {
   project                 = var.project_id
   name                    = "${var.name}-iap"
-  description             = "ssh through Identity-Aware Proxy: IAM decides who."
+  description             = "ssh and SQL through Identity-Aware Proxy: IAM decides who."
   network                 = google_compute_network.this.id
   direction               = "INGRESS"
   source_ranges           = ["35.235.240.0/20"]
@@ -126,7 +126,7 @@ resource "google_compute_firewall" "iap" {
 
   allow {
     protocol = "tcp"
-    ports    = [22]
+    ports    = [22, local.sql_port]
   }
 }
 
@@ -218,7 +218,7 @@ resource "google_compute_instance" "node" {
   machine_type              = var.machine_type
   labels                    = var.labels
   deletion_protection       = var.deletion_protection
-  allow_stopping_for_update = true
+  allow_stopping_for_update = each.key == tostring(var.may_stop)
 
   boot_disk {
     initialize_params {

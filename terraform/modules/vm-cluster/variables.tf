@@ -111,3 +111,13 @@ variable "deletion_protection" {
   type        = bool
   default     = true
 }
+
+variable "may_stop" {
+  description = "Number of the one machine that Terraform may stop for a change such as machine_type; null: none. Terraform would stop all at once."
+  type        = number
+  default     = null
+  validation {
+    condition     = var.may_stop == null ? true : contains(range(1, length(var.zones) + 1), var.may_stop)
+    error_message = "may_stop is the number of a machine."
+  }
+}

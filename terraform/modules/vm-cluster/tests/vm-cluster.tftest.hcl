@@ -80,6 +80,33 @@ run "nobody_but_the_nodes_comes_in_by_default" {
   }
 }
 
+run "an_iap_tunnel_reaches_ssh_and_sql" {
+  command = plan
+  assert {
+    condition     = one(google_compute_firewall.iap.allow).ports == tolist(["22", "5432"])
+    error_message = "The output next of envs/vm prints a tunnel to each."
+  }
+}
+
+run "terraform_stops_no_machine_by_default" {
+  command = plan
+  assert {
+    condition     = !anytrue([for node in values(google_compute_instance.node) : node.allow_stopping_for_update])
+    error_message = "A new machine_type would stop all machines at once."
+  }
+}
+
+run "terraform_stops_only_the_named_machine" {
+  command = plan
+  variables {
+    may_stop = 2
+  }
+  assert {
+    condition     = [for node in values(google_compute_instance.node) : node.allow_stopping_for_update] == [false, true, false]
+    error_message = "The other machines remain a quorum."
+  }
+}
+
 run "five_regions_have_five_subnets" {
   command = plan
   variables {
