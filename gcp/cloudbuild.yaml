@@ -2,11 +2,12 @@
 substitutions:
   _REPOSITORY: ""
   _TAG: ""
+  _IMAGES: node postgres operator
 steps:
   - id: contexts
     name: maven:3.9-eclipse-temurin-25
     entrypoint: bash
-    args: [images/build.sh, --contexts, /workspace/contexts]
+    args: [-ceu, "images/build.sh --contexts /workspace/contexts ${_IMAGES}"]
   - id: build
     name: docker:28-cli
     entrypoint: sh

@@ -1,21 +1,22 @@
 #!/usr/bin/env bash
-# Creates a database in the GKE cluster that kubectl uses: namespace, storage classes, accounts, monitoring and the OmniSqlCluster.
+# Creates a database in the GKE cluster that kubectl uses: namespace, storage classes, accounts, metrics, alerts and the OmniSqlCluster.
 # The operator must be installed (manifests/). Usage:
-#   gcp/deploy.sh --env dev|prod --repository REPOSITORY --tag TAG [--backup-account E-MAIL] [--print]
-# REPOSITORY and E-MAIL are outputs of Terraform. --print only shows the objects.
+#   gcp/deploy.sh --env dev|prod --repository REPOSITORY --tag TAG [--backup-account E-MAIL] [--storage-class CLASS] [--print]
+# REPOSITORY, E-MAIL and CLASS are outputs of Terraform. --print only shows the objects.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 usage() { sed -n '2,5s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; }
 
-environment="" repository="" tag="" account="" print=no
+environment="" repository="" tag="" account="" storage_class="" print=no
 while [ $# -gt 0 ]; do
   case "$1" in
     --env) environment=${2:?--env needs dev or prod} && shift ;;
     --repository) repository=${2:?--repository needs a value} && shift ;;
     --tag) tag=${2:?--tag needs a value} && shift ;;
     --backup-account) account=${2:?--backup-account needs a value} && shift ;;
+    --storage-class) storage_class=${2:?--storage-class needs a value} && shift ;;
     --print) print=yes ;;
     -h | --help) usage && exit 0 ;;
     *) usage >&2 && exit 2 ;;
@@ -34,10 +35,20 @@ rm -rf "$folder"
 mkdir -p "$folder"
 {
   cat <<TEXT
+apiVersion: monitoring.googleapis.com/v1
+kind: Rules
+metadata: {name: omnisql, namespace: omnisql}
+spec:
+TEXT
+  sed 's/^/  /' "$root/compose/prometheus/alerts.yml"
+} >"$folder/alerts.yaml"
+{
+  cat <<TEXT
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - ../$environment
+  - alerts.yaml
 patches:
   - target: {kind: OmniSqlCluster}
     patch: |
@@ -47,6 +58,7 @@ patches:
       spec:
         images: {node: "$repository/node:$tag", postgres: "$repository/postgres:$tag"}
 TEXT
+  [ -z "$storage_class" ] || echo "        storage: {storageClassName: \"$storage_class\"}"
   [ -z "$account" ] || cat <<TEXT
   - target: {kind: ServiceAccount, name: omnisql-backup}
     patch: |
@@ -68,6 +80,8 @@ kubectl get customresourcedefinition omnisqlclusters.omnisql.io >/dev/null || {
   exit 1
 }
 render | kubectl apply --server-side -f -
+# An earlier release used this name. With both objects, every metric would be collected twice.
+kubectl delete podmonitorings.monitoring.googleapis.com omnisql-nodes --namespace omnisql --ignore-not-found
 cat <<TEXT
 Next:
   kubectl -n omnisql get omnisqlclusters --watch

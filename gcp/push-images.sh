@@ -1,19 +1,31 @@
 #!/usr/bin/env bash
-# Builds the images and pushes them. Usage: gcp/push-images.sh --repository REPOSITORY --tag TAG [--cloud-build]
-# REPOSITORY is Terraform's output with this name. By default the script uses Docker on this machine; log in first with
-# gcloud auth configure-docker HOST, where HOST is the part of REPOSITORY before the first slash. With --cloud-build it uses Google Cloud Build.
+# Builds the images and pushes them. Usage:
+#   gcp/push-images.sh --repository REPOSITORY --tag TAG [--arm64 | --cloud-build [--account E-MAIL --bucket BUCKET]] [node|postgres|operator]...
+# REPOSITORY, E-MAIL and BUCKET are Terraform's outputs repository, build_service_account and build_bucket.
+# By default the script uses Docker on this machine, which must be Linux on x86-64, or on arm64 with --arm64 for a cluster of Arm machines. Log in
+# first with gcloud auth configure-docker HOST, where HOST is the part of REPOSITORY before the first slash.
+# With --cloud-build it builds for x86-64 in Google Cloud Build.
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
-usage() { sed -n '2,4s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; }
+usage() { sed -n '2,7s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; }
 
-repository="" tag="" cloud_build=no
+fail() {
+  echo "gcp/push-images.sh: $*" >&2
+  exit 1
+}
+
+repository="" tag="" cloud_build=no account="" bucket="" platform="Linux x86_64" images=()
 while [ $# -gt 0 ]; do
   case "$1" in
     --repository) repository=${2:?--repository needs a value} && shift ;;
     --tag) tag=${2:?--tag needs a value} && shift ;;
     --cloud-build) cloud_build=yes ;;
+    --account) account=${2:?--account needs a value} && shift ;;
+    --bucket) bucket=${2:?--bucket needs a value} && shift ;;
+    --arm64) platform="Linux aarch64" ;;
+    node | postgres | operator) images+=("$1") ;;
     -h | --help) usage && exit 0 ;;
     *) usage >&2 && exit 2 ;;
   esac
@@ -23,11 +35,20 @@ if [ -z "$repository" ] || [ -z "$tag" ]; then
   usage >&2
   exit 2
 fi
+[ ${#images[@]} -gt 0 ] || images=(node postgres operator)
 
 if [ "$cloud_build" = yes ]; then
-  exec gcloud builds submit "$root" --config="$root/gcp/cloudbuild.yaml" --substitutions="_REPOSITORY=$repository,_TAG=$tag"
+  [ "$platform" = "Linux x86_64" ] || fail "Cloud Build builds only for x86-64"
+  IFS=/ read -r _ project _ <<<"$repository"
+  [ -n "$project" ] || fail "the repository must have the form HOST/PROJECT/NAME"
+  exec gcloud builds submit "$root" --project="$project" --config="$root/gcp/cloudbuild.yaml" --ignore-file=gcp/cloudbuild.ignore \
+    --substitutions="_REPOSITORY=$repository,_TAG=$tag,_IMAGES=${images[*]}" \
+    ${account:+"--service-account=projects/$project/serviceAccounts/$account"} ${bucket:+"--gcs-source-staging-dir=gs://$bucket/source"}
 fi
-"$root/images/build.sh" --prefix "$repository" --tag "$tag"
-docker image ls --format '{{.Repository}}:{{.Tag}}' | grep -E "^$repository/(node|postgres|operator):$tag\$" | while read -r image; do
-  docker push "$image"
+
+# The images get the Java runtime of this machine.
+[ "$(uname -sm)" = "$platform" ] || fail "this machine is $(uname -sm), so its images would not run on $platform. Use --cloud-build"
+"$root/images/build.sh" --prefix "$repository" --tag "$tag" "${images[@]}"
+for image in "${images[@]}"; do
+  docker push "$repository/$image:$tag"
 done

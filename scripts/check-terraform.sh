@@ -51,7 +51,7 @@ TEXT
 # Away from the project's folder, so that it stays clean.
 copy_to() {
   mkdir -p "$1"
-  find terraform gcp -type f -not -path '*/.terraform/*' -not -path '*/target/*' -not -name '.terraform.lock.hcl' -print0 | tar --null -c -T - | tar -x -C "$1"
+  find terraform gcp -not -type d -not -path '*/.terraform/*' -not -path '*/target/*' -not -name '.terraform.lock.hcl' -print0 | tar --null -c -T - | tar -x -C "$1"
 }
 
 prepare() { (cd "$1" && terraform init -backend=false -input=false >"$work/init.log" 2>&1) || { cat "$work/init.log"; fail "terraform init fails in $1"; }; }
@@ -118,7 +118,7 @@ build_provider
 copy_to "$work/copy"
 
 step "validation and tests"
-for folder in "$work"/copy/terraform/modules/* "$work"/copy/terraform/envs/*; do
+for folder in "$work"/copy/terraform/modules/* "$work"/copy/terraform/envs/{dev,prod,vm}; do
   check_folder "$folder"
 done
 

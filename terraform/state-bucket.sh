@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Creates the bucket for Terraform's state. Run it once per project, before Terraform.
+# Creates the bucket for Terraform's state, and enables the APIs with which Terraform enables the others. Run it once per project, before Terraform.
 # Usage: terraform/state-bucket.sh PROJECT LOCATION     (for example my-project europe-west4)
 set -euo pipefail
 
@@ -11,6 +11,8 @@ project=$1
 location=$2
 bucket=$project-terraform-state
 
+gcloud services enable cloudresourcemanager.googleapis.com serviceusage.googleapis.com storage.googleapis.com --project="$project"
+
 if gcloud storage buckets describe "gs://$bucket" --project="$project" >/dev/null 2>&1; then
   echo "gs://$bucket exists already."
 else
@@ -18,7 +20,7 @@ else
     --uniform-bucket-level-access --public-access-prevention --soft-delete-duration=30d
 fi
 # Keep earlier versions of the state, so that it can be restored.
-gcloud storage buckets update "gs://$bucket" --versioning
+gcloud storage buckets update "gs://$bucket" --project="$project" --versioning
 
 cat <<TEXT
 Next:

@@ -13,7 +13,7 @@ import yaml
 
 KUBERNETES = "1.33"
 # Google's own definitions are published nowhere that a package registry reaches.
-WITHOUT_SCHEMA = {("monitoring.googleapis.com/v1", "PodMonitoring")}
+WITHOUT_SCHEMA = {("monitoring.googleapis.com/v1", "PodMonitoring"), ("monitoring.googleapis.com/v1", "Rules")}
 
 ROOT = Path(__file__).resolve().parents[2]
 

@@ -1,8 +1,8 @@
-# Google's managed Prometheus collects the metrics of the nodes.
+# Google's managed Prometheus collects the metrics of the nodes. The name becomes their label job, by which the alerts and the dashboard select them.
 apiVersion: monitoring.googleapis.com/v1
 kind: PodMonitoring
 metadata:
-  name: omnisql-nodes
+  name: omnisql
 spec:
   selector:
     matchLabels:

@@ -15,6 +15,7 @@ patches:
           storageClassName: omnisql-ssd
           retention: {whenDeleted: Retain}
         scheduling: {antiAffinity: required, topologyKey: topology.kubernetes.io/zone}
+        # Requests, not limits. GKE's own pods request a part of the machine's 4 CPUs.
         resources:
-          node: {cpu: "1", memory: 1Gi}
+          node: {cpu: 500m, memory: 1Gi}
           postgres: {cpu: "2", memory: 8Gi}

@@ -1,10 +1,1 @@
-terraform {
-  required_version = ">= 1.9, < 2.0"
-
-  required_providers {
-    google = {
-      source  = "hashicorp/google"
-      version = "6.50.0"
-    }
-  }
-}
+../shared/versions.tf

@@ -1,9 +1,5 @@
 # A private cluster: machines without public addresses, identities without keys, secrets encrypted by a key of ours.
 
-data "google_project" "this" {
-  project_id = var.project_id
-}
-
 # ---- identity of the machines: what a kubelet needs and nothing else
 
 resource "google_service_account" "nodes" {
@@ -48,7 +44,7 @@ resource "google_kms_crypto_key_iam_member" "gke" {
 
   crypto_key_id = google_kms_crypto_key.secrets[0].id
   role          = "roles/cloudkms.cryptoKeyEncrypterDecrypter"
-  member        = "serviceAccount:service-${data.google_project.this.number}@container-engine-robot.iam.gserviceaccount.com"
+  member        = "serviceAccount:service-${var.project_number}@container-engine-robot.iam.gserviceaccount.com"
 }
 
 # ---- the cluster
@@ -61,7 +57,7 @@ locals {
 resource "google_container_cluster" "this" {
   # checkov:skip=CKV_GCP_12:Dataplane V2 enforces NetworkPolicies without the add-on that this asks for; the API refuses both together.
   # checkov:skip=CKV_GCP_65:A group of a Google Workspace domain that not every project has; IAM and RBAC name users and groups without it.
-  # checkov:skip=CKV_GCP_66:On in prod; dev tries unsigned images out (variable binary_authorization).
+  # checkov:skip=CKV_GCP_66:On in prod, off in dev (variable binary_authorization).
   project         = var.project_id
   name            = var.name
   location        = var.location
@@ -84,6 +80,9 @@ resource "google_container_cluster" "this" {
   initial_node_count       = 1
 
   node_config {
+    # The default, 100 GB of SSD in each zone, exceeds the quota of a new project.
+    disk_type       = "pd-standard"
+    disk_size_gb    = 30
     service_account = google_service_account.nodes.email
     oauth_scopes    = ["https://www.googleapis.com/auth/cloud-platform"]
     image_type      = "COS_CONTAINERD"
@@ -212,8 +211,16 @@ resource "google_container_cluster" "this" {
   }
 
   lifecycle {
-    # It is about the first pool, which is gone.
-    ignore_changes = [node_config]
+    ignore_changes = [
+      # It describes the first pool, which is gone.
+      node_config,
+      # GKE 1.35 reports ALL_OBJECTS_ENCRYPTION_ENABLED for ENCRYPTED, which this provider takes for a change. The postcondition checks the state.
+      database_encryption[0].state,
+    ]
+    postcondition {
+      condition     = !var.secrets_encryption || self.database_encryption[0].state != "DECRYPTED"
+      error_message = "The existing cluster does not encrypt its Secrets. Turn it on with: gcloud container clusters update --database-encryption-key"
+    }
     precondition {
       condition     = alltrue([for zone in var.zones : startswith(zone, "${local.region}-")])
       error_message = "All zones must lie in the cluster's region."
@@ -276,6 +283,8 @@ resource "google_container_node_pool" "zone" {
     }
 
     kubelet_config {
+      # If it is left out, the provider sends false, and no CPU limit is enforced.
+      cpu_cfs_quota                          = true
       insecure_kubelet_readonly_port_enabled = "FALSE"
     }
 

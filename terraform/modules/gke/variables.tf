@@ -7,6 +7,11 @@ variable "project_id" {
   }
 }
 
+variable "project_number" {
+  description = "Number of that project, which is part of the name of GKE's own account."
+  type        = string
+}
+
 variable "name" {
   description = "Name of the cluster."
   type        = string
@@ -156,6 +161,10 @@ variable "disk_type" {
     condition     = contains(["pd-standard", "pd-balanced", "pd-ssd", "hyperdisk-balanced"], var.disk_type)
     error_message = "disk_type is pd-standard, pd-balanced, pd-ssd or hyperdisk-balanced."
   }
+  validation {
+    condition     = var.disk_type == "hyperdisk-balanced" || !can(regex("^[nc]4[a-z]?-", var.machine_type))
+    error_message = "Machines of the families n4 and c4 need the disk_type hyperdisk-balanced."
+  }
 }
 
 variable "nodes_per_zone" {
@@ -184,7 +193,7 @@ variable "secrets_encryption" {
 }
 
 variable "binary_authorization" {
-  description = "Only images that the project's Binary Authorization policy lets through are started."
+  description = "Whether GKE enforces the project's Binary Authorization policy. The default policy allows every image."
   type        = bool
   default     = false
 }

@@ -33,6 +33,14 @@ run "the_outputs_tell_what_to_do_next" {
   }
 }
 
+run "all_machines_and_the_extra_one_of_an_upgrade_fit_8_cpus" {
+  command = plan
+  assert {
+    condition     = (var.nodes_per_zone.max + 1) * tonumber(regex("[0-9]+$", var.machine_type)) <= 8
+    error_message = "A free trial has 8 CPUs."
+  }
+}
+
 run "the_bucket_is_named_after_the_project" {
   command = plan
   assert {

@@ -33,6 +33,18 @@ run "the_outputs_tell_what_to_do_next" {
   }
 }
 
+run "machines_with_hyperdisks_get_such_volumes" {
+  command = plan
+  variables {
+    machine_type = "n4-standard-4"
+    disk_type    = "hyperdisk-balanced"
+  }
+  assert {
+    condition     = strcontains(output.next, "--storage-class omnisql-hyperdisk")
+    error_message = "n4 cannot attach the persistent disks of omnisql-ssd."
+  }
+}
+
 run "refuses_backups_beside_the_cluster" {
   command = plan
   variables {

@@ -9,16 +9,11 @@ mock_provider "google" {
       name   = "projects/omnisql-test/serviceAccounts/account@omnisql-test.iam.gserviceaccount.com"
     }
   }
-
-  mock_data "google_project" {
-    defaults = {
-      number = "123456789012"
-    }
-  }
 }
 
 variables {
   project_id          = "omnisql-test"
+  project_number      = "123456789012"
   name                = "omnisql"
   location            = "europe-west4"
   zones               = ["europe-west4-a", "europe-west4-b", "europe-west4-c"]
@@ -88,6 +83,30 @@ run "each_zone_has_a_pool_of_its_own" {
     condition     = !anytrue([for pool in values(google_container_node_pool.zone) : pool.node_config[0].spot])
     error_message = "No spot machines unless asked for."
   }
+}
+
+run "the_temporary_first_pool_takes_no_ssd_quota" {
+  command = plan
+  assert {
+    condition     = google_container_cluster.this.node_config[0].disk_type == "pd-standard" && google_container_cluster.this.node_config[0].disk_size_gb == 30
+    error_message = "A new project may have only 250 GB of SSD."
+  }
+}
+
+run "cpu_limits_are_enforced" {
+  command = plan
+  assert {
+    condition     = alltrue([for pool in values(google_container_node_pool.zone) : pool.node_config[0].kubelet_config[0].cpu_cfs_quota == true])
+    error_message = "The provider sends false for a missing cpu_cfs_quota."
+  }
+}
+
+run "refuses_machines_that_cannot_boot_from_their_disk" {
+  command = plan
+  variables {
+    machine_type = "n4-standard-4"
+  }
+  expect_failures = [var.disk_type]
 }
 
 run "the_public_endpoint_opens_for_named_networks_only" {
