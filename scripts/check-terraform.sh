@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Checks terraform/ and gcp/ without a cloud account: format, validation and tests of every folder against the google provider's own schema
-# (terraform/check says where it comes from), a security scan, and the Kubernetes objects. Plants mistakes in a copy to see that they are found.
+# (terraform/check says where it comes from), a security scan, the Kubernetes objects, and the scripts against a fake gcloud. Plants mistakes in a
+# copy to see that they are found.
 # Usage: scripts/check-terraform.sh
 set -euo pipefail
 
@@ -24,7 +25,8 @@ for program in terraform go python3; do
 done
 
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+# The tests of the scripts use the provider in this folder until they end.
+trap 'wait; rm -rf "$work"' EXIT
 # Neither the user's own configuration nor a question for newer versions.
 export TF_CLI_CONFIG_FILE=$work/terraformrc TF_IN_AUTOMATION=1 CHECKPOINT_DISABLE=1
 : >"$TF_CLI_CONFIG_FILE"
@@ -117,6 +119,10 @@ step "provider's schema"
 build_provider
 copy_to "$work/copy"
 
+unit_tests() { (cd gcp/check && OMNISQL_CHECK_TERRAFORMRC=$TF_CLI_CONFIG_FILE python3 -B -m unittest "$@"); }
+unit_tests test_environments test_machines >"$work/scripts.log" 2>&1 &
+script_tests=$!
+
 step "validation and tests"
 for folder in "$work"/copy/terraform/modules/* "$work"/copy/terraform/envs/{dev,prod,vm}; do
   check_folder "$folder"
@@ -151,5 +157,10 @@ for mistake in 's/volumeBindingMode:/volumeBindingModes:/' 's/storageClassName:/
   ! sed "$mistake" "$work/objects.yaml" | python3 gcp/check/objects.py >"$work/objects.log" || fail "the planted mistake '$mistake' was not found"
   echo "found: $(head -n 1 "$work/objects.log" | cut -c1-150)"
 done
+unit_tests test_objects || fail "the Kubernetes objects are not as the tests expect"
+
+step "scripts"
+wait "$script_tests" || { cat "$work/scripts.log"; fail "the tests of the scripts fail"; }
+grep '^Ran ' "$work/scripts.log"
 
 echo "terraform/ and gcp/ are in order ($((SECONDS - started)) s)."

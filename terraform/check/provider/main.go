@@ -1,12 +1,11 @@
-// A provider that knows the google provider's schema and nothing else. Terraform validates and tests our folders
-// against it where the real provider, which needs HashiCorp's registry, cannot be had. It cannot plan or create anything.
+// A provider with the google provider's schema. Terraform validates and tests our folders against it where the real provider,
+// which needs HashiCorp's registry, is not available. It creates nothing: its resources exist only in Terraform's state.
 package main
 
 import (
 	"context"
 	_ "embed"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 
@@ -134,9 +133,7 @@ func parse(text []byte) (*tfprotov5.GetProviderSchemaResponse, error) {
 	}, nil
 }
 
-var errNoCloud = errors.New("this provider only knows the schema: use the real one to plan and apply")
-
-// The embedded interface is nil: what is not answered below cannot be asked by validate or by a test with mocks.
+// The embedded interface is nil: the checks call no other method.
 type server struct {
 	tfprotov5.ProviderServer
 	schema *tfprotov5.GetProviderSchemaResponse
@@ -166,7 +163,7 @@ func (s *server) PrepareProviderConfig(_ context.Context, request *tfprotov5.Pre
 }
 
 func (s *server) ConfigureProvider(context.Context, *tfprotov5.ConfigureProviderRequest) (*tfprotov5.ConfigureProviderResponse, error) {
-	return nil, errNoCloud
+	return &tfprotov5.ConfigureProviderResponse{}, nil
 }
 
 func (s *server) StopProvider(context.Context, *tfprotov5.StopProviderRequest) (*tfprotov5.StopProviderResponse, error) {

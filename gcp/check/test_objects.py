@@ -1,0 +1,36 @@
+"""What gcp/deploy.sh renders with the real kustomize."""
+
+import subprocess
+import sys
+import unittest
+
+import yaml
+from sandbox import ROOT
+
+sys.path.insert(0, str(ROOT / "gcp"))
+from lib.quotas import VOLUME_GB  # noqa: E402
+
+
+def render(environment, *options):
+    command = [ROOT / "gcp/deploy.sh", "--env", environment, "--repository", "registry.example/omnisql", "--tag", "1", "--print", *options]
+    return {item["kind"]: item for item in yaml.safe_load_all(subprocess.run(command, check=True, capture_output=True, text=True).stdout)}
+
+
+class ObjectsTest(unittest.TestCase):
+    def test_googles_prometheus_gets_the_alerts_and_the_job_that_they_select(self):
+        objects = render("dev")
+        alerts = (ROOT / "compose/prometheus/alerts.yml").read_text()
+        self.assertEqual(yaml.safe_load(alerts), objects["Rules"]["spec"])
+        self.assertEqual(objects["OmniSqlCluster"]["metadata"]["namespace"], objects["Rules"]["metadata"]["namespace"])
+        self.assertIn(f'up{{job="{objects["PodMonitoring"]["metadata"]["name"]}"}}', alerts)
+        # A pod that cannot be scheduled is no target, so only its peers can report it.
+        self.assertIn("omnisql_peer_connected == 0", alerts)
+
+    def test_the_quota_check_knows_the_size_of_the_volumes(self):
+        for environment, size in VOLUME_GB.items():
+            spec = render(environment)["OmniSqlCluster"]["spec"]
+            self.assertEqual((3, f"{size}Gi"), (spec["replicas"], spec["storage"]["size"]))
+
+    def test_the_storage_class_can_be_chosen(self):
+        storage = render("prod", "--storage-class", "omnisql-hyperdisk")["OmniSqlCluster"]["spec"]["storage"]
+        self.assertEqual(("omnisql-hyperdisk", "100Gi"), (storage["storageClassName"], storage["size"]))

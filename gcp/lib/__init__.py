@@ -1,0 +1,1 @@
+"""The parts of gcp/up.py and gcp/down.py."""
