@@ -2,11 +2,11 @@ package io.omnisql.node.cluster.transport;
 
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.parsetools.RecordParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.stream.Collectors;
 
 /**
  * Encodes and decodes frames: length, kind, payload. The highest bit of the kind means that the next frame of this kind continues
@@ -23,20 +23,34 @@ final class FrameCodec {
 
     private FrameCodec() {}
 
+    /** One frame. Its part shares the bytes of the payload. */
+    record Frame(int code, Buffer part) {
+        Buffer appendHeader(Buffer out) {
+            return out.appendInt(part.length()).appendByte((byte) code);
+        }
+
+        Buffer encode() {
+            return appendHeader(Buffer.buffer(HEADER_BYTES + part.length())).appendBuffer(part);
+        }
+    }
+
     /** Splits one payload into frames, in order. */
-    static Deque<Buffer> encode(FrameKind kind, Buffer payload, int partBytesMax) {
-        Deque<Buffer> frames = new ArrayDeque<>();
+    static Deque<Frame> split(FrameKind kind, Buffer payload, int partBytesMax) {
+        Deque<Frame> frames = new ArrayDeque<>(1);
         int start = 0;
         do {
             int end = (int) Math.min(payload.length(), (long) start + partBytesMax);
-            int more = end < payload.length() ? MORE : 0;
-            frames.add(Buffer.buffer(HEADER_BYTES + end - start)
-                    .appendInt(end - start)
-                    .appendByte((byte) (kind.code() | more))
-                    .appendBuffer(payload, start, end - start));
+            frames.add(new Frame(kind.code() | (end < payload.length() ? MORE : 0), payload.slice(start, end)));
             start = end;
         } while (start < payload.length());
         return frames;
+    }
+
+    /** The bytes of each frame of one payload, in order. */
+    static Deque<Buffer> encode(FrameKind kind, Buffer payload, int partBytesMax) {
+        return split(kind, payload, partBytesMax).stream()
+                .map(Frame::encode)
+                .collect(Collectors.toCollection(ArrayDeque::new));
     }
 
     /** Receives complete payloads. */
@@ -47,11 +61,12 @@ final class FrameCodec {
 
     /** Parses received bytes and passes on complete payloads. Throws {@link UncheckedIOException} when the bytes are malformed. */
     static final class Parser implements Handler<Buffer> {
-        private final RecordParser records = RecordParser.newFixed(HEADER_BYTES);
         private final Receiver receiver;
         private int frameBytesMax;
         private int payloadBytesMax;
         private boolean inHeader = true;
+        private Buffer incomplete = Buffer.buffer(HEADER_BYTES);
+        private int missingBytes = HEADER_BYTES;
         private FrameKind kind = FrameKind.HELLO;
         private boolean hasMore;
         private Buffer parts = Buffer.buffer();
@@ -61,7 +76,6 @@ final class FrameCodec {
             this.frameBytesMax = frameBytesMax;
             this.payloadBytesMax = payloadBytesMax;
             this.receiver = receiver;
-            records.setOutput(this::onRecord);
         }
 
         /** Raises the maximum lengths of a frame and of a payload. */
@@ -70,23 +84,38 @@ final class FrameCodec {
             payloadBytesMax = payloadBytes;
         }
 
+        /** Copies each byte once, into a buffer of the frame's length. */
         @Override
         public void handle(Buffer bytes) {
-            records.handle(bytes);
-        }
-
-        private void onRecord(Buffer record) {
             try {
-                if (inHeader) {
-                    onHeader(record);
-                } else {
-                    inHeader = true;
-                    records.fixedSizeMode(HEADER_BYTES);
-                    onPayload(record);
+                for (int position = 0; position < bytes.length(); ) {
+                    int count = Math.min(missingBytes, bytes.length() - position);
+                    incomplete.appendBuffer(bytes, position, count);
+                    position += count;
+                    missingBytes -= count;
+                    if (missingBytes == 0) {
+                        onComplete(incomplete);
+                    }
                 }
             } catch (IOException wrong) {
                 throw new UncheckedIOException(wrong.getMessage(), wrong);
             }
+        }
+
+        private void onComplete(Buffer bytes) throws IOException {
+            boolean isHeader = inHeader;
+            expect(HEADER_BYTES, true);
+            if (isHeader) {
+                onHeader(bytes);
+            } else {
+                onPayload(bytes);
+            }
+        }
+
+        private void expect(int bytes, boolean isHeader) {
+            incomplete = Buffer.buffer(bytes);
+            missingBytes = bytes;
+            inHeader = isHeader;
         }
 
         private void onHeader(Buffer header) throws IOException {
@@ -100,8 +129,7 @@ final class FrameCodec {
             if (length == 0) {
                 onPayload(Buffer.buffer());
             } else {
-                inHeader = false;
-                records.fixedSizeMode((int) length);
+                expect((int) length, false);
             }
         }
 

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class FrameSender {
     private static final int BATCH_BYTES = 64 << 10;
 
+    /** A part of this length costs less as a write of its own than as a copy into the batch. */
+    private static final int LARGE_PART_BYTES = 32 << 10;
+
     private final Context context;
     private final NetSocket socket;
     private final long queueBytesMax;
@@ -27,7 +30,8 @@ final class FrameSender {
     private boolean closed;
 
     private Traffic.@Nullable Tally tally; // Event loop only.
-    private Deque<Buffer> parts = new ArrayDeque<>(); // Of the payload that is being written; event loop only.
+    private Deque<FrameCodec.Frame> parts =
+            new ArrayDeque<>(); // Of the payload that is being written; event loop only.
 
     /** A payload that is encoded only when it is sent. {@code bytes} is its approximate length. */
     record Outgoing(FrameKind kind, long bytes, Supplier<Buffer> payload) {}
@@ -92,17 +96,21 @@ final class FrameSender {
 
     private void flush() {
         Buffer batch = Buffer.buffer();
-        Buffer frame = nextFrame();
         int frames = 0;
-        while (frame != null) {
-            batch.appendBuffer(frame);
+        for (FrameCodec.Frame frame = nextFrame(); frame != null; frame = nextFrame()) {
             frames++;
-            if (batch.length() >= BATCH_BYTES) {
+            boolean isLarge = frame.part().length() >= LARGE_PART_BYTES;
+            batch = isLarge
+                    ? frame.appendHeader(batch)
+                    : frame.appendHeader(batch).appendBuffer(frame.part());
+            if (isLarge || batch.length() >= BATCH_BYTES) {
                 write(batch, frames);
                 batch = Buffer.buffer();
                 frames = 0;
             }
-            frame = nextFrame();
+            if (isLarge) {
+                write(frame.part(), 0);
+            }
         }
         if (batch.length() > 0) {
             write(batch, frames);
@@ -120,7 +128,7 @@ final class FrameSender {
     }
 
     /** Returns null when the queue is empty or the socket's own write queue is full. */
-    private @Nullable Buffer nextFrame() {
+    private FrameCodec.@Nullable Frame nextFrame() {
         if (socket.writeQueueFull()) {
             return null;
         }
@@ -129,7 +137,7 @@ final class FrameSender {
             if (next == null) {
                 return null;
             }
-            parts = FrameCodec.encode(next.kind(), next.payload().get(), partBytesMax);
+            parts = FrameCodec.split(next.kind(), next.payload().get(), partBytesMax);
         }
         return parts.removeFirst();
     }
