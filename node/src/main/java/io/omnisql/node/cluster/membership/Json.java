@@ -1,13 +1,15 @@
 package io.omnisql.node.cluster.membership;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 
-/** Converts records of this package to JSON and back. */
+/** Converts the components of records to JSON and back, for files and peers. */
 public final class Json {
-    private static final ObjectMapper MAPPER = JsonMapper.builder().build();
+    private static final ObjectMapper MAPPER =
+            JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
 
     private Json() {}
 
@@ -16,7 +18,7 @@ public final class Json {
         try {
             return MAPPER.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Every record of this package must be convertible to JSON", e);
+            throw new IllegalStateException("Every record must be convertible to JSON", e);
         }
     }
 

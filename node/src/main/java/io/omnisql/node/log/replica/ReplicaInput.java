@@ -1,40 +1,35 @@
 package io.omnisql.node.log.replica;
 
 import io.omnisql.omnipaxos.Ballot;
-import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
-import io.omnisql.omnipaxos.ProposeResult;
-import io.omnisql.omnipaxos.SnapshotMark;
+import io.omnisql.omnipaxos.OmniPaxos;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An input of the protocol. It waits in the {@link InputQueue} for the next step. */
-sealed interface ReplicaInput {
-    /** Whether this is a proposal. Proposals may be held back while the log is busy. */
-    default boolean isProposal() {
-        return this instanceof Append;
+/**
+ * An input of the protocol. It waits in the {@link InputQueue} for the next step.
+ *
+ * @param bytes the size of the log entries in this input
+ * @param isProposal proposals may be held back while the log is busy
+ * @param action passes the input to the protocol, in a step
+ */
+record ReplicaInput(long bytes, boolean isProposal, Consumer<StepExecutor> action) {
+    /** A call of the protocol that has no entries. */
+    static ReplicaInput call(Consumer<OmniPaxos> call) {
+        return new ReplicaInput(0, false, step -> call.accept(step.core()));
     }
 
-    /** The size of the log entries in this input, in bytes. */
-    default long bytes() {
-        return switch (this) {
-            case FromPeer(NodeId _, Message message) -> bytes(message);
-            case Append(Ballot _, long _, Entry.Command command) -> command.sizeBytes();
-            case Reconnected _,
-                    HeartbeatLink _,
-                    ReadIndex _,
-                    HandOver _,
-                    Reconfigure _,
-                    SetPriority _,
-                    Mark _,
-                    Trim _,
-                    SetCandidate _,
-                    InstallSnapshot _ -> 0;
-        };
+    /** An entry of this node as the leader of a ballot. */
+    static ReplicaInput proposal(Ballot ballot, long proposalId, Entry.Command command) {
+        return new ReplicaInput(command.sizeBytes(), true, step -> step.append(ballot, proposalId, command));
+    }
+
+    /** A message of a peer. */
+    static ReplicaInput message(NodeId from, Message message) {
+        return new ReplicaInput(bytes(message), false, step -> step.receive(from, message));
     }
 
     private static long bytes(Message message) {
@@ -60,44 +55,4 @@ sealed interface ReplicaInput {
         }
         return bytes;
     }
-
-    /** A message of a peer. */
-    record FromPeer(NodeId from, Message message) implements ReplicaInput {}
-
-    /** The connection to a peer was made again. */
-    record Reconnected(NodeId peer) implements ReplicaInput {}
-
-    /** The connection for heartbeats to a peer was opened or broke. */
-    record HeartbeatLink(NodeId peer, boolean isUp) implements ReplicaInput {}
-
-    /** An entry of this node as the leader of a ballot. */
-    record Append(Ballot ballot, long proposalId, Entry.Command command) implements ReplicaInput {}
-
-    /** A linearizable read of a client of this node. */
-    record ReadIndex(long readId) implements ReplicaInput {}
-
-    /** A request to transfer leadership to the given node, or to the best follower when none is given. */
-    record HandOver(@Nullable NodeId to) implements ReplicaInput {}
-
-    /** A request for another configuration; the answer says whether the protocol accepted the proposal. */
-    record Reconfigure(long proposalId, Configuration next, CompletableFuture<ProposeResult> answer)
-            implements ReplicaInput {}
-
-    /** Another election priority of this node. */
-    record SetPriority(int priority) implements ReplicaInput {}
-
-    /**
-     * A request for the mark of a snapshot that covers {@code index} entries. The answer is empty when an earlier configuration was
-     * in force at that index.
-     */
-    record Mark(long index, CompletableFuture<Optional<SnapshotMark>> answer) implements ReplicaInput {}
-
-    /** A request to trim the log: entries below {@code index} are no longer needed. */
-    record Trim(long index) implements ReplicaInput {}
-
-    /** Whether this node could do a leader's work. */
-    record SetCandidate(boolean isCandidate) implements ReplicaInput {}
-
-    /** This node has durably installed a snapshot. {@code installed} runs in the step, before later entries are reported. */
-    record InstallSnapshot(SnapshotMark mark, Runnable installed) implements ReplicaInput {}
 }

@@ -17,7 +17,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,17 +70,17 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
 
     /** Proposes an entry: see {@link OmniPaxos#append}. Returns false when too many requests wait. The listener gets a refusal. */
     public boolean append(Ballot ballot, Entry.Command command) {
-        return enqueue(new ReplicaInput.Append(ballot, proposalIds.incrementAndGet(), command));
+        return enqueue(ReplicaInput.proposal(ballot, proposalIds.incrementAndGet(), command));
     }
 
     /** Requests a linearizable read. Returns false when too many requests wait. The listener gets the result. */
     public boolean requestReadIndex(long readId) {
-        return enqueue(new ReplicaInput.ReadIndex(readId));
+        return call(core -> core.requestReadIndex(readId));
     }
 
     /** Sets whether this node stands in elections: see {@link OmniPaxos#setCandidate}. Returns false when too many requests wait. */
     public boolean setCandidate(boolean isCandidate) {
-        return enqueue(new ReplicaInput.SetCandidate(isCandidate));
+        return call(core -> core.setCandidate(isCandidate));
     }
 
     /**
@@ -88,7 +89,10 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
      * @param installed runs in the protocol step, before the applier gets the entries that follow the snapshot
      */
     public boolean installSnapshot(SnapshotMark mark, Runnable installed) {
-        return enqueue(new ReplicaInput.InstallSnapshot(mark, installed));
+        return call(core -> {
+            core.snapshotInstalled(mark);
+            installed.run();
+        });
     }
 
     /**
@@ -96,7 +100,7 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
      * many requests wait. The {@link #status} of both nodes shows when the transfer is done.
      */
     public boolean transferLeadership(@Nullable NodeId to) {
-        return enqueue(new ReplicaInput.HandOver(to));
+        return call(core -> core.transferLeadership(to));
     }
 
     /**
@@ -104,12 +108,16 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
      * fails when too many requests wait.
      */
     public CompletableFuture<ProposeResult> reconfigure(long proposalId, Configuration next) {
-        return answered(answer -> new ReplicaInput.Reconfigure(proposalId, next, answer));
+        return answered((core, answer) -> answer.complete(core.reconfigure(proposalId, next)));
     }
 
     /** Sets the election priority, effective from this node's next ballot on. Returns false when too many requests wait. */
     public boolean setPriority(int priority) {
-        return enqueue(new ReplicaInput.SetPriority(priority));
+        return call(core -> core.setPriority(priority));
+    }
+
+    private boolean call(Consumer<OmniPaxos> call) {
+        return enqueue(ReplicaInput.call(call));
     }
 
     private boolean enqueue(ReplicaInput input) {
@@ -121,9 +129,9 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
         return isTaken;
     }
 
-    private <T> CompletableFuture<T> answered(Function<CompletableFuture<T>, ReplicaInput> request) {
+    private <T> CompletableFuture<T> answered(BiConsumer<OmniPaxos, CompletableFuture<T>> request) {
         var answer = new CompletableFuture<T>();
-        if (!enqueue(request.apply(answer))) {
+        if (!call(core -> request.accept(core, answer))) {
             answer.completeExceptionally(new IllegalStateException("Too many requests wait for the replica"));
         }
         return answer;
@@ -135,27 +143,33 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
      * decided, or when too many requests wait.
      */
     public CompletableFuture<Optional<SnapshotMark>> mark(long index) {
-        return answered(answer -> new ReplicaInput.Mark(index, answer));
+        return answered((core, answer) -> {
+            try {
+                answer.complete(Optional.ofNullable(core.mark(index)));
+            } catch (IllegalArgumentException tooEarly) {
+                answer.completeExceptionally(tooEarly);
+            }
+        });
     }
 
     /** Trims the entries below {@code index} as far as the core allows. Returns false when too many requests wait. */
     public boolean trim(long index) {
-        return enqueue(new ReplicaInput.Trim(index));
+        return call(core -> core.trim(index));
     }
 
     @Override
     public void received(NodeId from, Message message) {
-        boolean _ = enqueue(new ReplicaInput.FromPeer(from, message));
+        boolean _ = enqueue(ReplicaInput.message(from, message));
     }
 
     @Override
     public void reconnected(NodeId peer) {
-        boolean _ = enqueue(new ReplicaInput.Reconnected(peer));
+        boolean _ = call(core -> core.reconnected(peer));
     }
 
     @Override
     public void heartbeatLinkChanged(NodeId peer, boolean isUp) {
-        boolean _ = enqueue(new ReplicaInput.HeartbeatLink(peer, isUp));
+        boolean _ = call(core -> core.heartbeatLinkChanged(peer, isUp));
     }
 
     @Override

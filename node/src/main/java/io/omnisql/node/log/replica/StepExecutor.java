@@ -1,24 +1,21 @@
 package io.omnisql.node.log.replica;
 
-import io.omnisql.omnipaxos.Configuration;
+import io.omnisql.omnipaxos.Ballot;
+import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.OmniPaxos;
 import io.omnisql.omnipaxos.Output;
 import io.omnisql.omnipaxos.ProposeResult;
-import io.omnisql.omnipaxos.SnapshotMark;
 import io.omnisql.omnipaxos.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the protocol steps, one at a time. The thread that enqueues an input also runs the next step, unless another thread is
@@ -63,7 +60,6 @@ final class StepExecutor implements Runnable {
     }
 
     void start() {
-
         thread.start();
     }
 
@@ -246,52 +242,25 @@ final class StepExecutor implements Runnable {
     }
 
     private void open(ReplicaInput input) {
-        OmniPaxos core = parts.core();
-        switch (input) {
-            case ReplicaInput.FromPeer(NodeId from, Message message) -> receive(from, message);
-            case ReplicaInput.Reconnected(NodeId peer) -> core.reconnected(peer);
-            case ReplicaInput.HeartbeatLink(NodeId peer, boolean isUp) -> core.heartbeatLinkChanged(peer, isUp);
-            case ReplicaInput.Append append -> append(append);
-            case ReplicaInput.ReadIndex(long readId) -> core.requestReadIndex(readId);
-            case ReplicaInput.SetCandidate(boolean isCandidate) -> core.setCandidate(isCandidate);
-            case ReplicaInput.InstallSnapshot(SnapshotMark mark, Runnable installed) -> {
-                core.snapshotInstalled(mark);
-                installed.run();
-            }
-            case ReplicaInput.HandOver(@Nullable NodeId to) -> core.transferLeadership(to);
-            case ReplicaInput.Reconfigure(long id, Configuration next, CompletableFuture<ProposeResult> answer) ->
-                answer.complete(core.reconfigure(id, next));
-            case ReplicaInput.SetPriority(int priority) -> core.setPriority(priority);
-            case ReplicaInput.Mark mark -> mark(mark);
-            case ReplicaInput.Trim(long index) -> trim(index);
-        }
+        input.action().accept(this);
     }
 
-    private void receive(NodeId from, Message message) {
+    /** Only for the action of an input, like {@link #receive} and {@link #append}. */
+    OmniPaxos core() {
+        return parts.core();
+    }
+
+    void receive(NodeId from, Message message) {
         if (message instanceof Message.ReadIndexRequest) {
             coalescer.asks(from, System.nanoTime());
         }
         parts.core().receive(from, message);
     }
 
-    private void append(ReplicaInput.Append input) {
-        ProposeResult result = parts.core().append(input.ballot(), input.proposalId(), input.command());
-        if (!(result instanceof ProposeResult.Accepted)) {
-            parts.listener().notAppended(input.ballot());
+    void append(Ballot ballot, long proposalId, Entry.Command command) {
+        if (!(parts.core().append(ballot, proposalId, command) instanceof ProposeResult.Accepted)) {
+            parts.listener().notAppended(ballot);
         }
-    }
-
-    private void mark(ReplicaInput.Mark input) {
-        try {
-            input.answer().complete(Optional.ofNullable(parts.core().mark(input.index())));
-        } catch (IllegalArgumentException tooEarly) {
-            input.answer().completeExceptionally(tooEarly);
-        }
-    }
-
-    private void trim(long index) {
-        long reached = parts.core().trim(index);
-        LOG.debugf("The log is trimmed: compactedIndex=%d", reached);
     }
 
     private void reportChange(Status before, Status after) {

@@ -1,8 +1,6 @@
 package io.omnisql.node.replication.engine;
 
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.log.replica.DurableFile;
 import io.omnisql.node.postgres.DataFolder;
 import io.omnisql.node.replication.decided.LogPoint;
@@ -15,9 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The two small files of replication: what PostgreSQL's data are, and the point from which the node keeps its log. */
 final class StateFiles {
-    private static final ObjectMapper JSON =
-            JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
-
     private final Path dataFolder;
 
     /**
@@ -48,7 +43,7 @@ final class StateFiles {
     }
 
     void write(Copy copy) throws IOException {
-        DurableFile.write(copyFile(), JSON.writeValueAsBytes(copy));
+        DurableFile.write(copyFile(), Json.write(copy));
     }
 
     Base base() throws IOException {
@@ -56,12 +51,12 @@ final class StateFiles {
     }
 
     void write(Base base) throws IOException {
-        DurableFile.write(baseFile(), JSON.writeValueAsBytes(base));
+        DurableFile.write(baseFile(), Json.write(base));
     }
 
     private static <T> T read(Path file, Class<T> type, T missing) throws IOException {
         try {
-            return Files.exists(file) ? JSON.readValue(Files.readAllBytes(file), type) : missing;
+            return Files.exists(file) ? Json.read(Files.readAllBytes(file), type) : missing;
         } catch (IOException e) {
             throw new IOException(file + " cannot be read: " + e.getMessage(), e);
         }

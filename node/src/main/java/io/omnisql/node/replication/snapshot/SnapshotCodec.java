@@ -1,28 +1,19 @@
 package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.cluster.membership.Json;
-import io.omnisql.node.replication.decided.LogPoint;
-import io.omnisql.omnipaxos.Ballot;
-import io.omnisql.omnipaxos.Configuration;
-import io.omnisql.omnipaxos.NodeId;
-import io.omnisql.omnipaxos.Quorum;
-import io.omnisql.omnipaxos.SnapshotMark;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /** Encodes requests and responses about snapshots. Each ends with a CRC32C. */
 final class SnapshotCodec {
     private static final byte VERSION = 2;
-    private static final int CHECK_BYTES = Long.BYTES;
+    private static final int CHECK_BYTES = Integer.BYTES;
+    private static final byte PART = 0;
+    private static final byte NOT_YET = 1;
+    private static final byte END = 2;
 
     private SnapshotCodec() {}
 
@@ -41,134 +32,73 @@ final class SnapshotCodec {
         record End(SnapshotContents contents) implements ReadAnswer {}
     }
 
-    @FunctionalInterface
-    private interface Writing {
-        void write(DataOutputStream out) throws IOException;
-    }
-
     static byte[] encodeNumber(long number) {
-        return checked(out -> out.writeLong(number));
+        return checked(Long.BYTES, out -> out.putLong(number));
     }
 
     static long decodeNumber(byte[] bytes) throws IOException {
-        return opened(bytes).readLong();
+        return opened(bytes, Long.BYTES).getLong();
     }
 
     static byte[] encode(ReadRequest request) {
-        return checked(out -> {
-            out.writeLong(request.id);
-            out.writeLong(request.offset);
-        });
+        return checked(2 * Long.BYTES, out -> out.putLong(request.id).putLong(request.offset));
     }
 
     static ReadRequest decodeRequest(byte[] bytes) throws IOException {
-        DataInputStream in = opened(bytes);
-        return new ReadRequest(in.readLong(), in.readLong());
+        ByteBuffer in = opened(bytes, 2 * Long.BYTES);
+        return new ReadRequest(in.getLong(), in.getLong());
     }
 
     static byte[] encode(ReadAnswer answer) {
-        return checked(out -> {
-            switch (answer) {
-                case ReadAnswer.Part(ByteBuffer part) -> {
-                    out.writeByte(0);
-                    out.write(part.array(), part.arrayOffset() + part.position(), part.remaining());
-                }
-                case ReadAnswer.NotYet() -> out.writeByte(1);
-                case ReadAnswer.End(SnapshotContents contents) -> {
-                    out.writeByte(2);
-                    write(out, contents);
-                }
-            }
-        });
+        return switch (answer) {
+            case ReadAnswer.Part(ByteBuffer part) -> encode(PART, part.duplicate());
+            case ReadAnswer.NotYet() -> encode(NOT_YET, ByteBuffer.allocate(0));
+            case ReadAnswer.End(SnapshotContents contents) -> encode(END, ByteBuffer.wrap(Json.write(contents)));
+        };
+    }
+
+    private static byte[] encode(byte kind, ByteBuffer body) {
+        return checked(1 + body.remaining(), out -> out.put(kind).put(body));
     }
 
     static ReadAnswer decodeAnswer(byte[] bytes) throws IOException {
-        DataInputStream in = opened(bytes);
-        byte kind = in.readByte();
+        ByteBuffer in = opened(bytes, 1);
+        byte kind = in.get();
         return switch (kind) {
-            case 0 -> new ReadAnswer.Part(ByteBuffer.wrap(in.readAllBytes()));
-            case 1 -> new ReadAnswer.NotYet();
-            case 2 -> new ReadAnswer.End(readContents(in));
+            case PART -> new ReadAnswer.Part(in);
+            case NOT_YET -> new ReadAnswer.NotYet();
+            case END ->
+                new ReadAnswer.End(
+                        Json.read(Arrays.copyOfRange(bytes, in.position(), in.limit()), SnapshotContents.class));
             default -> throw new IOException("Unknown kind of answer: " + kind);
         };
     }
 
-    private static void write(DataOutputStream out, SnapshotContents contents) throws IOException {
-        out.writeLong(contents.bytes());
-        out.writeUTF(contents.sha256());
-        SnapshotMark mark = contents.mark();
-        out.writeLong(mark.index());
-        Configuration configuration = mark.configuration();
-        out.writeLong(configuration.id());
-        out.writeInt(configuration.replicas().size());
-        for (NodeId replica : configuration.replicas()) {
-            out.writeLong(replica.value());
-        }
-        out.writeInt(configuration.quorum().prepare());
-        out.writeInt(configuration.quorum().accept());
-        out.writeUTF(configuration.metadata());
-        Ballot ballot = mark.ballot();
-        out.writeLong(ballot.configurationId());
-        out.writeLong(ballot.number());
-        out.writeInt(ballot.priority());
-        out.writeLong(ballot.node());
-        out.write(Json.write(contents.point()));
+    private static byte[] checked(int bodyBytes, Consumer<ByteBuffer> body) {
+        var bytes = new byte[1 + bodyBytes + CHECK_BYTES];
+        ByteBuffer out = ByteBuffer.wrap(bytes).put(VERSION);
+        body.accept(out);
+        out.putInt(crc32c(bytes, out.position()));
+        return bytes;
     }
 
-    private static SnapshotContents readContents(DataInputStream in) throws IOException {
-        long bytes = in.readLong();
-        String sha256 = in.readUTF();
-        long index = in.readLong();
-        long id = in.readLong();
-        int count = in.readInt();
-        if (bytes < 0 || index < 0 || count < 0 || count > Configuration.REPLICAS_MAX) {
-            throw new IOException("A snapshot of " + bytes + " bytes at " + index + " with " + count + " replicas");
-        }
-        List<NodeId> replicas = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            replicas.add(new NodeId(in.readLong()));
-        }
-        var quorum = new Quorum(in.readInt(), in.readInt());
-        var configuration = new Configuration(id, replicas, quorum, in.readUTF());
-        var ballot = new Ballot(in.readLong(), in.readLong(), in.readInt(), in.readLong());
-        return new SnapshotContents(
-                bytes,
-                sha256,
-                new SnapshotMark(index, configuration, ballot),
-                Json.read(in.readAllBytes(), LogPoint.class));
-    }
-
-    private static byte[] checked(Writing writing) {
-        var bytes = new ByteArrayOutputStream();
-        try (var out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
-            writing.write(out);
-            byte[] body = bytes.toByteArray();
-            out.writeLong(crc32c(body, body.length));
-        } catch (IOException impossible) { // A stream in memory does not fail.
-            throw new UncheckedIOException(impossible);
-        }
-        return bytes.toByteArray();
-    }
-
-    private static DataInputStream opened(byte[] bytes) throws IOException {
+    private static ByteBuffer opened(byte[] bytes, int bodyBytesMin) throws IOException {
         int length = bytes.length - CHECK_BYTES;
-        if (length < 1) {
+        if (length < 1 + bodyBytesMin) {
             throw new IOException("Only " + bytes.length + " bytes");
         }
-        long expected = new DataInputStream(new ByteArrayInputStream(bytes, length, CHECK_BYTES)).readLong();
-        if (expected != crc32c(bytes, length)) {
+        if (ByteBuffer.wrap(bytes).getInt(length) != crc32c(bytes, length)) {
             throw new IOException("The checksum does not fit");
         }
         if (bytes[0] != VERSION) {
             throw new IOException("Version " + bytes[0] + " is not known here");
         }
-        return new DataInputStream(new ByteArrayInputStream(Arrays.copyOfRange(bytes, 1, length)));
+        return ByteBuffer.wrap(bytes, 1, length - 1);
     }
 
-    private static long crc32c(byte[] bytes, int length) {
+    private static int crc32c(byte[] bytes, int length) {
         var check = new CRC32C();
         check.update(bytes, 0, length);
-        return check.getValue();
+        return (int) check.getValue();
     }
 }

@@ -4,11 +4,10 @@ import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.snapshot.SnapshotCodec.ReadAnswer;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -118,16 +117,12 @@ final class Spool {
         if (offset == there) {
             return whole == null ? new ReadAnswer.NotYet() : new ReadAnswer.End(whole);
         }
-        ByteBuffer part = ByteBuffer.allocate((int) Math.min(bytesMax, there - offset));
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            while (part.hasRemaining() && channel.read(part, offset + part.position()) >= 0) {
-                Thread.onSpinWait(); // A read may return fewer bytes than requested.
-            }
+        var part = new byte[(int) Math.min(bytesMax, there - offset)];
+        try (var in = new RandomAccessFile(file.toFile(), "r")) {
+            in.seek(offset);
+            in.readFully(part);
         }
-        if (part.hasRemaining()) {
-            throw new IOException("The spooled snapshot is shorter than " + there + " bytes");
-        }
-        return new ReadAnswer.Part(part.flip());
+        return new ReadAnswer.Part(ByteBuffer.wrap(part));
     }
 
     void delete() throws IOException {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class InputQueueTest {
-    private static final ReplicaInput READ = new ReplicaInput.ReadIndex(1);
+    private static final ReplicaInput READ = ReplicaInput.call(core -> core.requestReadIndex(1));
 
     private final InputQueue queue = new InputQueue(2, 1_000);
 
@@ -85,6 +85,6 @@ class InputQueueTest {
     private static ReplicaInput entriesOf(int bytes) {
         var message = new Message.AcceptDecide(
                 new Ballot(1, 1, 0, 1), new Message.Sequence(1, 2), 0, List.of(new Entry.Command(new byte[bytes])));
-        return new ReplicaInput.FromPeer(new NodeId(1), message);
+        return ReplicaInput.message(new NodeId(1), message);
     }
 }

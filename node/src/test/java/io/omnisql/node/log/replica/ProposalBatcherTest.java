@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Entry;
+import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -17,9 +20,10 @@ class ProposalBatcherTest {
 
     private final ProposalBatcher held = new ProposalBatcher();
     private final List<ReplicaInput> opened = new ArrayList<>();
+    private final Map<Long, ReplicaInput> proposals = new HashMap<>();
 
-    private static ReplicaInput own(long id) {
-        return new ReplicaInput.Append(new Ballot(1, 1, 0, 1), id, COMMAND);
+    private ReplicaInput own(long id) {
+        return proposals.computeIfAbsent(id, _ -> ReplicaInput.proposal(new Ballot(1, 1, 0, 1), id, COMMAND));
     }
 
     @Test
@@ -41,8 +45,9 @@ class ProposalBatcherTest {
 
     @Test
     void otherInputsDoNotWait() {
-        assertThat(held.hold(new ReplicaInput.ReadIndex(1), true, NOW)).isFalse();
-        assertThat(held.hold(new ReplicaInput.Reconnected(new NodeId(2)), true, NOW))
+        assertThat(held.hold(ReplicaInput.call(core -> core.requestReadIndex(1)), true, NOW))
+                .isFalse();
+        assertThat(held.hold(ReplicaInput.message(new NodeId(2), new Message.HeartbeatRequest(1, 1)), true, NOW))
                 .isFalse();
     }
 
@@ -70,8 +75,7 @@ class ProposalBatcherTest {
 
     @Test
     void manyProposalsAreReleasedAtOnceAndInOrder() {
-        List<ReplicaInput> all =
-                IntStream.range(0, 1_500).mapToObj(ProposalBatcherTest::own).toList();
+        List<ReplicaInput> all = IntStream.range(0, 1_500).mapToObj(this::own).toList();
         assertThat(all).allMatch(proposal -> held.hold(proposal, true, NOW));
 
         held.release(true, NOW, opened::add);
