@@ -5,6 +5,7 @@ import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Verticle;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Assigns separate event loops to peer messages, heartbeats and client sessions, as far as Vert.x has enough of them. Otherwise Vert.x
@@ -61,8 +63,13 @@ public final class EventLoops implements AutoCloseable {
         Map<Thread, Context> found = new ConcurrentHashMap<>();
         // Vert.x assigns its loops round-robin, also to other callers. Deploying twice as many makes it likely that
         // enough different ones are among them.
-        Future<String> deployed =
-                vertx.deployVerticle(() -> new Loop(found), new DeploymentOptions().setInstances(2 * count));
+        Supplier<Verticle> loop = () -> new AbstractVerticle() {
+            @Override
+            public void start() {
+                found.putIfAbsent(Thread.currentThread(), context);
+            }
+        };
+        Future<String> deployed = vertx.deployVerticle(loop, new DeploymentOptions().setInstances(2 * count));
         String deployment = Blocking.await(deployed.toCompletionStage(), TIMEOUT, "Vert.x provided no event loops");
         return new EventLoops(vertx, deployment, shared(List.copyOf(found.values()), count));
     }
@@ -74,19 +81,6 @@ public final class EventLoops implements AutoCloseable {
             all.add(all.getLast());
         }
         return List.copyOf(all);
-    }
-
-    private static final class Loop extends AbstractVerticle {
-        private final Map<Thread, Context> found;
-
-        Loop(Map<Thread, Context> found) {
-            this.found = found;
-        }
-
-        @Override
-        public void start() {
-            found.putIfAbsent(Thread.currentThread(), context);
-        }
     }
 
     /** Runs a task on the calling thread: on an event loop after the event that the loop handles now, on any other thread immediately. */

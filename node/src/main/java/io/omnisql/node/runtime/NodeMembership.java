@@ -288,7 +288,6 @@ final class NodeMembership implements MembershipAdmin {
         });
     }
 
-    /** Writes run only on the primary, where pg_cancel_backend ends them. No entry of the log can take long. */
     @Override
     public Reply cancelWrite(long slot, boolean anyway) {
         return withComponents(running -> Reply.conflict(

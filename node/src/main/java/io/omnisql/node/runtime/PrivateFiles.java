@@ -42,8 +42,8 @@ public final class PrivateFiles {
     }
 
     /**
-     * Creates the data folder, or removes the permissions of other users from an existing one and its files; earlier versions did not
-     * restrict them. Skips files of other owners: PostgreSQL's files, if the node runs as root.
+     * Creates the data folder, or removes the permissions of other users from an existing one and its files, which a copy or a mount may
+     * have opened. Skips files of other owners: PostgreSQL's files, if the node runs as root.
      */
     static void close(Path dataFolder) throws IOException {
         Files.createDirectories(dataFolder);

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -103,7 +102,7 @@ final class RequestReader {
                 level == null ? null : level(level),
                 notBefore,
                 maxStaleness(request.maxStaleness()),
-                settings(request.settings()),
+                settings(Objects.requireNonNullElse(request.settings(), Map.of())),
                 idempotencyKey(one("idempotency key", request.idempotencyKey(), headers.idempotencyKey)),
                 timeout(request.timeout()));
     }
@@ -186,10 +185,9 @@ final class RequestReader {
         };
     }
 
-    private static SortedMap<String, String> settings(@Nullable Map<String, String> given) throws RequestRefused {
+    private static SortedMap<String, String> settings(Map<String, String> given) throws RequestRefused {
         SortedMap<String, String> settings = new TreeMap<>();
-        for (Map.Entry<String, String> setting :
-                given == null ? Set.<Map.Entry<String, String>>of() : given.entrySet()) {
+        for (Map.Entry<String, String> setting : given.entrySet()) {
             String name = setting.getKey().toLowerCase(Locale.ROOT);
             if (!SETTINGS.contains(name)) {
                 throw RequestRefused.malformed(

@@ -145,12 +145,12 @@ public class SqlResource {
     }
 
     private static Response failed(ErrorResponse response) {
-        int status = HttpStatus.of(response.error().sqlstate());
+        Response.Status status = HttpStatus.of(response.error().sqlstate());
         var builder = Response.status(status).entity(response).type(MediaType.APPLICATION_JSON_TYPE);
-        if (status == HttpStatus.UNAUTHORIZED) {
+        if (status == Response.Status.UNAUTHORIZED) {
             builder.header(HttpHeaders.WWW_AUTHENTICATE, "Basic realm=\"OmniSQL\", charset=\"UTF-8\"");
         }
-        if (status == HttpStatus.UNAVAILABLE) {
+        if (status == Response.Status.SERVICE_UNAVAILABLE) {
             builder.header(HttpHeaders.RETRY_AFTER, 1);
         }
         return builder.build();

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -62,20 +63,15 @@ public final class ClusterBootstrap {
             return ClusterMembership.of(1, members.lastKey() + 1, initial, prepareQuorum, acceptQuorum);
         }
 
-        /** The address, host:port, at which peers reach this member. */
-        public String address(long member) {
-            String address = members.get(member);
-            if (address == null) {
-                throw new IllegalArgumentException("Node " + member + " is not among " + members.keySet());
-            }
-            return address;
-        }
-
         /** Throws {@link IllegalArgumentException} if members and quorums form no valid configuration. */
         public void check() {
             Map<Long, UUID> incarnations = new TreeMap<>();
             members.keySet().forEach(id -> incarnations.put(id, UUID.randomUUID()));
             Configuration _ = membership(incarnations).configuration();
+        }
+
+        String address(long member) {
+            return Objects.requireNonNull(members.get(member));
         }
 
         private boolean isOf(ClusterMembership first) {
@@ -121,16 +117,12 @@ public final class ClusterBootstrap {
         if (file.get().belongs()) {
             return Optional.empty();
         }
-        if (empty.size() == plan.members.size() && isFirstMember()) {
+        if (empty.size() == plan.members.size() && plan.members.firstKey() == plan.self) {
             ClusterMembership first = plan.membership(empty);
             return belong(first) ? Optional.of(first) : Optional.empty();
         }
         explain(missing.isEmpty() ? "node " + plan.members.firstKey() + " has not created it yet" : missing);
         return Optional.empty();
-    }
-
-    private boolean isFirstMember() {
-        return plan.members.firstKey() == plan.self;
     }
 
     /** Returns the reason why the cluster cannot be bootstrapped with this node yet; empty if there is none. */
@@ -197,9 +189,8 @@ public final class ClusterBootstrap {
                 asked.clusterUid().equals(plan.clusterUid) && asked.memberId() == plan.members.firstKey();
         ClusterMembership first = asked.firstConfiguration();
         if (isOfFirstMember && first == null) {
-            firstMemberIncarnation =
-                    asked.incarnation(); // Ignores a delayed message that the first node sent before its disk was
-            // emptied.
+            // Later, only this incarnation counts: a delayed message from before an emptied disk is ignored.
+            firstMemberIncarnation = asked.incarnation();
         } else if (isOfFirstMember && first != null && asked.incarnation().equals(firstMemberIncarnation)) {
             follow(first, own.incarnation());
         }

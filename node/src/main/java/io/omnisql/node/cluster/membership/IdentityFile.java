@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
@@ -112,7 +111,7 @@ public final class IdentityFile {
         if (identity.belongs()) {
             throw new IllegalStateException("It belongs to cluster " + identity.clusterUid() + " already");
         }
-        change(before -> before.belonging(clusterUid, memberId, how));
+        write(identity.belonging(clusterUid, memberId, how));
     }
 
     /** Records that this folder joins a cluster. {@code newest} is the latest configuration that its members know. */
@@ -124,7 +123,7 @@ public final class IdentityFile {
     /** Records that the log has its first file. If the log is missing at a later start, the node has lost its promises. */
     public synchronized void logBegun() throws IOException {
         if (!identity.logBegun()) {
-            change(NodeIdentity::withLogBegun);
+            write(identity.withLogBegun());
         }
     }
 
@@ -133,13 +132,13 @@ public final class IdentityFile {
      * it.
      */
     public synchronized void becomeOtherCluster(UUID clusterUid) throws IOException {
-        change(before -> before.inCluster(clusterUid));
+        write(identity.inCluster(clusterUid));
     }
 
     /** Records that a later configuration is in force here. */
     public synchronized void configured(long configurationId) throws IOException {
         if (configurationId > identity.lastConfigurationId()) {
-            change(before -> before.inConfiguration(configurationId));
+            write(identity.inConfiguration(configurationId));
         }
     }
 
@@ -179,10 +178,6 @@ public final class IdentityFile {
                 }
             }
         }
-    }
-
-    private void change(UnaryOperator<NodeIdentity> step) throws IOException {
-        write(step.apply(identity));
     }
 
     private void write(NodeIdentity next) throws IOException {

@@ -45,12 +45,7 @@ public interface MembershipAdmin {
      */
     Reply recoverFromQuorumLoss(UUID typedUid);
 
-    /**
-     * Cancels the slow command at this slot on all members alike, provided that no member has completed it.
-     *
-     * @param anyway cancels it even if the members have changed since it was decided; the administrator must then know that no
-     *     former member has reported its result to a client
-     */
+    /** Always refuses, because no write holds up the log. Kept for programs that call it; pg_cancel_backend cancels a statement. */
     Reply cancelWrite(long slot, boolean anyway);
 
     /** Creates, changes or drops a database role, with the rights of the cluster's first role. */

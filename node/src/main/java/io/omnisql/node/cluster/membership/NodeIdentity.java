@@ -38,11 +38,7 @@ public record NodeIdentity(
 
     /** The identity of a folder that was just formatted. */
     public static NodeIdentity fresh() {
-        return of(UUID.randomUUID());
-    }
-
-    private static NodeIdentity of(UUID incarnation) {
-        return new NodeIdentity(null, null, incarnation, 0, WAL_FORMAT, false, null);
+        return new NodeIdentity(null, null, UUID.randomUUID(), 0, WAL_FORMAT, false, null);
     }
 
     NodeIdentity belonging(UUID cluster, long member, Beginning how) {

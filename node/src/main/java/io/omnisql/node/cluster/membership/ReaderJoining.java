@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
@@ -44,7 +44,10 @@ public final class ReaderJoining {
             return true;
         }
         MemberLookup.Answers answers = new MemberLookup(own.incarnation(), asking).at(addresses);
-        Optional<DiscoveryMessage.Answer> newest = newest(answers.members());
+        // A cluster that was recovered after a quorum loss has a higher configuration id than the remains of the lost
+        // one.
+        var newest = answers.members().stream()
+                .max(Comparator.comparingLong(member -> configuration(member).id()));
         if (newest.isEmpty()) {
             explain(String.join("; ", answers.problems()));
             return false;
@@ -54,21 +57,8 @@ public final class ReaderJoining {
         return true;
     }
 
-    /**
-     * Prefers the highest configuration id: a cluster that was recovered after a quorum loss has a higher one than the remains of the
-     * lost cluster.
-     */
-    private static Optional<DiscoveryMessage.Answer> newest(List<DiscoveryMessage.Answer> members) {
-        return members.stream()
-                .max(Comparator.comparingLong(member -> configuration(member).id()));
-    }
-
     private static ClusterMembership configuration(DiscoveryMessage.Answer member) {
-        ClusterMembership configuration = member.configuration();
-        if (configuration == null) {
-            throw new IllegalStateException("A member knows its configuration");
-        }
-        return configuration;
+        return Objects.requireNonNull(member.configuration(), "A member knows its configuration");
     }
 
     private void explain(String reason) {

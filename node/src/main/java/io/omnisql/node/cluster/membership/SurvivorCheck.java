@@ -1,7 +1,6 @@
 package io.omnisql.node.cluster.membership;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,7 +14,10 @@ import java.util.Optional;
 public record SurvivorCheck(DiscoveryMessage request, DiscoveryMessage.Asking asking) {
     /** Returns the reason why this node must not continue alone; empty if it may. Blocks for a limited time per member. */
     public Optional<Reply> objection(ClusterMembership current, long acceptedIndex) {
-        List<DiscoveryMessage.Answer> answers = answers(current);
+        List<DiscoveryMessage.Answer> answers = current.members().stream()
+                .filter(member -> member.memberId() != request.memberId())
+                .flatMap(member -> answer(member).stream())
+                .toList();
         int quorum = Math.min(current.prepareQuorum(), current.acceptQuorum());
         if (1 + answers.size() >= quorum) {
             return Optional.of(Reply.conflict(
@@ -35,16 +37,6 @@ public record SurvivorCheck(DiscoveryMessage request, DiscoveryMessage.Asking as
                                 + " answers and holds more entries than this node's " + acceptedIndex
                                 + ": nothing was changed",
                         current));
-    }
-
-    private List<DiscoveryMessage.Answer> answers(ClusterMembership current) {
-        List<DiscoveryMessage.Answer> answers = new ArrayList<>();
-        for (Member member : current.members()) {
-            if (member.memberId() != request.memberId()) {
-                answer(member).ifPresent(answers::add);
-            }
-        }
-        return answers;
     }
 
     /** Only an answer with the member's incarnation counts: a node with an emptied disk has lost its promises. */

@@ -4,7 +4,6 @@ import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.net.SocketAddress;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -18,11 +17,6 @@ import java.util.UUID;
 public record PeerDirectory(long configurationId, SortedMap<NodeId, Peer> members) {
     public PeerDirectory {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
-    }
-
-    /** A directory without members. */
-    static PeerDirectory empty() {
-        return new PeerDirectory(0, new TreeMap<>(Map.of()));
     }
 
     /** The hosts that the members announce. */

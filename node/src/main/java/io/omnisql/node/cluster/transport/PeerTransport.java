@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -43,7 +44,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
     private final Traffic traffic = new Traffic();
     private final ConcurrentNavigableMap<NodeId, Lines> lines = new ConcurrentSkipListMap<>();
     private final Loops loops;
-    private volatile PeerDirectory directory = PeerDirectory.empty();
+    private volatile PeerDirectory directory = new PeerDirectory(0, new TreeMap<>());
     private volatile boolean closed;
     private volatile @Nullable TransportContext context; // Null before the start.
     private volatile @Nullable PeerServer server;

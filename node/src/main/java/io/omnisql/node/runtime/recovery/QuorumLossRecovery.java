@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -158,13 +157,12 @@ public final class QuorumLossRecovery {
 
     private static List<LogWrite> writes(DurableState found, Configuration next) {
         Ballot none = Ballot.none(next.id());
-        List<LogWrite> writes = new ArrayList<>();
-        writes.add(new LogWrite.SetConfigurationState(
-                new ConfigurationState(next, found.acceptedIndex(), next.id(), none)));
-        writes.add(new LogWrite.SetPromise(none));
-        writes.add(new LogWrite.SetAcceptedRound(none));
-        writes.add(new LogWrite.SetDecidedIndex(found.acceptedIndex()));
-        return writes;
+        return List.of(
+                new LogWrite.SetConfigurationState(
+                        new ConfigurationState(next, found.acceptedIndex(), next.id(), none)),
+                new LogWrite.SetPromise(none),
+                new LogWrite.SetAcceptedRound(none),
+                new LogWrite.SetDecidedIndex(found.acceptedIndex()));
     }
 
     /** Completes when the log has written the batch durably. */

@@ -114,14 +114,10 @@ public record ClusterSettings(
 
     private static long memberId(String key, String text) {
         try {
-            long id = Long.parseLong(text);
-            if (id > 0) {
-                return id;
-            }
-        } catch (NumberFormatException e) {
+            return new NodeId(Long.parseLong(text)).value();
+        } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(key + ": '" + text + "' is not a node id, a positive number", e);
         }
-        throw new IllegalArgumentException(key + ": '" + text + "' is not a node id, a positive number");
     }
 
     private static String checked(String key, String address) {

@@ -105,6 +105,6 @@ class ResultJsonTest {
         "54000,413", "XX000,500", "58030,500", "53300,503", "57P03,503", "08006,503", "57014,504", "40003,504", "'',500"
     })
     void choosesTheStatusByTheSqlState(String sqlState, int status) {
-        assertThat(HttpStatus.of(sqlState)).isEqualTo(status);
+        assertThat(HttpStatus.of(sqlState).getStatusCode()).isEqualTo(status);
     }
 }
