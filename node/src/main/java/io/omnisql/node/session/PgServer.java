@@ -4,6 +4,7 @@ import io.omnisql.node.postgres.client.PostgresError;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.scram.ScramVerifier;
+import io.omnisql.node.replication.ClientSessions;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadLevel;
@@ -15,6 +16,7 @@ import io.omnisql.node.session.leader.Relay;
 import io.omnisql.node.session.login.LoginVerifiers;
 import io.omnisql.node.session.login.Startup;
 import io.omnisql.node.session.routing.ClientSettings;
+import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Sockets;
 import io.omnisql.node.session.wire.Stages;
@@ -37,7 +39,7 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The server for PostgreSQL clients. Thread-safe. */
-public final class PgServer implements SqlServer {
+public final class PgServer implements ClientSessions {
     private static final Logger LOG = Logger.getLogger(PgServer.class);
     private static final int BACKLOG = 1_024;
     private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
@@ -98,7 +100,7 @@ public final class PgServer implements SqlServer {
         registry.forEach(session -> session.clusterChanged());
     }
 
-    @Override
+    /** Opens the port. The sessions are spread over these event loops. */
     public CompletionStage<Void> start(List<Context> eventLoops) {
         loops = List.copyOf(eventLoops);
         Future<Void> listening = Future.succeededFuture();
@@ -146,7 +148,7 @@ public final class PgServer implements SqlServer {
         }
     }
 
-    @Override
+    /** Takes a connection that a peer has opened with {@link Replication#connect}. Called on the connection's event loop. */
     public void acceptRelayed(NetSocket socket) {
         Context loop = vertx.getOrCreateContext();
         var peer = new SocketLink(socket);
@@ -157,8 +159,15 @@ public final class PgServer implements SqlServer {
                 key -> Stages.onLoop(loop, registry.cancel(key).toCompletionStage())));
     }
 
-    @Override
-    public CompletionStage<Session> open(Map<String, String> startup, Receiver receiver) {
+    /**
+     * Opens a session within this process, for a role that the caller has authenticated. HTTP and the admin API use such sessions, and so
+     * share routing and failover with the SQL port. Fails with {@link PostgresError} if the node or PostgreSQL refuses it.
+     *
+     * @param startup as in a StartupMessage: {@code user}, {@code database} and settings. Only the node's own fixed statements may name
+     *     the superuser
+     * @param receiver gets everything after the session's first ReadyForQuery, on an event loop. It must limit what it keeps
+     */
+    public CompletionStage<LocalSession> open(Map<String, String> startup, Link.Listener receiver) {
         List<Context> known = loops;
         SqlError refusal = registry.isStopping()
                 ? Errors.STOPPING
@@ -170,48 +179,51 @@ public final class PgServer implements SqlServer {
                 throw new SqlFailure(refusal);
             }
             Context loop = known.get(Math.floorMod(nextLoop.getAndIncrement(), known.size()));
-            return new LocalClient(shared, loop, Startup.of(startup, shared.defaults()), receiver).open();
+            return new LocalSession(shared, loop, Startup.of(startup, shared.defaults()), receiver).open();
         } catch (SqlFailure e) {
             return CompletableFuture.failedFuture(new PostgresError(e.error()));
         }
     }
 
-    @Override
+    /** Whether the port is open. */
     public boolean isOpen() {
         return isListening && !registry.isStopping();
     }
 
-    @Override
+    /** Refuses new clients and ends sessions after their transaction, or reverses that. */
     public void drain(boolean drain) {
         registry.drain(drain);
     }
 
-    @Override
+    /** Number of authenticated clients of the SQL port. */
     public int sessions() {
         return registry.clients();
     }
 
-    @Override
+    /** Blocks until no client is connected or the time is over. */
     public void awaitNoSessions(Duration timeout) throws InterruptedException {
         registry.awaitNoClients(timeout);
     }
 
-    @Override
+    /** The limit for wrong passwords, which HTTP shares. */
     public PasswordAttempts passwordAttempts() {
         return guards.attempts();
     }
 
-    @Override
+    /**
+     * The role's current SCRAM verifier, or one that matches no password if the role cannot log in with a password. Fails with {@link
+     * PostgresError} 57P03 if this node has no PostgreSQL to ask.
+     */
     public CompletionStage<ScramVerifier> verifier(String role) {
         return guards.verifiers().find(role, true);
     }
 
-    @Override
+    /** The same from what this node knows now, without asking the leader. A recent change of the role may be missing. */
     public CompletionStage<ScramVerifier> localVerifier(String role) {
         return guards.verifiers().findLocally(role);
     }
 
-    @Override
+    /** Reports requests to this listener from now on. */
     public void setListener(RequestListener listener) {
         shared.listener().set(listener);
     }
@@ -221,7 +233,7 @@ public final class PgServer implements SqlServer {
         return primary.hold(held);
     }
 
-    @Override
+    /** Closes the port and all sessions. Blocks for at most {@code grace} while statements run. */
     public void stop(Duration grace) {
         registry.stop();
         try {

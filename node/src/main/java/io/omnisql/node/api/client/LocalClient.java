@@ -6,7 +6,9 @@ import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.session.LocalSessions;
+import io.omnisql.node.session.LocalSession;
+import io.omnisql.node.session.PgServer;
+import io.omnisql.node.session.wire.Link;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,12 +36,12 @@ public final class LocalClient implements AutoCloseable {
     /** Limit for a message that is not a row, and for the results of the node's own statements. */
     private static final int BYTES_MAX = 16 << 20;
 
-    private final LocalSessions.Session session;
+    private final LocalSession session;
     private final Inbox inbox;
     /** A cancel may arrive late and hit the next request. */
     private volatile boolean wasCancelled;
 
-    private LocalClient(LocalSessions.Session session, Inbox inbox) {
+    private LocalClient(LocalSession session, Inbox inbox) {
         this.session = session;
         this.inbox = inbox;
     }
@@ -48,10 +50,10 @@ public final class LocalClient implements AutoCloseable {
      * Opens a session for a role that the caller has authenticated. Texts are UTF-8 and string literals follow the SQL standard, whatever
      * the role's settings are.
      *
-     * @param startup see {@link LocalSessions#open}
+     * @param startup see {@link PgServer#open}
      * @throws PostgresError if the session is refused; 57P03 if it does not open in time
      */
-    public static LocalClient open(LocalSessions sessions, Map<String, String> startup, long deadlineNanos)
+    public static LocalClient open(PgServer sessions, Map<String, String> startup, long deadlineNanos)
             throws PostgresError {
         Map<String, String> parameters = new HashMap<>(startup);
         parameters.put("client_encoding", "UTF8");
@@ -61,7 +63,7 @@ public final class LocalClient implements AutoCloseable {
         try {
             return new LocalClient(await(opening, deadlineNanos + CANCEL_DELAY.toNanos()), inbox);
         } catch (TimeoutException late) {
-            var _ = opening.thenAccept(LocalSessions.Session::close);
+            var _ = opening.thenAccept(LocalSession::close);
             throw new PostgresError(SqlState.CANNOT_CONNECT_NOW, "no session could be opened in time");
         } catch (ExecutionException failed) {
             throw failed.getCause() instanceof PostgresError refusal
@@ -156,7 +158,7 @@ public final class LocalClient implements AutoCloseable {
     }
 
     /** Passes the session's messages to the reader of the current request. */
-    private static final class Inbox implements LocalSessions.Receiver {
+    private static final class Inbox implements Link.Listener {
         private final Frames frames = new Frames();
         private volatile @Nullable AnswerReader reader;
         private volatile boolean isClosed;

@@ -11,38 +11,41 @@ import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Connects a client within this process to its session. The client limits what it sends and keeps, so there is no back pressure. */
-final class LocalClient implements LocalSessions.Session {
+/**
+ * The client's end of a session within this process. The client limits what it sends and keeps, so there is no back pressure. Thread-safe;
+ * no method blocks.
+ */
+public final class LocalSession {
     private final Context loop;
-    private final LocalSessions.Receiver receiver;
+    private final Link.Listener receiver;
     private final Session session;
-    private final CompletableFuture<LocalSessions.Session> opened = new CompletableFuture<>();
+    private final CompletableFuture<LocalSession> opened = new CompletableFuture<>();
 
-    LocalClient(Shared shared, Context loop, Startup startup, LocalSessions.Receiver receiver) {
+    LocalSession(Shared shared, Context loop, Startup startup, Link.Listener receiver) {
         this.loop = loop;
         this.receiver = receiver;
         this.session = new Session(shared, loop, new ToClient(), startup, true);
     }
 
-    CompletionStage<LocalSessions.Session> open() {
+    CompletionStage<LocalSession> open() {
         boolean _ = session.shared().registry().add(session);
         loop.runOnContext(ignored -> session.open(Buffer.buffer(0)));
         return opened;
     }
 
-    @Override
+    /** Sends complete frontend messages. */
     public void send(Buffer messages) {
         loop.runOnContext(ignored -> session.received(messages));
     }
 
-    @Override
+    /** Cancels the running request, like a CancelRequest. */
     public void cancel() {
         loop.runOnContext(ignored -> {
             var _ = session.cancel();
         });
     }
 
-    @Override
+    /** Ends the session. */
     public void close() {
         loop.runOnContext(ignored -> session.closed());
     }
@@ -64,7 +67,7 @@ final class LocalClient implements LocalSessions.Session {
                 if (greeting.type() == 'E') {
                     refusal = BackendMessage.toError(greeting.bytes());
                 } else if (greeting.type() == 'Z') {
-                    opened.complete(LocalClient.this);
+                    opened.complete(LocalSession.this);
                 }
             }
         }
