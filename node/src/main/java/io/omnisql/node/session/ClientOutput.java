@@ -106,7 +106,7 @@ final class ClientOutput {
         if (!isHolding && out.size() > 0) {
             hasDelivered = true;
             state.confirm();
-            out.flush(client);
+            out.flush(client::write);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.omnisql.node.postgres.protocol;
 
-import io.omnisql.node.session.wire.Link;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Collects bytes for one write. Adjacent ranges of one buffer are passed on without a copy. Not thread-safe. */
@@ -44,9 +44,9 @@ public final class Outbox {
     }
 
     /** Writes the collected bytes, if there are any. */
-    public void flush(Link link) {
+    public void flush(Consumer<Buffer> writer) {
         if (size() > 0) {
-            link.write(take());
+            writer.accept(take());
         }
     }
 

@@ -122,7 +122,7 @@ final class PrimaryLink implements Link {
                 requests.passTo(toPostgres);
             }
         }
-        toPostgres.flush(postgres);
+        toPostgres.flush(postgres::write);
         if (hasCopyData && admission.isComplete()) {
             admitAfter(Stages.onLoop(loop, primary.awaitCapacity()), false);
         }
@@ -276,7 +276,7 @@ final class PrimaryLink implements Link {
             while (answers.next()) {
                 takeAnswer();
             }
-            toPostgres.flush(postgres);
+            toPostgres.flush(postgres::write);
             release();
         }
 
