@@ -1,6 +1,6 @@
 package io.omnisql.node.api.admin;
 
-import io.omnisql.node.replication.ReplicationState;
+import io.omnisql.node.replication.Activity;
 import io.omnisql.omnipaxos.Status;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -52,7 +52,7 @@ public class NodeHealth {
         boolean draining = view.isDraining();
         NodeFacts facts = watched.facts();
         Status status = facts.status();
-        ReplicationState.Activity activity = facts.replicator().activity();
+        Activity activity = facts.replicator().activity();
         Optional<String> problem = facts.replicator().problem();
         boolean postgres = watched.postgres().isReady(activity, System.nanoTime()) && problem.isEmpty();
         boolean reader = facts.replicator().isReadReplica();

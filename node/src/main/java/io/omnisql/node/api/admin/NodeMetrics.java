@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.omnisql.node.cluster.transport.Traffic;
 import io.omnisql.node.log.replica.ReplicaLoop;
-import io.omnisql.node.replication.ReplicationState;
+import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.engine.Replicator;
 import io.omnisql.node.replication.snapshot.Snapshots;
 import io.omnisql.omnipaxos.NodeId;
@@ -124,7 +124,7 @@ final class NodeMetrics {
     }
 
     private void replication() {
-        for (ReplicationState.Activity activity : ReplicationState.Activity.values()) {
+        for (Activity activity : Activity.values()) {
             Supplier<Number> isCurrent = () -> number(replicator.activity() == activity);
             String name = StatusReport.text(activity);
             gauge(

@@ -1,6 +1,6 @@
 package io.omnisql.node.api.admin;
 
-import io.omnisql.node.replication.ReplicationState.Activity;
+import io.omnisql.node.replication.Activity;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

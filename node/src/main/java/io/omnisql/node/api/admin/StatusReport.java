@@ -10,7 +10,7 @@ import io.omnisql.node.api.admin.NodeStatus.ReplicationStatus;
 import io.omnisql.node.api.admin.NodeStatus.SnapshotStatus;
 import io.omnisql.node.api.admin.NodeStatus.VersionStatus;
 import io.omnisql.node.api.admin.NodeStatus.WaitingStatus;
-import io.omnisql.node.replication.ReplicationState;
+import io.omnisql.node.replication.engine.Replicator;
 import io.omnisql.node.replication.snapshot.Snapshots;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
@@ -98,7 +98,7 @@ final class StatusReport {
                 .toList();
     }
 
-    private static ReplicationStatus replication(ReplicationState state) {
+    private static ReplicationStatus replication(Replicator state) {
         return new ReplicationStatus(
                 text(state.activity()),
                 state.canLead(),

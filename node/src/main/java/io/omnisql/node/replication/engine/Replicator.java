@@ -14,7 +14,7 @@ import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.replication.ClientSessions;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.replication.ReplicationState;
+import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * of the node their views of it.
  */
 public final class Replicator
-        implements Replication, ReplicationState, Applier, ReplicaListener, PeerCalls.Handler, AutoCloseable {
+        implements Replication, Applier, ReplicaListener, PeerCalls.Handler, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Replicator.class);
     private static final Duration BUSY_PAUSE = Duration.ofMillis(4);
     private static final Duration IDLE_PAUSE = Duration.ofMillis(50);
@@ -274,7 +274,6 @@ public final class Replicator
     private final class DatabaseEvents implements LocalDatabase.Listener {
         @Override
         public void offerChanged() {
-
             changed();
         }
 
@@ -437,61 +436,61 @@ public final class Replicator
         return reads.unavailability();
     }
 
-    // ---- ReplicationState
+    // ---- what status, readiness and metrics report
 
-    @Override
+    /** What this node's PostgreSQL does now. */
     public Activity activity() {
         return machine.activity();
     }
 
-    @Override
+    /** Why this node cannot do its job, for example a full disk or a standby that has stopped replaying; empty if it can. */
     public Optional<String> problem() {
         return machine.failure() == null
                 ? health.problem()
                 : Optional.of("PostgreSQL has failed; the node's log has the cause");
     }
 
-    @Override
+    /** Whether this node's data allow it to run the primary. */
     public boolean canLead() {
         return machine.canLead();
     }
 
-    @Override
+    /** The last timeline of the decided WAL; 0 in a new cluster. */
     public int timeline() {
         return progress.decided().point().timeline();
     }
 
-    @Override
+    /** The end of the decided WAL, in bytes. */
     public long decidedPosition() {
         return progress.decided().point().end();
     }
 
-    @Override
+    /** The position, in bytes, up to which this node's PostgreSQL has the decided WAL applied. */
     public long appliedPosition() {
         return progress.applied().point().end();
     }
 
-    @Override
+    /** Number of log entries that this node's PostgreSQL no longer needs after a power failure. */
     public long durableAppliedIndex() {
         return progress.applied().index();
     }
 
-    @Override
+    /** Number of reads that wait until they may be executed. */
     public int readsWaiting() {
         return reads.waiting();
     }
 
-    @Override
+    /** Number of watched writes that wait for their result. */
     public int writesWaiting() {
         return writes.size();
     }
 
-    @Override
+    /** Number of read indexes requested since the start to measure the staleness of local reads. */
     public long stalenessChecks() {
         return reads.stalenessChecks();
     }
 
-    @Override
+    /** Whether data that a snapshot has replaced are still on disk. */
     public boolean hasKeptData() {
         return parts.server.files().hasReplaced();
     }

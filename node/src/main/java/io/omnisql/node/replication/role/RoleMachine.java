@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.role;
 
-import io.omnisql.node.replication.ReplicationState.Activity;
+import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogPoint;

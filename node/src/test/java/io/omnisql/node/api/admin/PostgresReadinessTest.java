@@ -2,7 +2,7 @@ package io.omnisql.node.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.replication.ReplicationState.Activity;
+import io.omnisql.node.replication.Activity;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.simulation;
 
-import io.omnisql.node.replication.ReplicationState.Activity;
+import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.engine.EngineParts;
