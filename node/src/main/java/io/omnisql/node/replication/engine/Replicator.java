@@ -11,10 +11,10 @@ import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.log.replica.SnapshotNeedListener;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.ClientSessions;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
@@ -62,8 +62,7 @@ import org.jspecify.annotations.Nullable;
  * The replication of one node. It takes the protocol's output, runs the {@link RoleMachine} on its own thread, and gives the other parts
  * of the node their views of it.
  */
-public final class Replicator
-        implements Replication, Applier, ReplicaListener, PeerCalls.Handler, AutoCloseable {
+public final class Replicator implements Replication, Applier, ReplicaListener, PeerCalls.Handler, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Replicator.class);
     private static final Duration BUSY_PAUSE = Duration.ofMillis(4);
     private static final Duration IDLE_PAUSE = Duration.ofMillis(50);

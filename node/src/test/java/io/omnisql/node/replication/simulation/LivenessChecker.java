@@ -149,10 +149,7 @@ final class LivenessChecker {
     private void commitsWaitForLaggingStandbys() {
         cluster.faults.stallReplay(true);
         long end = cluster.checker.point().end();
-        check(
-                scheduler.await(
-                        RECOVERY_MILLIS_MAX, () -> cluster.checker.point().end() > end),
-                "No WAL is decided");
+        check(scheduler.await(RECOVERY_MILLIS_MAX, () -> cluster.checker.point().end() > end), "No WAL is decided");
         scheduler.pass(4_000);
         int acknowledged = clients.acknowledged();
         scheduler.pass(500);
