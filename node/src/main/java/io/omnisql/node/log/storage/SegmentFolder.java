@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The files in the folder of the log. A segment gets its name only after it is filled with zeros and its header is durable. */
+/** The files in the folder of the log. A segment gets its name only after its zeros and its header are durable. */
 final class SegmentFolder {
     private static final Pattern SEGMENT_NAME = Pattern.compile("\\d{16}\\.wal");
     private static final String SPARE_NAME = "spare.tmp";
@@ -91,7 +91,7 @@ final class SegmentFolder {
 
     /**
      * Creates the file of the next segment and fills it with durable zeros, so that later fsyncs do not have to update the file's
-     * metadata.
+     * metadata. If the filling is cancelled, the rest of the file is a hole, which also reads as zeros.
      */
     SegmentFile createSpare(int bytes, BooleanSupplier isCancelled) throws IOException {
         SegmentFile file = opener.create(folder.resolve(SPARE_NAME));
@@ -115,6 +115,9 @@ final class SegmentFolder {
             if (chunk % ZERO_CHUNKS_PER_FORCE == 0) {
                 file.force(); // Small steps: one large fsync would delay the log's own fsyncs.
             }
+        }
+        if (position < bytes) {
+            file.write(ByteBuffer.allocate(1), bytes - 1);
         }
         file.force();
     }

@@ -2,10 +2,14 @@ package io.omnisql.node.log.storage;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +20,14 @@ import org.jspecify.annotations.Nullable;
 final class SpareSegment implements Closeable {
     private static final Logger LOG = Logger.getLogger(SpareSegment.class);
 
+    /** A log that needs the next segment within this time takes a bulk load. The zeros would double its writes, and save little. */
+    private static final Duration FILL_DELAY = Duration.ofSeconds(4);
+
     private final SegmentFolder folder;
     private final int bytes;
     private final ExecutorService background = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("wal-spare").factory());
-    private volatile boolean closed;
+    private CountDownLatch needed = new CountDownLatch(0);
     private @Nullable CompletableFuture<SegmentFile> next;
 
     SpareSegment(SegmentFolder folder, int bytes) {
@@ -32,12 +39,24 @@ final class SpareSegment implements Closeable {
     void prepare() {
         CompletableFuture<SegmentFile> prepared = new CompletableFuture<>();
         next = prepared;
-        background.execute(() -> prepare(prepared));
+        CountDownLatch signal = new CountDownLatch(1);
+        needed = signal;
+        long fillNanos = System.nanoTime() + FILL_DELAY.toNanos();
+        background.execute(() -> prepare(prepared, () -> isNeededBy(signal, fillNanos)));
     }
 
-    private void prepare(CompletableFuture<SegmentFile> prepared) {
+    private static boolean isNeededBy(CountDownLatch needed, long deadlineNanos) {
         try {
-            prepared.complete(folder.createSpare(bytes, () -> closed));
+            return needed.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    private void prepare(CompletableFuture<SegmentFile> prepared, BooleanSupplier isNeeded) {
+        try {
+            prepared.complete(folder.createSpare(bytes, isNeeded));
         } catch (IOException | RuntimeException failure) {
             LOG.warnf(failure, "The next segment of the log cannot be prepared, the disk may be full: bytes=%d", bytes);
             prepared.completeExceptionally(failure);
@@ -65,6 +84,7 @@ final class SpareSegment implements Closeable {
     SegmentFile take() throws IOException {
         CompletableFuture<SegmentFile> prepared = next;
         next = null;
+        needed.countDown();
         if (prepared != null) {
             try {
                 return prepared.join();
@@ -77,7 +97,7 @@ final class SpareSegment implements Closeable {
 
     @Override
     public void close() throws IOException {
-        closed = true;
+        needed.countDown();
         background.close();
         CompletableFuture<SegmentFile> prepared = next;
         if (prepared == null) {

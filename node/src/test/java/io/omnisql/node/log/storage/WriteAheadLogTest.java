@@ -67,6 +67,23 @@ class WriteAheadLogTest {
     }
 
     @Test
+    void bulkLoadIsNotWrittenTwice() throws IOException {
+        int batches = 100;
+        int entryBytes = 6_000;
+        try (WriteAheadLog log = open()) {
+            for (int batch = 0; batch < batches; batch++) {
+                log.append(batch + 1, List.of(numbered(batch, 1, entryBytes)));
+            }
+            acknowledgements.awaitDurable(batches);
+        }
+
+        assertThat(Long.MAX_VALUE - disk.bytesLeft.get()).isLessThan(3L * batches * entryBytes / 2);
+        try (WriteAheadLog log = open()) {
+            assertThat(log.read(0, batches, Long.MAX_VALUE)).hasSize(batches);
+        }
+    }
+
+    @Test
     void recoversAllUndecidedEntries() throws IOException {
         try (WriteAheadLog log = open()) {
             log.append(1, List.of(numbered(0, 200, 100), new LogWrite.SetDecidedIndex(10)));
