@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * clients wait for the decided index gets its messages at once. Used only in a protocol step.
  */
 final class MessageCoalescer {
-    static final Duration WAIT_MAX = Duration.ofMillis(1);
+    static final Duration WAIT_MAX = Duration.ofMillis(5);
 
     /** How long after its last request a peer counts as one whose clients wait. */
     private static final long ASKING_NANOS = Duration.ofSeconds(1).toNanos();

@@ -19,7 +19,6 @@ final class ReadPath {
     private final ReplicaLoop loop;
     private final AppliedIndex appliedIndex;
     private final StalenessTracker.ReadIndexRequests readIndexRequests;
-
     private final Removal removal;
     private final int waitingMax;
     private final StalenessTracker staleness;
@@ -34,7 +33,6 @@ final class ReadPath {
         this.loop = loop;
         this.appliedIndex = appliedIndex;
         this.readIndexRequests = readIndexRequests;
-
         this.removal = removal;
         this.waitingMax = waitingMax;
         this.staleness = new StalenessTracker(readIndexRequests, new SteadyClock(), appliedIndex);
@@ -74,6 +72,13 @@ final class ReadPath {
      * count.
      */
     private void here(PendingRead read) {
+        Status status = loop.status();
+        if (status != null
+                && status.role() == Status.Role.FOLLOWER
+                && read.request.notBefore() > status.decidedIndex()) {
+            // The answer is not needed. The request makes the leader send its decided index without a delay.
+            boolean _ = loop.requestReadIndex(readIndexRequests.ids().getAsLong());
+        }
         Duration bound = read.request.maxStaleness();
         if (staleness.isWithin(bound, applied())) {
             awaitApplied(read, read.request.notBefore());
@@ -98,7 +103,6 @@ final class ReadPath {
     }
 
     private void atLeader(PendingRead read) {
-
         Status status = loop.status();
         if (status != null && status.isLeading()) {
             // The previous leader may have acknowledged entries that this one does not know as decided yet. They lie
