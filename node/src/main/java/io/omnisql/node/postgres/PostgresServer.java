@@ -57,6 +57,7 @@ public final class PostgresServer implements AutoCloseable {
                 files,
                 chosen.socketFolder.toAbsolutePath(),
                 chosen.clientConnectionsMax,
+                programs instanceof SidecarPrograms,
                 Map.copyOf(chosen.parameters));
         if (socket(PORT).toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
             throw new IOException("The path of PostgreSQL's socket is longer than 107 bytes: " + socket(PORT));
@@ -185,7 +186,6 @@ public final class PostgresServer implements AutoCloseable {
 
     /** The last message with which PostgreSQL ended one of its processes. */
     public String lastFailure() throws IOException {
-
         return log.lastFailure();
     }
 

@@ -10,9 +10,11 @@ import java.util.stream.Collectors;
  * Writes PostgreSQL's configuration files. They are replaced at every start, because the data may come from another node. They are the
  * same for a primary and a standby, so a promotion needs no change.
  *
+ * @param isSmall whether PostgreSQL must fit into a container with little memory and a small volume
  * @param chosen the administrator's settings; they override the node's values
  */
-record ServerSettings(DataFolder files, Path socketFolder, int clientConnectionsMax, Map<String, String> chosen) {
+record ServerSettings(
+        DataFolder files, Path socketFolder, int clientConnectionsMax, boolean isSmall, Map<String, String> chosen) {
     /** Number of the node's own sessions, in addition to those of clients. */
     private static final int INTERNAL_SESSIONS = 64;
 
@@ -51,8 +53,10 @@ record ServerSettings(DataFolder files, Path socketFolder, int clientConnections
         values.put("max_connections", Integer.toString(clientConnectionsMax + INTERNAL_SESSIONS));
         values.put("max_prepared_transactions", Integer.toString(PREPARED_TRANSACTIONS_MAX));
         values.put("superuser_reserved_connections", "16");
-        values.put("shared_buffers", "64MB");
-        values.put("max_wal_size", "512MB");
+        if (isSmall) {
+            values.put("shared_buffers", "64MB");
+            values.put("max_wal_size", "512MB");
+        }
         values.put("fsync", "on");
         values.put("password_encryption", "scram-sha-256");
         // After a crash recovery undecided commits are visible, so only the node may start PostgreSQL.

@@ -52,7 +52,9 @@ class SidecarPostgresTest {
                 PostgresSession other = embedded.server().session(SOON)) {
             String settings =
                     "SELECT string_agg(name || '=' || setting, ', ' ORDER BY name) FROM pg_settings WHERE name NOT IN"
-                            + " ('config_file', 'data_directory', 'hba_file', 'ident_file', 'unix_socket_directories', 'primary_conninfo')";
+                            + " ('config_file', 'data_directory', 'hba_file', 'ident_file', 'unix_socket_directories', 'primary_conninfo')"
+                            + " AND name !~ '_buffers$|^shared_memory_size|^max_wal_size$'"; // A container has less
+            // memory and disk.
             String locale =
                     "SELECT concat_ws(' ', encoding, datlocprovider, datcollate, datctype, datlocale) FROM pg_database WHERE oid = 1";
             assertThat(one.single(settings)).isEqualTo(other.single(settings));
