@@ -18,10 +18,12 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The admin API creates, changes and drops roles and schemas on all nodes with the privileges of the first role. */
+@Tag("long")
 class RolesIT {
     private static final String FIRST = "Tr0ub4dor & three";
     private static final String SECOND = "it's \"quoted\" \\ €";

@@ -24,10 +24,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life cycle and the data folder of a node that is a cluster by itself. */
+@Tag("long")
 class SingleNodeIT {
     private static final Set<PosixFilePermission> OPEN = PosixFilePermissions.fromString("---rw-rwx");
 

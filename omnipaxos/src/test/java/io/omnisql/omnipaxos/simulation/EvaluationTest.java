@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The scenarios of the paper's evaluation in virtual time: three partial partitions of three durations, and
  * reconfigurations under load. Prints the longest time without a decision.
  */
+@Tag("long")
 class EvaluationTest {
     private static final int TIMEOUT_TICKS = 10;
     private static final long CHECK_INTERVAL = EventQueue.TICK / 10;

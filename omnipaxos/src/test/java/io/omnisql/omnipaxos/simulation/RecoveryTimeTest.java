@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Time from a partition until the next decision, in election timeouts, and the number of leader changes. The paper
  * guarantees at most four timeouts if one node is connected to a quorum.
  */
+@Tag("long")
 class RecoveryTimeTest {
     private static final int TIMEOUT_TICKS = 10;
     private static final int TIMEOUTS_MAX = 4;

@@ -6,10 +6,12 @@ import io.omnisql.operator.api.ForceNewCluster;
 import io.omnisql.operator.api.RecoveryStatus.Phase;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The operator reaches any valid spec from any other. {@code -Dseed=N} replays one run. */
+@Tag("long")
 class ConvergenceTest {
     private static final int STEPS_MAX = 3_000;
 
