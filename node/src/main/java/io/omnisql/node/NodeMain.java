@@ -1,9 +1,9 @@
 package io.omnisql.node;
 
+import io.omnisql.node.postgres.Posix;
 import io.omnisql.node.runtime.EventLoops;
 import io.omnisql.node.runtime.NodeLifecycle;
 import io.omnisql.node.runtime.NodeParts;
-import io.omnisql.node.runtime.PrivateFiles;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.runtime.settings.EffectiveConfig;
@@ -60,7 +60,7 @@ public final class NodeMain implements QuarkusApplication {
             System.setProperty(EVENT_LOOPS, String.valueOf(EventLoops.wanted()));
         }
         refuseWrongSettings();
-        PrivateFiles.byDefault();
+        Posix.createPrivateFiles();
         Quarkus.run(NodeMain.class, arguments);
     }
 

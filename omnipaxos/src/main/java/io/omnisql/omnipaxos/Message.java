@@ -12,6 +12,17 @@ public sealed interface Message {
     /** The configuration that the message belongs to. */
     long configurationId();
 
+    /** The log entries in this message. Only they make a message large. */
+    default List<Entry> entries() {
+        return switch (this) {
+            case Promise promise ->
+                promise.sync() == null ? List.of() : promise.sync().suffix();
+            case AcceptSync accept -> accept.sync().suffix();
+            case ForwardedProposal proposal -> List.of(proposal.entry());
+            default -> List.of(); // The other messages with entries have a component of this name.
+        };
+    }
+
     /** A message that belongs to a ballot, and therefore to the configuration of that ballot. */
     sealed interface OfBallot extends Message {
         /** The ballot that the message belongs to. */

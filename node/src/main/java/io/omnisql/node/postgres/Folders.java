@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /** Creates and deletes folders to which PostgreSQL's user has access, so that it cannot redirect a node that runs as root. */
-final class Folders {
+public final class Folders {
     private Folders() {}
 
     /**
@@ -49,7 +49,7 @@ final class Folders {
     }
 
     /** Deletes a folder and its contents. Never follows symbolic links, even if another process creates them during the deletion. */
-    static void delete(Path folder) throws IOException {
+    public static void delete(Path folder) throws IOException {
         if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
             Files.deleteIfExists(folder);
             return;

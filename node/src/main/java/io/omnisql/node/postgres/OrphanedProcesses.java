@@ -1,14 +1,12 @@
 package io.omnisql.node.postgres;
 
+import io.omnisql.node.concurrent.Blocking;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Finds PostgreSQL processes that have run in a data folder since before the restart of the node. PostgreSQL cannot start while they
@@ -30,14 +28,7 @@ final class OrphanedProcesses {
                 .toList();
         found.forEach(ProcessHandle::destroyForcibly);
         var exits = found.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new);
-        try {
-            CompletableFuture.allOf(exits).get(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted while earlier PostgreSQL processes ended", e);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("Earlier PostgreSQL processes do not end: " + found, e);
-        }
+        Blocking.await(CompletableFuture.allOf(exits), EXIT_TIMEOUT, "PostgreSQL's processes do not end: " + found);
         Files.deleteIfExists(data.resolve("postmaster.pid"));
     }
 

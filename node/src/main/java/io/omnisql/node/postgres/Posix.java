@@ -12,16 +12,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The system calls for which Java has no API. */
-final class Posix {
+public final class Posix {
     static final int SIGINT = 2;
     static final int SIGQUIT = 3;
     static final int SIGUSR1 = 10;
 
     private static final int OWNER_READS_AND_WRITES = 0600;
+    private static final int OTHERS_RIGHTS = 0077;
     private static final MethodHandle KILL = function("kill", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
     private static final MethodHandle MKFIFO = function("mkfifo", ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
 
     private Posix() {}
+
+    /** Sets the umask, so that new files and folders of this process are accessible only to its user. */
+    public static void createPrivateFiles() {
+        try {
+            int _ = (int) function("umask", ValueLayout.JAVA_INT).invokeExact(OTHERS_RIGHTS);
+        } catch (Throwable e) { // The function cannot fail.
+            throw new IllegalStateException("umask cannot be called", e);
+        }
+    }
 
     @SuppressWarnings("restricted")
     private static MethodHandle function(String name, MemoryLayout... arguments) {

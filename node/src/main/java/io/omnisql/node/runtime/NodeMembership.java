@@ -36,33 +36,20 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the requests of the admin API in every state of the node. */
-final class NodeMembership implements MembershipAdmin {
+record NodeMembership(
+        ClusterSettings settings,
+        IdentityFile identityFile,
+        NodeLifecycle lifecycle,
+        NodeView nodeView,
+        String firstRole)
+        implements MembershipAdmin {
     private static final Logger LOG = Logger.getLogger(NodeMembership.class);
     private static final Duration DRAIN_MAX = Duration.ofSeconds(20);
     private static final Duration TRIM_MAX = Duration.ofSeconds(5);
 
-    private final ClusterSettings settings;
-    private final IdentityFile identityFile;
-    private final NodeLifecycle lifecycle;
-    private final NodeView nodeView;
-    private final String firstRole;
-
     /** A request that needs the running components. */
     private interface Order {
         Reply carryOut(NodeRuntime.Components running) throws IOException, InterruptedException;
-    }
-
-    NodeMembership(
-            ClusterSettings settings,
-            IdentityFile identityFile,
-            NodeLifecycle lifecycle,
-            NodeView nodeView,
-            String firstRole) {
-        this.settings = settings;
-        this.identityFile = identityFile;
-        this.lifecycle = lifecycle;
-        this.firstRole = firstRole;
-        this.nodeView = nodeView;
     }
 
     @Override

@@ -8,11 +8,12 @@ import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.membership.Progress;
 import io.omnisql.node.cluster.membership.StatusWatch;
-import io.omnisql.node.cluster.transport.Blocking;
 import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
 import io.omnisql.node.cluster.transport.Traffic;
+import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.node.log.replica.LogTrimmer;
 import io.omnisql.node.log.replica.ReplicaListener;
@@ -62,6 +63,9 @@ final class NodeRuntime implements AutoCloseable {
     private static final Duration PORT_MAX = Duration.ofSeconds(30);
     private static final Duration STOP_GRACE = Duration.ofSeconds(5);
 
+    /** Entries that were decided just before the removal of this node may still arrive. */
+    private static final Duration REMOVAL_GRACE = Duration.ofSeconds(2);
+
     private final NodeParts parts;
     private final NodeConfig config;
     private final ComponentSettings settings;
@@ -94,6 +98,11 @@ final class NodeRuntime implements AutoCloseable {
         @Override
         public void notAppended(Ballot ballot) {
             replicator.notAppended(ballot);
+        }
+
+        @Override
+        public void snapshotRequired(NodeId sender, long minimumIndex) {
+            replicator.snapshotRequired(sender, minimumIndex);
         }
 
         @Override
@@ -160,17 +169,18 @@ final class NodeRuntime implements AutoCloseable {
         Replicator replicator = closing(new Replicator(replication, stored));
         var watch = new StatusWatch(loop);
         var handOver = new HandOver(watch, transport, new Primaries(replicator));
-        Progress progress =
-                closing(new Progress(watch, transport, replicator::appliedIndex, replicator::hasUsableData));
+        var progress = new Progress(watch, transport, replicator::appliedIndex, replicator::hasUsableData);
         var built = new Components(loop, replicator, sqlServer(replicator), configuration, watch, handOver, progress);
         run(built, log, transport, core);
-        closing(LogTrimmer.start(loop, log, replicator::storeApplied, settings.trimPolicy()));
+        new LogTrimmer(loop, log, replicator::storeApplied, settings.trimPolicy()).start(closing(new Periodic()));
         started.push(() -> built.sqlServer.stop(STOP_GRACE));
         Blocking.await(
                 built.sqlServer.start(loops.sessions()),
                 PORT_MAX,
                 "The SQL port " + config.sql().port() + " cannot be opened");
-        openHttp(built, log, transport.traffic(), closing(NodeWatch.start(postgres, replicator, log)));
+        var figures = new NodeWatch(postgres, replicator, log);
+        figures.start(closing(new Periodic()));
+        openHttp(built, log, transport.traffic(), figures);
         return built;
     }
 
@@ -215,7 +225,7 @@ final class NodeRuntime implements AutoCloseable {
         Replicator replicator = built.replicator;
         if (built.configuration.isRemoved()) {
             // No member notifies this node again: its own log contains the removal.
-            replicator.reads().startedRemoved();
+            replicator.reads().removed(Duration.ZERO);
         }
         built.loop.start(new ReplicaLoop.Parts(
                 core,
@@ -223,11 +233,10 @@ final class NodeRuntime implements AutoCloseable {
                 transport,
                 replicator,
                 built,
-                replicator.snapshotNeeds(),
                 EventLoops::defer,
                 settings.timing().tick()));
         replicator.start(built.sqlServer);
-        built.progress.start();
+        built.progress.start(closing(new Periodic()));
         components = built;
         transport.start(
                 cluster.directory(built.configuration.current()),
@@ -269,7 +278,7 @@ final class NodeRuntime implements AutoCloseable {
     private void membersChanged() {
         parts.view().membersChanged();
         components().filter(running -> running.configuration.isRemoved()).ifPresent(running -> {
-            running.replicator.reads().removed();
+            running.replicator.reads().removed(REMOVAL_GRACE);
             running.sqlServer.drain(true);
         });
     }

@@ -1,9 +1,6 @@
 package io.omnisql.node.runtime;
 
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,29 +14,11 @@ import java.util.Set;
 /**
  * Denies other users of the machine access to the node's files: the log contains clients' data and the verifiers of their passwords.
  */
-public final class PrivateFiles {
-    private static final int OTHERS_RIGHTS = 0077;
+final class PrivateFiles {
     private static final Set<PosixFilePermission> OWNERS = EnumSet.of(
             PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
 
     private PrivateFiles() {}
-
-    /**
-     * Sets the umask: from now on new files and folders of this process are accessible only to its user, unless their permissions are
-     * set explicitly.
-     */
-    @SuppressWarnings("restricted") // Java has no API for the umask.
-    public static void byDefault() {
-        Linker linker = Linker.nativeLinker();
-        var umask = linker.downcallHandle(
-                linker.defaultLookup().findOrThrow("umask"),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-        try {
-            int _ = (int) umask.invokeExact(OTHERS_RIGHTS);
-        } catch (Throwable e) { // umask cannot fail.
-            throw new IllegalStateException("The permissions of new files cannot be chosen", e);
-        }
-    }
 
     /**
      * Creates the data folder, or removes the permissions of other users from an existing one and its files, which a copy or a mount may

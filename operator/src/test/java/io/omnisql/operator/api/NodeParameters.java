@@ -16,8 +16,8 @@ public final class NodeParameters {
     private static final Path SOURCE =
             Path.of("../node/src/main/java/io/omnisql/node/postgres/PostgresParameters.java");
 
-    private static final Pattern LIST = Pattern.compile("ALLOWED = new TreeSet<>\\(Set\\.of\\(([^)]*)\\)\\);");
-    private static final Pattern NAME = Pattern.compile("\"([^\"]+)\"");
+    private static final Pattern LIST = Pattern.compile("ALLOWED = new TreeSet<>\\(Set\\.of\\(\"\"\"([^\"]*)");
+    private static final Pattern NAME = Pattern.compile("(\\w+)");
 
     private NodeParameters() {}
 

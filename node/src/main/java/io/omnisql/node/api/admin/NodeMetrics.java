@@ -173,11 +173,11 @@ final class NodeMetrics {
                 "omnisql.writes.waiting",
                 "Writes of this node's clients that wait for their result",
                 replicator::writesWaiting);
-        gauge("omnisql.reads.waiting", "Reads that wait until they may be executed", replicator::readsWaiting);
+        gauge("omnisql.reads.waiting", "Reads that wait until they may be executed", replicator.reads()::waiting);
         counter(
                 "omnisql.staleness.checks",
                 "Read indexes requested to measure the staleness of local reads",
-                replicator::stalenessChecks);
+                replicator.reads()::stalenessChecks);
     }
 
     private void storage() {

@@ -1,5 +1,6 @@
 package io.omnisql.node.api.admin;
 
+import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.node.log.replica.LogActivity.DiskUse;
 import io.omnisql.node.log.replica.LogActivity.Retained;
@@ -8,13 +9,11 @@ import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.replication.Replication;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Measures PostgreSQL and the log every few seconds on its own virtual thread. Status and metrics read the results and never wait. */
-public final class NodeWatch implements AutoCloseable {
+/** Measures PostgreSQL and the log every few seconds. Status and metrics read the results and never wait. */
+public final class NodeWatch {
     private static final Logger LOG = Logger.getLogger(NodeWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(2);
     private static final Duration PERIOD_WITHOUT_POSTGRES = Duration.ofMillis(200);
@@ -28,7 +27,7 @@ public final class NodeWatch implements AutoCloseable {
     private final PostgresServer postgres;
     private final Replication replication;
     private final LogActivity log;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private long dueNanos = System.nanoTime();
     private volatile Answer answer = new Answer("unknown", 0, 0);
     private volatile DiskUse diskUse = new DiskUse(0, 0);
     private volatile Retained retained = new Retained(0, 0);
@@ -41,17 +40,11 @@ public final class NodeWatch implements AutoCloseable {
      */
     record Answer(String version, long databaseBytes, long sessions) {}
 
-    private NodeWatch(PostgresServer postgres, Replication replication, LogActivity log) {
+    /** Measures nothing before {@link #start}. */
+    public NodeWatch(PostgresServer postgres, Replication replication, LogActivity log) {
         this.postgres = postgres;
         this.replication = replication;
         this.log = log;
-    }
-
-    /** Starts to measure. */
-    public static NodeWatch start(PostgresServer postgres, Replication replication, LogActivity log) {
-        var watch = new NodeWatch(postgres, replication, log);
-        Thread.ofVirtual().name("node-watch").start(watch::run);
-        return watch;
     }
 
     /** PostgreSQL's latest answer. */
@@ -67,27 +60,23 @@ public final class NodeWatch implements AutoCloseable {
         return retained;
     }
 
-    private void run() {
-        try {
-            Duration pause = Duration.ZERO;
-            while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
-                boolean hasPostgres = replication.primary() != null || replication.standby() != null;
-                measure(hasPostgres);
-                pause = hasPostgres ? PERIOD : PERIOD_WITHOUT_POSTGRES;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    /** Measures from now on, until {@code periodic} is closed. */
+    public void start(Periodic periodic) {
+        periodic.start("node-watch", PERIOD_WITHOUT_POSTGRES, this::measure);
     }
 
-    private void measure(boolean hasPostgres) {
+    private void measure() {
+        if (System.nanoTime() - dueNanos < 0) {
+            return;
+        }
         try {
             diskUse = log.diskUse();
             retained = log.retained();
-            if (hasPostgres) {
+            if (replication.primary() != null || replication.standby() != null) {
+                dueNanos = System.nanoTime() + PERIOD.toNanos();
                 answer = ask();
             }
-        } catch (IOException | RuntimeException e) { // Replication reports a PostgreSQL that fails.
+        } catch (IOException e) { // Replication reports a PostgreSQL that fails.
             LOG.debugf("The figures of the status stay as they are: cause=%s", e.getMessage());
         }
     }
@@ -101,10 +90,5 @@ public final class NodeWatch implements AutoCloseable {
                     Long.parseLong(String.valueOf(row[1])),
                     Long.parseLong(String.valueOf(row[2])));
         }
-    }
-
-    @Override
-    public void close() {
-        closed.countDown();
     }
 }

@@ -127,7 +127,7 @@ final class StatusReport {
     private static WaitingStatus waiting(NodeFacts facts) {
         return new WaitingStatus(
                 facts.replicator().writesWaiting(),
-                facts.replicator().readsWaiting(),
+                facts.replicator().reads().waiting(),
                 facts.loop().queuedInputs(),
                 facts.loop().refusedInputs());
     }

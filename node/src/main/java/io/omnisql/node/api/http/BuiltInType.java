@@ -1,6 +1,8 @@
 package io.omnisql.node.api.http;
 
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** PostgreSQL's built-in types. Their OIDs are the same in every installation. */
 final class BuiltInType {
@@ -15,67 +17,16 @@ final class BuiltInType {
     static final int NUMERIC = 1700;
     static final int JSONB = 3802;
 
-    private static final Map<Integer, String> NAMES = Map.ofEntries(
-            Map.entry(BOOL, "bool"),
-            Map.entry(17, "bytea"),
-            Map.entry(18, "char"),
-            Map.entry(19, "name"),
-            Map.entry(INT8, "int8"),
-            Map.entry(INT2, "int2"),
-            Map.entry(INT4, "int4"),
-            Map.entry(25, "text"),
-            Map.entry(OID, "oid"),
-            Map.entry(JSON, "json"),
-            Map.entry(142, "xml"),
-            Map.entry(199, "json[]"),
-            Map.entry(600, "point"),
-            Map.entry(650, "cidr"),
-            Map.entry(FLOAT4, "float4"),
-            Map.entry(FLOAT8, "float8"),
-            Map.entry(705, "unknown"),
-            Map.entry(790, "money"),
-            Map.entry(829, "macaddr"),
-            Map.entry(869, "inet"),
-            Map.entry(1000, "bool[]"),
-            Map.entry(1005, "int2[]"),
-            Map.entry(1007, "int4[]"),
-            Map.entry(1009, "text[]"),
-            Map.entry(1015, "varchar[]"),
-            Map.entry(1016, "int8[]"),
-            Map.entry(1021, "float4[]"),
-            Map.entry(1022, "float8[]"),
-            Map.entry(1042, "bpchar"),
-            Map.entry(1043, "varchar"),
-            Map.entry(1082, "date"),
-            Map.entry(1083, "time"),
-            Map.entry(1114, "timestamp"),
-            Map.entry(1115, "timestamp[]"),
-            Map.entry(1182, "date[]"),
-            Map.entry(1184, "timestamptz"),
-            Map.entry(1185, "timestamptz[]"),
-            Map.entry(1186, "interval"),
-            Map.entry(1231, "numeric[]"),
-            Map.entry(1266, "timetz"),
-            Map.entry(1560, "bit"),
-            Map.entry(1562, "varbit"),
-            Map.entry(NUMERIC, "numeric"),
-            Map.entry(2205, "regclass"),
-            Map.entry(2206, "regtype"),
-            Map.entry(2249, "record"),
-            Map.entry(2278, "void"),
-            Map.entry(2950, "uuid"),
-            Map.entry(2951, "uuid[]"),
-            Map.entry(3220, "pg_lsn"),
-            Map.entry(3614, "tsvector"),
-            Map.entry(3615, "tsquery"),
-            Map.entry(JSONB, "jsonb"),
-            Map.entry(3807, "jsonb[]"),
-            Map.entry(3904, "int4range"),
-            Map.entry(3906, "numrange"),
-            Map.entry(3908, "tsrange"),
-            Map.entry(3910, "tstzrange"),
-            Map.entry(3912, "daterange"),
-            Map.entry(3926, "int8range"));
+    private static final Map<Integer, String> NAMES = Stream.of("""
+            16=bool 17=bytea 18=char 19=name 20=int8 21=int2 23=int4 25=text 26=oid 114=json 142=xml 199=json[]
+            600=point 650=cidr 700=float4 701=float8 705=unknown 790=money 829=macaddr 869=inet 1000=bool[] 1005=int2[]
+            1007=int4[] 1009=text[] 1015=varchar[] 1016=int8[] 1021=float4[] 1022=float8[] 1042=bpchar 1043=varchar
+            1082=date 1083=time 1114=timestamp 1115=timestamp[] 1182=date[] 1184=timestamptz 1185=timestamptz[]
+            1186=interval 1231=numeric[] 1266=timetz 1560=bit 1562=varbit 1700=numeric 2205=regclass 2206=regtype
+            2249=record 2278=void 2950=uuid 2951=uuid[] 3220=pg_lsn 3614=tsvector 3615=tsquery 3802=jsonb 3807=jsonb[]
+            3904=int4range 3906=numrange 3908=tsrange 3910=tstzrange 3912=daterange 3926=int8range""".split("\\s+", -1))
+            .map(pair -> pair.split("=", -1))
+            .collect(Collectors.toUnmodifiableMap(pair -> Integer.valueOf(pair[0]), pair -> pair[1]));
 
     private BuiltInType() {}
 

@@ -1,11 +1,13 @@
 package io.omnisql.node.api.http;
 
+import io.omnisql.node.concurrent.Blocking;
 import io.omnisql.node.postgres.Names;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.postgres.scram.ScramVerifier;
 import io.omnisql.node.session.admission.ClientNetwork;
 import io.omnisql.node.session.admission.PasswordAttempts;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -14,10 +16,8 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -93,17 +93,10 @@ final class Passwords {
 
     private static ScramVerifier verifier(Verifiers verifiers, String role) throws RequestRefused {
         try {
-            return verifiers.of(role).toCompletableFuture().get(LOOKUP_MAX.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+            return Blocking.await(verifiers.of(role), LOOKUP_MAX, "No verifier");
+        } catch (IOException e) {
             throw RequestRefused.tryAgain(SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not answer");
-        } catch (InterruptedException e) {
-            throw stopping();
         }
-    }
-
-    private static RequestRefused stopping() {
-        Thread.currentThread().interrupt();
-        return new RequestRefused(SqlState.ADMIN_SHUTDOWN, "the node is stopping");
     }
 
     private boolean matches(ScramVerifier verifier, String password) throws RequestRefused {
@@ -112,7 +105,8 @@ final class Passwords {
                 throw new RequestRefused(SqlState.TOO_MANY_CONNECTIONS, "too many passwords are being checked at once");
             }
         } catch (InterruptedException e) {
-            throw stopping();
+            Thread.currentThread().interrupt();
+            throw new RequestRefused(SqlState.ADMIN_SHUTDOWN, "the node is stopping");
         }
         try {
             return verifier.matches(password);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Converts the body and the headers of a request into a {@link SqlCall}. Refuses unknown fields: a misspelt field could otherwise change
  * what the request does.
  */
-final class RequestReader {
+record RequestReader(Duration defaultTimeout) {
     static final int STATEMENTS_MAX = 1_000;
     static final int PARAMETERS_MAX = 65_535;
     static final int KEY_CHARACTERS_MAX = 255;
@@ -36,34 +36,13 @@ final class RequestReader {
     static final Duration STALENESS_MAX = Duration.ofDays(1);
 
     /** The settings that a request may give: those that change the meaning or the result of a statement. */
-    private static final List<String> SETTINGS = List.of(
-            "array_nulls",
-            "backslash_quote",
-            "bytea_output",
-            "check_function_bodies",
-            "createrole_self_grant",
-            "datestyle",
-            "default_table_access_method",
-            "default_text_search_config",
-            "default_toast_compression",
-            "default_transaction_isolation",
-            "escape_string_warning",
-            "extra_float_digits",
-            "intervalstyle",
-            "lc_monetary",
-            "lc_numeric",
-            "lc_time",
-            "plpgsql.check_asserts",
-            "plpgsql.variable_conflict",
-            "quote_all_identifiers",
-            "restrict_nonsystem_relation_kind",
-            "row_security",
-            "search_path",
-            "timezone",
-            "timezone_abbreviations",
-            "transform_null_equals",
-            "xmlbinary",
-            "xmloption");
+    private static final List<String> SETTINGS = List.of("""
+            array_nulls backslash_quote bytea_output check_function_bodies createrole_self_grant datestyle
+            default_table_access_method default_text_search_config default_toast_compression
+            default_transaction_isolation escape_string_warning extra_float_digits intervalstyle lc_monetary lc_numeric
+            lc_time plpgsql.check_asserts plpgsql.variable_conflict quote_all_identifiers
+            restrict_nonsystem_relation_kind row_security search_path timezone timezone_abbreviations
+            transform_null_equals xmlbinary xmloption""".split("\\s+", -1));
 
     /** Settings travel in the startup packet, which PostgreSQL limits to 10,000 bytes. */
     private static final int SETTINGS_BYTES_MAX = 8_000;
@@ -79,12 +58,6 @@ final class RequestReader {
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
-
-    private final Duration defaultTimeout;
-
-    RequestReader(Duration defaultTimeout) {
-        this.defaultTimeout = defaultTimeout;
-    }
 
     /** The headers that can replace fields of the body. */
     record Headers(@Nullable String readLevel, @Nullable String idempotencyKey) {}

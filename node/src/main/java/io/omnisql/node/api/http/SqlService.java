@@ -102,7 +102,8 @@ public final class SqlService implements AutoCloseable {
             boolean mayNotLogIn = refused.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE)
                     || refused.sqlState().equals(SqlState.INVALID_AUTHORIZATION_SPECIFICATION);
             throw new RequestRefused(
-                    mayNotLogIn ? SqlState.INVALID_PASSWORD : refused.sqlState(), refused.serverMessage());
+                    mayNotLogIn ? SqlState.INVALID_PASSWORD : refused.sqlState(),
+                    refused.error().message());
         }
     }
 
@@ -136,8 +137,7 @@ public final class SqlService implements AutoCloseable {
     private static void set(LocalClient client, String name, String value, long deadline) throws RequestRefused {
         Answer answer = client.query("SET omnisql." + name + " = '" + value.replace("'", "''") + "'", deadline);
         if (answer instanceof Answer.Failed failed) {
-            ErrorFields error = failed.error();
-            throw new RequestRefused(new SqlError(error.sqlState(), error.message(), error.detail(), error.hint()));
+            throw new RequestRefused(failed.error().toError());
         }
         if (!(answer instanceof Answer.Committed)) {
             throw RequestRefused.tryAgain(SqlState.CANNOT_CONNECT_NOW, "the session ended before the request began");

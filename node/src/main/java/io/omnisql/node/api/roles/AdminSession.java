@@ -15,14 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A session for one request of the admin API. Its reads see every earlier change, and its names resolve only in pg_catalog. */
-final class AdminSession implements AutoCloseable {
-    private final LocalClient client;
-    private final long deadlineNanos;
-
-    private AdminSession(LocalClient client, long deadlineNanos) {
-        this.client = client;
-        this.deadlineNanos = deadlineNanos;
-    }
+record AdminSession(LocalClient client, long deadlineNanos) implements AutoCloseable {
 
     /** Opens a session whose statements must end by the deadline. Its settings take precedence over those of the role and the database. */
     static AdminSession open(PgServer sessions, String role, String database, long deadlineNanos) throws PostgresError {
@@ -49,7 +42,7 @@ final class AdminSession implements AutoCloseable {
     List<List<@Nullable String>> rows(String sql, String... parameters) throws IOException {
         Answer answer = client.execute(List.of(Statement.of(sql, parameters)), deadlineNanos);
         if (answer instanceof Answer.Failed failed) {
-            throw new PostgresError(failed.error().sqlState(), failed.error().message());
+            throw new PostgresError(failed.error().toError());
         }
         if (!(answer instanceof Answer.Committed(List<Result> results))) {
             throw new IOException("the cluster did not answer in time");

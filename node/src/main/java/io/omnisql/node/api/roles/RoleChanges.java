@@ -6,7 +6,7 @@ import io.omnisql.node.cluster.membership.RoleRequest;
 import io.omnisql.node.cluster.membership.SchemaRequest;
 import io.omnisql.node.postgres.Names;
 import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.postgres.protocol.ErrorFields;
+import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.PgServer;
 import java.io.IOException;
@@ -47,7 +47,7 @@ public record RoleChanges(PgServer server, String firstRole) {
                 return reply("role", wanted.name(), session.execute(statements));
             }
         } catch (PostgresError error) {
-            return refused("role", ErrorFields.error(error.sqlState(), error.serverMessage()));
+            return refused("role", error.error());
         }
     }
 
@@ -62,7 +62,7 @@ public record RoleChanges(PgServer server, String firstRole) {
             List<String> statements = SchemaStatements.of(wanted, session, firstRole);
             return statements.isEmpty() ? changed(false) : reply("schema", wanted.name(), session.execute(statements));
         } catch (PostgresError error) {
-            return refused("schema", ErrorFields.error(error.sqlState(), error.serverMessage()));
+            return refused("schema", error.error());
         }
     }
 
@@ -79,7 +79,7 @@ public record RoleChanges(PgServer server, String firstRole) {
                 LOG.infof("Database object changed: %s=%s", kind, name);
                 yield changed(true);
             }
-            case Answer.Failed failed -> refused(kind, failed.error());
+            case Answer.Failed failed -> refused(kind, failed.error().toError());
             case Answer.TooLarge _ -> Reply.unavailable("failed", "PostgreSQL's answer is too large");
             case Answer.Unknown(String reason) -> Reply.unavailable(UNAVAILABLE, reason);
         };
@@ -89,7 +89,7 @@ public record RoleChanges(PgServer server, String firstRole) {
         return new Reply.Done(Map.of("changed", changed));
     }
 
-    private static Reply refused(String kind, ErrorFields error) {
+    private static Reply refused(String kind, SqlError error) {
         String detail = error.detail();
         String message = detail == null ? error.message() : error.message() + ": " + detail;
         return switch (error.sqlState()) {

@@ -14,17 +14,12 @@ import org.jspecify.annotations.Nullable;
  * Transfers the leadership to another member as planned. The leader stops its primary cleanly and asks that member to take over,
  * so the cluster waits for no election timeout and the former leader needs no rewind.
  */
-public final class HandOver {
+public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) {
     private static final Logger LOG = Logger.getLogger(HandOver.class);
     /** Maximum time of a transfer that an administrator requests. */
     public static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration ATTEMPT = Duration.ofMillis(500);
-
-    private final StatusWatch watch;
-    private final PeerCalls peers;
-
-    private final Primaries primaries;
 
     /** The part of replication that a transfer needs. */
     public interface Primaries {
@@ -34,14 +29,6 @@ public final class HandOver {
         /** The node whose primary admits clients according to this node's log; null if there is none. */
         @Nullable
         NodeId admitting();
-    }
-
-    /** Uses {@code peers} to reach the leader if it is another node. */
-    public HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) {
-
-        this.watch = watch;
-        this.peers = peers;
-        this.primaries = primaries;
     }
 
     /** Returns when the given member admits clients, or any other member than before if {@code memberId} is null. */

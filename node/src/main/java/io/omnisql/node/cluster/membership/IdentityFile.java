@@ -3,6 +3,7 @@ package io.omnisql.node.cluster.membership;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.node.log.replica.DurableFile;
+import io.omnisql.node.postgres.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -165,16 +166,10 @@ public final class IdentityFile {
     }
 
     private void deleteArchivesBut(Path kept) throws IOException {
-        try (Stream<Path> parts = Files.list(folder)) {
-            List<Path> older = parts.filter(
-                            part -> part.getFileName().toString().startsWith(ARCHIVE))
-                    .filter(part -> !part.equals(kept))
-                    .toList();
-            for (Path part : older) {
-                try (Stream<Path> tree = Files.walk(part)) {
-                    for (Path each : tree.toList().reversed()) {
-                        Files.delete(each);
-                    }
+        try (var archives = Files.newDirectoryStream(folder, ARCHIVE + "*")) {
+            for (Path archive : archives) {
+                if (!archive.equals(kept)) {
+                    Folders.delete(archive);
                 }
             }
         }

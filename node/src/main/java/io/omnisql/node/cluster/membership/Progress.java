@@ -1,20 +1,19 @@
 package io.omnisql.node.cluster.membership;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
  * Measures how far this node is behind the cluster. A learner only knows the decided entries that it has received, so it regularly asks
- * the members for their decided index. Runs on its own virtual thread.
+ * the members for their decided index.
  */
-public final class Progress implements AutoCloseable {
+public final class Progress {
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final Duration FRESH = Duration.ofSeconds(5);
 
@@ -23,7 +22,6 @@ public final class Progress implements AutoCloseable {
     private final LongSupplier appliedIndex;
     private final BooleanSupplier hasDatabase;
     private final LagTracker lagTracker = new LagTracker();
-    private final CountDownLatch closed = new CountDownLatch(1);
     private volatile long reportedIndex;
     private volatile long reportedNanos;
     private volatile boolean hasReport;
@@ -37,26 +35,18 @@ public final class Progress implements AutoCloseable {
         this.hasDatabase = hasDatabase;
     }
 
-    /** Starts to measure. The replica must run. */
-    public void start() {
-        Thread.ofVirtual().name("progress").start(this::run);
+    /** Measures from now on, until {@code periodic} is closed. The replica must run. */
+    public void start(Periodic periodic) {
+        periodic.start("progress", PERIOD, () -> {
+            if (isLearner()) {
+                watch.current().configuration().replicas().forEach(this::ask);
+            }
+            boolean _ = wasCaughtUp(); // Updates the stored result for later calls.
+        });
     }
 
     private boolean isLearner() {
         return watch.current().role() == Status.Role.LEARNER;
-    }
-
-    private void run() {
-        try {
-            while (!closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
-                if (isLearner()) {
-                    watch.current().configuration().replicas().forEach(this::ask);
-                }
-                boolean _ = wasCaughtUp(); // Updates the stored result for later calls.
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private void ask(NodeId member) {
@@ -110,10 +100,5 @@ public final class Progress implements AutoCloseable {
     public DiscoveryMessage.Learning learning() {
         return new DiscoveryMessage.Learning(
                 isLearner(), isCaughtUp(), lagEntries(), watch.current().acceptedIndex());
-    }
-
-    @Override
-    public void close() {
-        closed.countDown();
     }
 }

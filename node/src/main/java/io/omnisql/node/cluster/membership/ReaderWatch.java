@@ -1,13 +1,12 @@
 package io.omnisql.node.cluster.membership;
 
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
+import io.omnisql.node.concurrent.Periodic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
@@ -15,7 +14,7 @@ import org.jboss.logging.Logger;
 /**
  * Detects that a read replica can no longer reach its cluster. This is so if no member that it knows answers any more, while members at
  * the same addresses report another cluster (recovered after a quorum loss, or created again) or a later configuration. Missing answers
- * alone prove nothing, and one check is not enough. Runs on its own virtual thread.
+ * alone prove nothing, and one check is not enough.
  */
 public final class ReaderWatch implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(ReaderWatch.class);
@@ -28,7 +27,7 @@ public final class ReaderWatch implements AutoCloseable {
     private final List<String> asked;
     private final BooleanSupplier hasRecentReport;
     private final MemberLookup members;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Periodic periodic = new Periodic();
     private int checks; // Only the watch's own thread uses it.
 
     /**
@@ -53,30 +52,12 @@ public final class ReaderWatch implements AutoCloseable {
 
     /** Starts the checks. Calls {@code lost} at most once, when this node can no longer reach the cluster of its data. */
     public void start(Runnable lost) {
-        Thread.ofVirtual().name("reader-watch").start(() -> run(lost));
-    }
-
-    private void run(Runnable lost) {
-        try {
-            boolean isLost = false;
-            while (!isLost && !closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
-                isLost = checkSafely();
-            }
-            if (isLost) {
+        periodic.start("reader-watch", PERIOD, () -> {
+            if (check()) {
+                periodic.close();
                 lost.run();
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private boolean checkSafely() {
-        try {
-            return check();
-        } catch (RuntimeException e) { // If this thread ended, the read replica would never join again.
-            LOG.error("The check of the read replica's cluster failed", e);
-            return false;
-        }
+        });
     }
 
     /** Checks once. Returns whether enough consecutive checks have failed. */
@@ -114,6 +95,6 @@ public final class ReaderWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        periodic.close();
     }
 }

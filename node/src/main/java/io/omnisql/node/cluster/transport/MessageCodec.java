@@ -50,30 +50,8 @@ final class MessageCodec {
 
     /** A close upper bound of the bytes that {@link #encode} writes. */
     static long encodedBytesMax(Message message) {
-        return FIXED_BYTES
-                + switch (message) {
-                    case Message.Promise promise -> entriesBytes(promise.sync());
-                    case Message.AcceptSync sync -> entriesBytes(sync.sync());
-                    case Message.AcceptDecide accept -> entriesBytes(accept.entries());
-                    case Message.DecidedEntries decided -> entriesBytes(decided.entries());
-                    case Message.FollowedEntries followed -> entriesBytes(followed.entries());
-                    case Message.ForwardedProposal forwarded -> entriesBytes(List.of(forwarded.entry()));
-                    case Message.PrepareRequest _, Message.Prepare _, Message.Accepted _, Message.NotAccepted _ -> 0;
-                    case Message.Decide _, Message.Probe _, Message.ForwardOutcome _ -> 0;
-                    case Message.HeartbeatRequest _, Message.HeartbeatReply _, Message.SnapshotRequired _ -> 0;
-                    case Message.LaterConfiguration _, Message.FollowRequest _ -> 0;
-                    case Message.ReadIndexRequest _, Message.ReadIndexReply _ -> 0;
-                    case Message.ConfirmRound _, Message.RoundConfirmed _, Message.TakeOver _ -> 0;
-                };
-    }
-
-    private static long entriesBytes(@Nullable LogSync sync) {
-        return sync == null ? 0 : entriesBytes(sync.suffix());
-    }
-
-    private static long entriesBytes(List<Entry> entries) {
-        long bytes = Integer.BYTES;
-        for (Entry entry : entries) {
+        long bytes = FIXED_BYTES + Integer.BYTES;
+        for (Entry entry : message.entries()) {
             bytes += (long) ENTRY_BYTES_MIN + EntryCodec.content(entry).length;
         }
         return bytes;

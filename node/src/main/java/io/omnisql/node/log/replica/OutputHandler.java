@@ -29,7 +29,6 @@ final class OutputHandler {
     private final PeerLinks links;
     private final Applier applier;
     private final ReplicaListener listener;
-    private final SnapshotNeedListener snapshots;
     private final Executor blocking;
     private final MessageCoalescer coalescer;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -43,7 +42,7 @@ final class OutputHandler {
         this.links = parts.links();
         this.applier = parts.applier();
         this.listener = parts.listener();
-        this.snapshots = parts.snapshots();
+
         this.blocking = blocking;
     }
 
@@ -59,7 +58,7 @@ final class OutputHandler {
             reportDurable();
         }
         output.catchUps().forEach(this::catchUp);
-        output.snapshotsRequired().forEach(needed -> snapshots.required(needed.sender(), needed.minimumIndex()));
+        output.snapshotsRequired().forEach(needed -> listener.snapshotRequired(needed.sender(), needed.minimumIndex()));
         output.reads().forEach(listener::read);
     }
 

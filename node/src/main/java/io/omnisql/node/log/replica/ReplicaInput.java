@@ -5,9 +5,7 @@ import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.OmniPaxos;
-import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An input of the protocol. It waits in the {@link InputQueue} for the next step.
@@ -29,30 +27,7 @@ record ReplicaInput(long bytes, boolean isProposal, Consumer<StepExecutor> actio
 
     /** A message of a peer. */
     static ReplicaInput message(NodeId from, Message message) {
-        return new ReplicaInput(bytes(message), false, step -> step.receive(from, message));
-    }
-
-    private static long bytes(Message message) {
-        return switch (message) {
-            case Message.AcceptDecide more -> bytes(more.entries());
-            case Message.AcceptSync sync -> bytes(sync.sync());
-            case Message.Promise promise -> bytes(promise.sync());
-            case Message.DecidedEntries decided -> bytes(decided.entries());
-            case Message.FollowedEntries followed -> bytes(followed.entries());
-            case Message.ForwardedProposal proposal -> proposal.entry().sizeBytes();
-            case Message.OfBallot _, Message.OfGroup _, Message.HeartbeatRequest _ -> 0;
-        };
-    }
-
-    private static long bytes(Message.@Nullable LogSync sync) {
-        return sync == null ? 0 : bytes(sync.suffix());
-    }
-
-    private static long bytes(List<Entry> entries) {
-        long bytes = 0;
-        for (Entry entry : entries) {
-            bytes += entry.sizeBytes();
-        }
-        return bytes;
+        long bytes = message.entries().stream().mapToLong(Entry::sizeBytes).sum();
+        return new ReplicaInput(bytes, false, step -> step.receive(from, message));
     }
 }

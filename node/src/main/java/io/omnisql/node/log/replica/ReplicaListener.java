@@ -1,6 +1,7 @@
 package io.omnisql.node.log.replica;
 
 import io.omnisql.omnipaxos.Ballot;
+import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Output.ReadOutcome;
 import io.omnisql.omnipaxos.Status;
 
@@ -15,4 +16,7 @@ public interface ReplicaListener {
 
     /** Role, ballot, phase or configuration changed. */
     void changed(Status status);
+
+    /** This node needs a snapshot of at least so many entries, because the sender has trimmed them. Repeated while that is so. */
+    void snapshotRequired(NodeId sender, long minimumIndex);
 }

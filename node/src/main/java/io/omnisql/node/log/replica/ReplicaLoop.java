@@ -57,7 +57,7 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
             PeerLinks links,
             Applier applier,
             ReplicaListener listener,
-            SnapshotNeedListener snapshots,
+
             Executor soon,
             Duration tick) {}
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** A file of the operating system. */
-final class ChannelFile implements SegmentFile {
+record ChannelFile(FileChannel channel) implements SegmentFile {
     /** Opens files of the operating system. */
     static final Opener OPENER = new Opener() {
         @Override
@@ -34,12 +34,6 @@ final class ChannelFile implements SegmentFile {
 
     // For each thread the JVM keeps a direct buffer that is as large as the thread's largest transfer of a heap buffer.
     private static final int TRANSFER_BYTES_MAX = 4 << 20;
-
-    private final FileChannel channel;
-
-    private ChannelFile(FileChannel channel) {
-        this.channel = channel;
-    }
 
     @Override
     public void write(ByteBuffer bytes, long position) throws IOException {

@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
  * count as a record of this segment. The forced offset says how far the segment was durable when the record was written. Damage
  * below it is corruption; damage at or above it may be the result of a crash.
  */
-final class RecordCodec {
+record RecordCodec(long logId, long segment) {
     /** Length of the fields before the body. */
     static final int HEADER_BYTES = 24;
 
@@ -31,14 +31,6 @@ final class RecordCodec {
     private static final int LENGTH_AT = 12;
     private static final int FORCED_AT = 16;
     private static final int KIND_AT = 20;
-
-    private final long logId;
-    private final long segment;
-
-    RecordCodec(long logId, long segment) {
-        this.logId = logId;
-        this.segment = segment;
-    }
 
     /** Length of a record with a body of {@code bodyBytes}, padding included. */
     static int recordBytes(int bodyBytes) {

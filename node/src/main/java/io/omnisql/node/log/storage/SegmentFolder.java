@@ -15,19 +15,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The files in the folder of the log. A segment gets its name only after its zeros and its header are durable. */
-final class SegmentFolder {
+record SegmentFolder(Path folder, SegmentFile.Opener opener) {
     private static final Pattern SEGMENT_NAME = Pattern.compile("\\d{16}\\.wal");
     private static final String SPARE_NAME = "spare.tmp";
     private static final int ZERO_CHUNK_BYTES = 1 << 20;
     private static final int ZERO_CHUNKS_PER_FORCE = 4;
-
-    private final Path folder;
-    private final SegmentFile.Opener opener;
-
-    SegmentFolder(Path folder, SegmentFile.Opener opener) {
-        this.folder = folder;
-        this.opener = opener;
-    }
 
     /** Creates the folder and its missing parents durably. */
     static void create(Path folder) throws IOException {

@@ -6,28 +6,26 @@ import java.io.IOException;
 /** PostgreSQL returned an ErrorResponse. The session may still be usable. */
 public final class PostgresError extends IOException {
     private static final long serialVersionUID = 1L;
-    private final String sqlState;
-    private final String serverMessage;
+    private final transient SqlError error;
 
-    /** With PostgreSQL's own SQLSTATE and message. */
+    /** With this SQLSTATE and message. */
     public PostgresError(String sqlState, String message) {
-        super(sqlState + ": " + message);
-        this.sqlState = sqlState;
-        this.serverMessage = message;
+        this(SqlError.of(sqlState, message));
     }
 
-    /** With the SQLSTATE and the message of this error. */
+    /** With this error. */
     public PostgresError(SqlError error) {
-        this(error.sqlState(), error.message());
+        super(error.sqlState() + ": " + error.message());
+        this.error = error;
     }
 
     /** The SQLSTATE, five characters. */
     public String sqlState() {
-        return sqlState;
+        return error.sqlState();
     }
 
-    /** PostgreSQL's message without the SQLSTATE. */
-    public String serverMessage() {
-        return serverMessage;
+    /** The error as PostgreSQL reported it. */
+    public SqlError error() {
+        return error;
     }
 }

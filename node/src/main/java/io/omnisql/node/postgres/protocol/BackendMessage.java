@@ -151,8 +151,7 @@ public final class BackendMessage {
 
     /** The content of an ErrorResponse, read as UTF-8. */
     public static SqlError toError(Buffer message) {
-        ErrorFields fields = ErrorFields.of(message);
-        return new SqlError(fields.sqlState(), fields.message(), fields.detail(), fields.hint());
+        return ErrorFields.of(message).toError();
     }
 
     private static Buffer report(char type, String severity, SqlError error) {

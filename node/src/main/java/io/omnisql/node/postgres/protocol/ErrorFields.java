@@ -47,4 +47,9 @@ public record ErrorFields(Map<Character, String> byCode) {
     public @Nullable String hint() {
         return byCode.get('H');
     }
+
+    /** The fields that the node's own errors have too. */
+    public SqlError toError() {
+        return new SqlError(sqlState(), message(), detail(), hint());
+    }
 }

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.engine;
 
+import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.client.PostgresError;
 import io.omnisql.node.postgres.client.PostgresSession;
@@ -7,12 +8,10 @@ import io.omnisql.node.replication.decided.WalProgress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 
-/** Finds out, on its own thread, whether this node can do its job: whether its disk has space, and PostgreSQL answers and replays. */
-final class HealthCheck implements AutoCloseable {
+/** Finds out whether this node can do its job: whether its disk has space, and PostgreSQL answers and replays. */
+final class HealthCheck {
     private static final Logger LOG = Logger.getLogger(HealthCheck.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
@@ -29,7 +28,6 @@ final class HealthCheck implements AutoCloseable {
     private final PostgresServer server;
     private final LocalDatabase database;
     private final WalProgress progress;
-    private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Optional<String> problem = Optional.empty();
 
     // Only the check's own thread uses these.
@@ -43,8 +41,8 @@ final class HealthCheck implements AutoCloseable {
         this.progress = progress;
     }
 
-    void start() {
-        Thread.ofPlatform().name("health-check").daemon().start(this::run);
+    void start(Periodic periodic) {
+        periodic.start("health-check", PERIOD, this::run);
     }
 
     /** The result of the last check. */
@@ -53,19 +51,13 @@ final class HealthCheck implements AutoCloseable {
     }
 
     private void run() {
-        try {
-            while (!closed.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
-                Optional<String> found = check();
-                if (!found.equals(problem)) {
-                    found.ifPresentOrElse(
-                            cause -> LOG.warnf("Self-check failed: cause=%s", cause),
-                            () -> LOG.info("Self-check passes again"));
-                }
-                problem = found;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        Optional<String> found = check();
+        if (!found.equals(problem)) {
+            found.ifPresentOrElse(
+                    cause -> LOG.warnf("Self-check failed: cause=%s", cause),
+                    () -> LOG.info("Self-check passes again"));
         }
+        problem = found;
     }
 
     private Optional<String> check() {
@@ -98,10 +90,5 @@ final class HealthCheck implements AutoCloseable {
         } catch (IOException e) {
             return e instanceof PostgresError;
         }
-    }
-
-    @Override
-    public void close() {
-        closed.countDown();
     }
 }

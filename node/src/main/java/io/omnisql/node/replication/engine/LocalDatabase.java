@@ -1,6 +1,7 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.cluster.transport.Identity;
+import io.omnisql.node.concurrent.Blocking;
 import io.omnisql.node.postgres.ControlFile;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.client.PostgresSession;
@@ -27,9 +28,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -325,11 +323,9 @@ final class LocalDatabase implements Database {
         if (admitted != null) {
             checkpoint();
             try {
-                listener.hold(admitted).toCompletableFuture().get(TRANSACTIONS_MAX.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (ExecutionException | TimeoutException e) {
+                Blocking.await(listener.hold(admitted), TRANSACTIONS_MAX, "Transactions are open");
+            } catch (IOException open) {
                 LOG.info("Transactions are still open; the primary stops nevertheless and rolls them back");
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
             }
         }
         endTerm();

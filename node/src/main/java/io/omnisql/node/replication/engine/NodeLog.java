@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.engine;
 
+import io.omnisql.node.concurrent.Blocking;
 import io.omnisql.node.log.replica.ReplicaLoop;
-import io.omnisql.node.log.replica.SnapshotNeedListener;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogEntryCodec;
 import io.omnisql.node.replication.decided.LogPoint;
@@ -12,19 +12,19 @@ import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.SnapshotMark;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** This node's consensus log for replication: it takes the decided entries from the protocol, and appends the leader's. Thread-safe. */
-final class NodeLog implements Consensus, SnapshotNeedListener {
+final class NodeLog implements Consensus {
     private static final Logger LOG = Logger.getLogger(NodeLog.class);
-    private static final long INSTALL_SECONDS_MAX = 60;
+    private static final Duration INSTALL_MAX = Duration.ofMinutes(1);
 
     private final ReplicaLoop loop;
     private final WalProgress progress;
@@ -72,8 +72,7 @@ final class NodeLog implements Consensus, SnapshotNeedListener {
         return refusals.get();
     }
 
-    @Override
-    public void required(NodeId sender, long minimumIndex) {
+    void required(NodeId sender, long minimumIndex) {
         if (snapshotRequired.getAndAccumulate(minimumIndex, Math::max) <= status().decidedIndex()) {
             LOG.infof("A snapshot is needed: minimumIndex=%d sender=%s", minimumIndex, sender);
         }
@@ -122,18 +121,14 @@ final class NodeLog implements Consensus, SnapshotNeedListener {
         }
         files.write(new StateFiles.Base(point, mark));
         storedSlot = point.slot();
-        var installed = new CountDownLatch(1);
+        var installed = new CompletableFuture<Boolean>();
         boolean isQueued = loop.installSnapshot(mark, () -> {
             progress.skipTo(point);
-            installed.countDown();
+            installed.complete(true);
         });
-        try {
-            if (!isQueued || !installed.await(INSTALL_SECONDS_MAX, TimeUnit.SECONDS)) {
-                throw new IOException("The protocol has not taken the snapshot");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted while the protocol took the snapshot", e);
+        if (!isQueued) {
+            throw new IOException("Too many inputs wait for the protocol");
         }
+        Blocking.await(installed, INSTALL_MAX, "The protocol has not taken the snapshot");
     }
 }

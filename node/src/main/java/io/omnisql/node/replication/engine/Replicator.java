@@ -2,13 +2,13 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.log.replica.AppliedIndex;
 import io.omnisql.node.log.replica.Applier;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.replica.FatalError;
 import io.omnisql.node.log.replica.ReplicaListener;
 import io.omnisql.node.log.replica.ReplicaLoop;
-import io.omnisql.node.log.replica.SnapshotNeedListener;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.replication.Activity;
@@ -49,8 +49,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -85,8 +83,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final NetClient rewindClient;
     private final Thread thread =
             Thread.ofPlatform().name("replication").daemon().unstarted(this::run);
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("replication-timer").daemon().factory());
+    private final Periodic periodic = new Periodic();
+    private final Periodic healthChecks = new Periodic();
     private volatile @Nullable ClientSessions sessions;
 
     private volatile boolean isClosed;
@@ -140,18 +138,14 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         sessions = clients;
         appliedIndex.onWaiter(this::feedStandby);
         tick();
-        var _ = timer.scheduleWithFixedDelay(this::tick, 0, Leadership.TICK.toMillis(), TimeUnit.MILLISECONDS);
-        reads.start(timer);
-        health.start();
+        periodic.start("leadership", Leadership.TICK, this::tick);
+        reads.start(periodic);
+        health.start(healthChecks);
         thread.start();
     }
 
     private void tick() {
-        try {
-            leadership.tick(problem().isEmpty());
-        } catch (RuntimeException e) { // An exception would end the timer.
-            LOG.error("The check of the leadership failed; the next one follows", e);
-        }
+        leadership.tick(problem().isEmpty());
     }
 
     /** PostgreSQL is a child of this thread and would not survive it, so the thread also stops it. */
@@ -239,9 +233,9 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         listeners.forEach(Runnable::run);
     }
 
-    /** Is told when the peers have trimmed entries that this node lacks. */
-    public SnapshotNeedListener snapshotNeeds() {
-        return log;
+    @Override
+    public void snapshotRequired(NodeId sender, long minimumIndex) {
+        log.required(sender, minimumIndex);
     }
 
     private final class LogEvents implements WalProgress.Events {
@@ -474,19 +468,9 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         return progress.applied().index();
     }
 
-    /** Number of reads that wait until they may be executed. */
-    public int readsWaiting() {
-        return reads.waiting();
-    }
-
     /** Number of watched writes that wait for their result. */
     public int writesWaiting() {
         return writes.size();
-    }
-
-    /** Number of read indexes requested since the start to measure the staleness of local reads. */
-    public long stalenessChecks() {
-        return reads.stalenessChecks();
     }
 
     /** Whether data that a snapshot has replaced are still on disk. */
@@ -497,7 +481,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     /** Stops PostgreSQL cleanly. The protocol should still run, so that the last WAL of a primary is decided. */
     @Override
     public void close() {
-        health.close();
+        healthChecks.close();
         synchronized (thread) {
             isClosed = true;
             if (machine.activity() == Activity.REJOINING) {
@@ -512,7 +496,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        timer.shutdownNow();
+        periodic.close();
         writes.giveUp();
         var _ = rewindClient.close();
     }

@@ -12,8 +12,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The two small files of replication: what PostgreSQL's data are, and the point from which the node keeps its log. */
-final class StateFiles {
-    private final Path dataFolder;
+record StateFiles(Path dataFolder) {
 
     /**
      * The point up to which this node's PostgreSQL has the WAL.
@@ -21,10 +20,6 @@ final class StateFiles {
      * @param snapshot if the point comes from a snapshot, the mark that the protocol needs until its log has recorded it
      */
     record Base(LogPoint point, @Nullable SnapshotMark snapshot) {}
-
-    StateFiles(Path dataFolder) {
-        this.dataFolder = dataFolder;
-    }
 
     Path postgresFolder() {
         return dataFolder.resolve("postgresql");

@@ -1,6 +1,7 @@
 package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.concurrent.Blocking;
 import io.omnisql.node.replication.snapshot.SnapshotCodec.ReadAnswer;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
@@ -11,9 +12,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -95,7 +94,7 @@ final class Download {
         }
     }
 
-    private ReadAnswer read(long id) throws IOException, InterruptedException {
+    private ReadAnswer read(long id) throws IOException {
         byte[] answer = call(
                 PeerCalls.Kind.SNAPSHOT_READ, SnapshotCodec.encode(new SnapshotCodec.ReadRequest(id, bytes.get())));
         return SnapshotCodec.decodeAnswer(answer);
@@ -122,16 +121,7 @@ final class Download {
         return contents;
     }
 
-    private byte[] call(PeerCalls.Kind kind, byte[] request) throws IOException, InterruptedException {
-        try {
-            return peers.call(peer, kind, request, ANSWER_MAX)
-                    .toCompletableFuture()
-                    .get(2 * ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new IOException(String.valueOf(cause.getMessage()), cause);
-        } catch (TimeoutException e) {
-            throw new IOException("No answer", e);
-        }
+    private byte[] call(PeerCalls.Kind kind, byte[] request) throws IOException {
+        return Blocking.await(peers.call(peer, kind, request, ANSWER_MAX), ANSWER_MAX.multipliedBy(2), "No answer");
     }
 }

@@ -13,14 +13,8 @@ import java.util.stream.Stream;
  * The snapshot files in the node's data folder.
  * <p>{@code ID.tar}: a snapshot that this node has taken for its peers. {@code incoming.tar.part}: a snapshot that is being fetched.
  */
-final class SnapshotFolder {
+record SnapshotFolder(Path folder) {
     private static final long SPARE_BYTES_MIN = 256L << 20;
-
-    private final Path folder;
-
-    private SnapshotFolder(Path folder) {
-        this.folder = folder;
-    }
 
     /** Creates the folder if necessary. Deletes the files of an earlier run. */
     static SnapshotFolder open(Path folder) throws IOException {

@@ -1,6 +1,7 @@
 package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -39,7 +39,7 @@ final class SnapshotServer implements PeerCalls.Handler, AutoCloseable {
     private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore answers = new Semaphore(ANSWERS_MAX);
     private final SecureRandom random = new SecureRandom();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Periodic periodic = new Periodic();
     private volatile @Nullable Spool current;
 
     SnapshotServer(SnapshotFolder folder, SnapshotSource source) {
@@ -48,7 +48,7 @@ final class SnapshotServer implements PeerCalls.Handler, AutoCloseable {
         this.taker = new SnapshotTaker(source);
         long microsPerPart = TimeUnit.SECONDS.toMicros(PART_BYTES_MAX >> 10) / source.rateKib();
         this.paced = CompletableFuture.delayedExecutor(microsPerPart, TimeUnit.MICROSECONDS, blocking);
-        blocking.execute(this::dropWhenIdle);
+        periodic.start("snapshot-expiry", CHECK, this::dropIfIdle);
     }
 
     @Override
@@ -113,7 +113,7 @@ final class SnapshotServer implements PeerCalls.Handler, AutoCloseable {
             throw new IOException("An older snapshot is in use here, from index " + known.fromIndex());
         }
         long applied = point.slot();
-        if (applied < minimumIndex || closed.getCount() == 0) {
+        if (applied < minimumIndex || blocking.isShutdown()) {
             throw new IOException("This node has applied " + applied + " entries, asked for are " + minimumIndex);
         }
         drop();
@@ -131,16 +131,6 @@ final class SnapshotServer implements PeerCalls.Handler, AutoCloseable {
             throw new IOException("This node no longer has the snapshot");
         }
         return SnapshotCodec.encode(spool.read(request.offset(), PART_BYTES_MAX));
-    }
-
-    private void dropWhenIdle() {
-        try {
-            while (!closed.await(CHECK.toMillis(), TimeUnit.MILLISECONDS)) {
-                dropIfIdle();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private synchronized void dropIfIdle() {
@@ -166,7 +156,7 @@ final class SnapshotServer implements PeerCalls.Handler, AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        periodic.close();
         blocking.shutdownNow(); // Also ends a running backup.
         drop();
     }

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.snapshot;
 
+import io.omnisql.node.concurrent.Blocking;
 import io.omnisql.omnipaxos.SnapshotMark;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -7,10 +8,6 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jboss.logging.Logger;
 
 /**
@@ -18,15 +15,9 @@ import org.jboss.logging.Logger;
  * <p>The mark is created after the backup: at that time this node has promised a ballot that is not lower than the ballot of any entry
  * that the snapshot covers.
  */
-final class SnapshotTaker {
+record SnapshotTaker(SnapshotSource source) {
     private static final Logger LOG = Logger.getLogger(SnapshotTaker.class);
     private static final Duration MARK_MAX = Duration.ofSeconds(30);
-
-    private final SnapshotSource source;
-
-    SnapshotTaker(SnapshotSource source) {
-        this.source = source;
-    }
 
     /** Writes the snapshot to the spool. Afterwards the spool is complete or has failed. Blocks until then. */
     void take(Spool spool, SnapshotFolder folder) {
@@ -48,19 +39,9 @@ final class SnapshotTaker {
                 throw new IOException("The backup ends before the applied position: take it again");
             }
         }
-        SnapshotMark mark = mark(spool.fromIndex())
+        SnapshotMark mark = Blocking.await(
+                        source.mark().apply(spool.fromIndex()), MARK_MAX, "The replica returned no mark")
                 .orElseThrow(() -> new IOException("The configuration changed meanwhile: take it again"));
         return new SnapshotContents(spool.bytes(), HexFormat.of().formatHex(digest.digest()), mark, spool.point());
-    }
-
-    private Optional<SnapshotMark> mark(long index) throws IOException {
-        try {
-            return source.mark().apply(index).get(MARK_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("The replica returned no mark: " + e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("Interrupted while the replica created the mark", e);
-        }
     }
 }

@@ -6,7 +6,7 @@ import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.membership.ReaderId;
-import io.omnisql.node.cluster.transport.Blocking;
+import io.omnisql.node.concurrent.Blocking;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The new cluster gets a random uid, which is durable before any other change. If a lost member comes back, it cannot connect to the
  * new cluster. The node keeps all entries that it has accepted, because clients may have got an acknowledgement for them.
  */
-public final class QuorumLossRecovery {
+public record QuorumLossRecovery(ClusterSettings settings, Path folder) {
     /** The first word on the command line. */
     public static final String COMMAND = "recover-from-quorum-loss";
 
@@ -45,15 +45,6 @@ public final class QuorumLossRecovery {
     private static final long FIRST_CONFIGURATION_ID = 1;
     private static final long TOKEN = 1;
     private static final Duration DISK_MAX = Duration.ofMinutes(1);
-
-    private final ClusterSettings settings;
-    private final Path folder;
-
-    /** Creates a recovery for the node with this data folder. */
-    public QuorumLossRecovery(ClusterSettings settings, Path folder) {
-        this.settings = settings;
-        this.folder = folder;
-    }
 
     /**
      * The result of a recovery.

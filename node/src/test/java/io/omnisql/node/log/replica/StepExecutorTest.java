@@ -100,6 +100,9 @@ class StepExecutorTest {
         volatile @Nullable RuntimeException thrown;
 
         @Override
+        public void snapshotRequired(NodeId sender, long minimumIndex) {}
+
+        @Override
         public void read(Output.ReadOutcome outcome) {
             if (inside.incrementAndGet() != 1) {
                 overlaps = 1;
@@ -133,14 +136,7 @@ class StepExecutorTest {
                 DurableState.empty(1));
         core.tryBecomeLeader();
         loop.start(new ReplicaLoop.Parts(
-                core,
-                disk,
-                (to, message) -> {},
-                new Decisions(),
-                client,
-                (sender, index) -> {},
-                task -> soonest.execute(task),
-                NO_TICK));
+                core, disk, (to, message) -> {}, new Decisions(), client, task -> soonest.execute(task), NO_TICK));
 
         await().atMost(TIMEOUT).until(() -> {
             Status status = loop.status();

@@ -1,5 +1,6 @@
-package io.omnisql.node.cluster.transport;
+package io.omnisql.node.concurrent;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -12,12 +13,8 @@ import org.jspecify.annotations.Nullable;
 public final class Blocking {
     private Blocking() {}
 
-    /**
-     * Returns the result of the stage.
-     *
-     * @param failure the beginning of the exception's message, which the cause follows
-     * @throws IOException when the stage fails, the time is over, or the thread is interrupted
-     */
+    /** The result of the stage. After a failure, the timeout or an interrupt, the exception's message begins with {@code failure}. */
+    @CanIgnoreReturnValue
     public static <T extends @Nullable Object> T await(CompletionStage<T> stage, Duration timeout, String failure)
             throws IOException {
         try {
