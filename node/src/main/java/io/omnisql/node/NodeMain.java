@@ -64,10 +64,7 @@ public final class NodeMain implements QuarkusApplication {
         Quarkus.run(NodeMain.class, arguments);
     }
 
-    /**
-     * Quarkus checks the settings before it calls {@link #run} and prints the error. This makes the process exit with {@link NodeLifecycle#REFUSED}
-     * in that case.
-     */
+    /** Quarkus checks the settings before {@link #run}, and prints the error. This makes it exit with {@link NodeLifecycle#REFUSED} then. */
     private static void refuseWrongSettings() {
         BiConsumer<Integer, Throwable> usual = ApplicationLifecycleManager.getDefaultExitCodeHandler();
         ApplicationLifecycleManager.setDefaultExitCodeHandler(
@@ -90,9 +87,7 @@ public final class NodeMain implements QuarkusApplication {
                 return recover(arguments.length > 1 ? arguments[1] : null);
             }
             Exposure.check(parts.config(), ConfigProvider.getConfig());
-            // The shutdown event closes it. This thread must not: it continues at the first signal, while the node
-            // still
-            // serves clients.
+            // The shutdown event closes it. This thread continues at the first signal, while clients are served.
             var node = new NodeLifecycle(parts);
             lifecycle = node;
             node.start();
@@ -104,10 +99,7 @@ public final class NodeMain implements QuarkusApplication {
         return 0;
     }
 
-    /**
-     * Quarkus sends this event before it stops event loops and HTTP, so the node can still use them. The node has been unready for {@code
-     * omnisql.node.stop-delay} by then.
-     */
+    /** Comes after {@code omnisql.node.stop-delay}, and before Quarkus stops event loops and HTTP, so the node can still use them. */
     void onShutdown(@Observes ShutdownEvent event) {
         Optional.ofNullable(lifecycle).ifPresent(NodeLifecycle::close);
     }

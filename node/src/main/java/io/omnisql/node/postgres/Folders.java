@@ -14,10 +14,7 @@ import java.util.function.Predicate;
 public final class Folders {
     private Folders() {}
 
-    /**
-     * Creates a folder that only its owner can access. Throws {@link IOException} if it exists and belongs to another user, unless this
-     * process is root.
-     */
+    /** Creates a folder that only its owner can access. Throws if it belongs to another user, unless this process is root. */
     static void createPrivate(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(

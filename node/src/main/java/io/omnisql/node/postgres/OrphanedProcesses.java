@@ -8,10 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Finds PostgreSQL processes that have run in a data folder since before the restart of the node. PostgreSQL cannot start while they
- * run.
- */
+/** The PostgreSQL processes that an earlier run of the node has left in a data folder. They keep PostgreSQL from starting. */
 final class OrphanedProcesses {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 

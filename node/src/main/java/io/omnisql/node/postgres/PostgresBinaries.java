@@ -17,19 +17,12 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.jspecify.annotations.Nullable;
 import org.tukaani.xz.XZInputStream;
 
-/**
- * PostgreSQL's programs: those of an installation, or those that are unpacked once from the archive on the classpath.
- *
- * @param folder contains the programs
- */
+/** The folder with PostgreSQL's programs: those of an installation, or those from the archive on the classpath. */
 public record PostgresBinaries(Path folder) {
     private static final int EXECUTABLE = 0100;
     private static final Duration CHECK_MAX = Duration.ofMinutes(1);
 
-    /**
-     * The default folder for the programs. If the node is root, it is not in root's home, because the user that runs PostgreSQL has no
-     * access there.
-     */
+    /** The default folder for the programs. It is not in root's home, because PostgreSQL's user has no access there. */
     public static Path defaultCache() throws IOException {
         return ProcessUser.current() == ProcessUser.DEDICATED
                 ? Path.of("/var/cache/omnisql")

@@ -19,10 +19,7 @@ enum ProcessUser {
     /** User and group {@link #ID}, which need no entry in the machine's lists of users. */
     DEDICATED;
 
-    /**
-     * Neither Linux distributions nor systemd assign this number. It also exists in containers whose ids are mapped to a range of
-     * 65536.
-     */
+    /** Neither distributions nor systemd assign this number. It also exists in containers with a range of 65536 ids. */
     static final int ID = 65_521;
 
     /** The user nobody, which has a name on every Linux. */
@@ -36,10 +33,7 @@ enum ProcessUser {
         return self() == 0 ? DEDICATED : SAME;
     }
 
-    /**
-     * Returns the command line that runs the program as this user. Programs with the set-user-ID bit, like sudo, cannot raise its
-     * rights.
-     */
+    /** The command line that runs the program as this user. Set-user-ID programs, like sudo, cannot raise its rights. */
     List<String> command(List<String> arguments) {
         return command(ID, arguments);
     }

@@ -66,8 +66,7 @@ public final class ServerLog implements AutoCloseable {
 
     /** A number that has changed whenever a wait was cut short before the call. Does not wait for a disk or for PostgreSQL. */
     public long waitsCutShort() throws IOException {
-        // In this order: bytes leave the pipe only while the flag is set, and the count rises before the flag is
-        // cleared.
+        // In this order: bytes leave the pipe, and the count rises, only while the flag is set.
         return in.available() == 0 && !isReading ? waitsCutShort : read();
     }
 

@@ -2,10 +2,5 @@ package io.omnisql.node.replication;
 
 import io.omnisql.omnipaxos.NodeId;
 
-/**
- * The time in which one run of one primary admits clients. A term ends with all its sessions and never resumes.
- *
- * @param node the leader, which runs the primary
- * @param id random; differs from the ids of all other terms
- */
+/** The time in which one run of the primary on this node admits clients. It ends with all its sessions. The id is random. */
 public record Term(NodeId node, long id) {}

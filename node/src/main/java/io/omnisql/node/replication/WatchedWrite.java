@@ -29,12 +29,7 @@ public interface WatchedWrite extends AutoCloseable {
 
     /** What the log says about a write. */
     sealed interface Outcome {
-        /**
-         * The transaction's commit is decided.
-         *
-         * @param result the content of its last message, after the id
-         * @param index a node with this applied index shows the write
-         */
+        /** The commit is decided, and shown at this applied index. The result is the content of its last message, after the id. */
         record Committed(ByteBuffer result, long index) implements Outcome {}
 
         /** A later term has begun without the commit, so the write certainly had no effect. */

@@ -95,10 +95,7 @@ record ComponentSettings(
                 Limits.shareOfHeap(defaults.undecidedBytesMax()));
     }
 
-    /**
-     * The settings of the peer port. Throws {@link IllegalArgumentException} if they contradict each other or would let any machine
-     * pose as a peer.
-     */
+    /** Throws {@link IllegalArgumentException} if the peer port's settings contradict each other or let any machine be a peer. */
     static TransportSettings transport(NodeConfig config, Certificates certificates) {
         NodeConfig.Peer peer = config.peer();
         var plain = TransportSettings.of(

@@ -37,10 +37,7 @@ final class ConfigurationSwitch implements AutoCloseable {
             Thread.ofVirtual().name("configuration-switch").factory());
     private volatile ClusterMembership current;
 
-    /**
-     * @param first the configuration in force at the start
-     * @param applied runs when another configuration is in force
-     */
+    /** Begins with the configuration in force at the start. {@code applied} runs whenever another one is in force. */
     ConfigurationSwitch(
             ClusterSettings settings,
             IdentityFile identityFile,

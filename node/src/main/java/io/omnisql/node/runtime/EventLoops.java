@@ -39,10 +39,7 @@ public final class EventLoops implements AutoCloseable {
         return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
-    /**
-     * The number of event loops that Vert.x should have: a separate one for each purpose here, and a few more for HTTP and the admin
-     * API.
-     */
+    /** The number of event loops that Vert.x should have: one for each purpose here, and a few for HTTP and the admin API. */
     public static int wanted() {
         int cores = Runtime.getRuntime().availableProcessors();
         return Math.max(cores, FOR_PEERS + forSessions() + FOR_OTHERS);
@@ -52,12 +49,7 @@ public final class EventLoops implements AutoCloseable {
         return begin(vertx, forSessions());
     }
 
-    /**
-     * Reserves two event loops for peers and {@code forSessions} for clients. Must not be called on an event loop.
-     *
-     * @param forSessions at least one
-     * @throws IOException if Vert.x provides none within ten seconds
-     */
+    /** Reserves two event loops for peers and at least one for clients. Blocks for at most ten seconds. */
     public static EventLoops begin(Vertx vertx, int forSessions) throws IOException {
         int count = FOR_PEERS + forSessions;
         Map<Thread, Context> found = new ConcurrentHashMap<>();

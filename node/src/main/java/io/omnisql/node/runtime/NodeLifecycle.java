@@ -44,11 +44,7 @@ public final class NodeLifecycle implements AutoCloseable {
     private @Nullable ReaderWatch readerWatch;
     private volatile @Nullable NodeRuntime runtime;
 
-    /**
-     * Checks the settings, then opens the data folder. The node does not run before {@link #start}.
-     *
-     * @throws IllegalArgumentException if a setting is invalid or does not match the data folder
-     */
+    /** Opens the data folder. Throws {@link IllegalArgumentException} if a setting is invalid or does not match the folder. */
     public NodeLifecycle(NodeParts parts) throws IOException {
         this.parts = parts;
         this.settings = ClusterSettings.of(parts.config());
@@ -132,9 +128,7 @@ public final class NodeLifecycle implements AutoCloseable {
         return new DiscoveryService(parts.vertx(), ComponentSettings.transport(parts.config(), parts.certificates()));
     }
 
-    /**
-     * Blocks until this node has bootstrapped a cluster, has been ordered to join one, or is a read replica and has found its cluster.
-     */
+    /** Blocks until this node has bootstrapped a cluster, was ordered to join one, or has found its cluster as a read replica. */
     private void awaitCluster() {
         try {
             bootstrapOrFindCluster();

@@ -132,10 +132,7 @@ final class NodeRuntime implements AutoCloseable {
         return Optional.ofNullable(components);
     }
 
-    /**
-     * Starts all components. Returns when the ports are open; PostgreSQL starts in the background. {@link #close} also stops the
-     * components that were started before a failure.
-     */
+    /** Returns when the ports are open; PostgreSQL starts in the background. After a failure, {@link #close} stops what has started. */
     Components start() throws IOException {
         Path folder = parts.folder();
         var loop = new ReplicaLoop(INPUTS_MAX, Limits.shareOfHeap(INPUT_BYTES_MAX), new ProcessHalt());

@@ -11,9 +11,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
 import java.util.Set;
 
-/**
- * Denies other users of the machine access to the node's files: the log contains clients' data and the verifiers of their passwords.
- */
+/** Keeps other users of the machine from the node's files: the log has clients' data and the verifiers of their passwords. */
 final class PrivateFiles {
     private static final Set<PosixFilePermission> OWNERS = EnumSet.of(
             PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);

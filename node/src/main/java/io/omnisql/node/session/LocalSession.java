@@ -11,10 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/**
- * The client's end of a session within this process. The client limits what it sends and keeps, so there is no back pressure. Thread-safe;
- * no method blocks.
- */
+/** The client's end of a session within this process. It has no back pressure, so the client limits itself. Thread-safe. */
 public final class LocalSession {
     private final Context loop;
     private final Link.Listener receiver;

@@ -72,11 +72,7 @@ public final class PgServer implements ClientSessions {
     private volatile List<Context> loops = List.of();
     private volatile boolean isListening;
 
-    /**
-     * Creates the server; {@link #start} makes it listen.
-     *
-     * @param encryption TLS for clients that request it; null disables TLS
-     */
+    /** Creates the server; {@link #start} makes it listen. Without {@code encryption} it refuses TLS. */
     public PgServer(Vertx vertx, Settings settings, @Nullable Encryption encryption, Replication replication) {
         this.vertx = vertx;
         this.settings = settings;

@@ -17,10 +17,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides what happens with one request whose target is lost before the end of its answer, and remembers what the lost attempts may have
- * done. Event loop only.
- */
+/** Decides what happens with a request whose target is lost, and remembers what its attempts may have done. Event loop only. */
 final class Recovery {
     /** The request itself may be what crashes PostgreSQL. One failover can cost two attempts. */
     private static final int LOSSES_MAX = 2;

@@ -50,11 +50,7 @@ final class Session implements Link.Listener, Target.Owner {
     /** The session waits for a request. */
     private record Ready(Transaction transaction) implements State {}
 
-    /**
-     * A request is being answered.
-     *
-     * @param isSyncOwn whether the node has added the Sync, so that the client expects no ReadyForQuery
-     */
+    /** A request is being answered. If the node has added the Sync, the client expects no ReadyForQuery. */
     private record Busy(Execution execution, boolean isSyncOwn) implements State {}
 
     /** The node has reported an error, and ignores messages up to the next Sync. */
@@ -252,11 +248,7 @@ final class Session implements Link.Listener, Target.Owner {
         execution.dispatch();
     }
 
-    /**
-     * The answer of the running request is complete, apart from ReadyForQuery.
-     *
-     * @param isReadyDue whether the request has had its Sync or was a Query
-     */
+    /** The answer is complete apart from ReadyForQuery, which is due if the request has had its Sync or was a Query. */
     void requestEnded(Transaction transaction, boolean isReadyDue, boolean hasFailed) {
         if (!(current instanceof Busy busy)) {
             return;

@@ -6,11 +6,7 @@ import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.MemoryBudget;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * What all sessions of a node share. Thread-safe.
- *
- * @param defaults the settings of a session that has changed none
- */
+/** What all sessions of a node share. The defaults are the settings of a session that has changed none. Thread-safe. */
 record Shared(
         Servers servers,
         ClientSettings defaults,

@@ -34,10 +34,7 @@ import java.util.function.BiFunction;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The admin API on the management port: JSON requests and responses, with one path per operation. It is not on the HTTP port for SQL,
- * because clients can reach that port.
- */
+/** The admin API, with JSON and one path per operation. It is on the management port, because clients can reach the other one. */
 @Singleton
 public class AdminRoutes {
     private static final Logger LOG = Logger.getLogger(AdminRoutes.class);
@@ -56,12 +53,7 @@ public class AdminRoutes {
         this.connections = connections;
     }
 
-    /**
-     * Accepts requests from now on.
-     *
-     * @param tokenFile contains the token that callers must send
-     * @param dataFolder where a token is generated when no token file is configured
-     */
+    /** Accepts requests with the token in {@code tokenFile} from now on. Without that file, it generates one in the data folder. */
     public void open(MembershipAdmin membership, Optional<Path> tokenFile, Path dataFolder) throws IOException {
         AdminToken token = tokenFile.isPresent()
                 ? new AdminToken(tokenFile.get())

@@ -12,16 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/**
- * The sources of a node's status, health and metrics.
- *
- * @param location zone or region of the node
- * @param clusterId name of its cluster
- * @param peers returns the other members, which may change
- * @param log disk activity of the log
- * @param traffic messages exchanged with the peers
- * @param watch what the node measures periodically
- */
+/** The sources of a node's status, health and metrics. {@code peers} returns the other members, which may change. */
 public record NodeFacts(
         String location,
         String clusterId,

@@ -32,12 +32,7 @@ public final class NodeWatch {
     private volatile DiskUse diskUse = new DiskUse(0, 0);
     private volatile Retained retained = new Retained(0, 0);
 
-    /**
-     * The answer of PostgreSQL.
-     *
-     * @param databaseBytes size of the clients' databases on this node's disk
-     * @param sessions number of client backends, including the node's own sessions
-     */
+    /** The size of the clients' databases on this disk, and the number of client backends including the node's own sessions. */
     record Answer(String version, long databaseBytes, long sessions) {}
 
     /** Measures nothing before {@link #start}. */

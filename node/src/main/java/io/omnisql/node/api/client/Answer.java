@@ -8,11 +8,7 @@ public sealed interface Answer {
     /** It has committed. There is one result for each statement. */
     record Committed(List<Result> results) implements Answer {}
 
-    /**
-     * It had no effect.
-     *
-     * @param completed number of statements that had succeeded before the error
-     */
+    /** It had no effect. So many statements had succeeded before the error. */
     record Failed(ErrorFields error, int completed) implements Answer {}
 
     /** Its results did not fit into their memory and were discarded. The client cancelled it, which may have been too late. */

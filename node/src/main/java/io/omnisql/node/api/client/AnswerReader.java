@@ -29,12 +29,7 @@ final class AnswerReader {
     private @Nullable ErrorFields error;
     private boolean isTooLarge;
 
-    /**
-     * Reads nothing yet.
-     *
-     * @param memory reserves this many bytes for results, or returns false
-     * @param cancel called once when the results no longer fit
-     */
+    /** {@code memory} reserves bytes for results or returns false. {@code cancel} is called once when they no longer fit. */
     AnswerReader(IntPredicate memory, Runnable cancel) {
         this.memory = memory;
         this.cancel = cancel;

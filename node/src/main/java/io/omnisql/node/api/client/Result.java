@@ -5,13 +5,7 @@ import io.omnisql.node.postgres.protocol.ErrorFields;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The result of one statement.
- *
- * @param command PostgreSQL's command tag
- * @param columns null if the statement is of a kind that returns no rows
- * @param rows the values as text, or null for NULL
- */
+/** The result of one statement: its command tag, its columns (null if it returns no rows), and the values as text or null. */
 public record Result(
         String command,
         @Nullable List<Column> columns,

@@ -5,11 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A SQL text and the values of its parameters.
- *
- * @param parameters as text, or null for NULL; PostgreSQL infers their types from the statement
- */
+/** A SQL text and its parameters as text or null. PostgreSQL infers their types. */
 public record Statement(String sql, List<@Nullable String> parameters) {
     public Statement {
         parameters = Collections.unmodifiableList(new ArrayList<>(parameters));

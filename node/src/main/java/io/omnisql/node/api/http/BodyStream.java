@@ -11,10 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The body of a paused request, read one chunk at a time; the rest stays in the client's socket. Reading blocks, so it must not happen on
- * an event loop. Not thread-safe.
- */
+/** The body of a paused request, read one chunk at a time; the rest stays in the socket. Reading blocks. Not thread-safe. */
 final class BodyStream {
     private static final Buffer END = Buffer.buffer(0);
     private static final Buffer BROKEN = Buffer.buffer(0);

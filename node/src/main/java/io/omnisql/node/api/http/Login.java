@@ -1,10 +1,6 @@
 package io.omnisql.node.api.http;
 
-/**
- * A role whose client has sent the right password.
- *
- * @param verifier of that password, in PostgreSQL's notation
- */
+/** A role whose client has sent the right password, and that password's verifier in PostgreSQL's notation. */
 record Login(String role, String verifier) {
     @Override
     public String toString() {

@@ -64,10 +64,7 @@ final class Passwords {
         this.secret = new SecretKeySpec(bytes, "HmacSHA256");
     }
 
-    /**
-     * Returns the login for these credentials; empty when they are wrong. Blocks: it queries PostgreSQL, and the check of a new password
-     * takes processor time.
-     */
+    /** The login; empty if the credentials are wrong. Blocks for PostgreSQL, and for the check of a new password. */
     Optional<Login> login(BasicCredentials credentials, ClientNetwork client) throws RequestRefused {
         var known = new Login(
                 credentials.role(), verifier(local, credentials.role()).text());

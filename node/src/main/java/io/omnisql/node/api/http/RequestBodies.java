@@ -8,9 +8,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the bodies of requests, and bounds the heap memory that all bodies together use until their requests are answered. Thread-safe.
- */
+/** Reads the bodies of requests, and bounds the heap that they use together until their requests are answered. Thread-safe. */
 final class RequestBodies {
 
     private final long bytesMax;
@@ -18,13 +16,7 @@ final class RequestBodies {
     private final Duration readMax;
     private final AtomicLong held = new AtomicLong();
 
-    /**
-     * Sets the limits.
-     *
-     * @param bytesMax for all bodies together; a request that exceeds it fails with 53200
-     * @param bodyBytesMax for one body; a larger one fails with 54000
-     * @param readMax how long a client may take to send a body; after that, the request fails with 08006
-     */
+    /** A request fails with 53200 beyond the limit for all bodies, with 54000 beyond that for one, and with 08006 after the time. */
     RequestBodies(long bytesMax, int bodyBytesMax, Duration readMax) {
         this.bytesMax = bytesMax;
         this.bodyBytesMax = bodyBytesMax;
@@ -54,11 +46,7 @@ final class RequestBodies {
 
         private Body() {}
 
-        /**
-         * Reads the whole body. Blocks.
-         *
-         * @param length the length that the client announced, if any
-         */
+        /** Reads the whole body, whose length the client may have announced. Blocks. */
         byte[] read(Chunks from, @Nullable Long length) throws RequestRefused {
             long deadline = System.nanoTime() + readMax.toNanos();
             reserve(length == null ? 0 : length);

@@ -24,10 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts the body and the headers of a request into a {@link SqlCall}. Refuses unknown fields: a misspelt field could otherwise change
- * what the request does.
- */
+/** Converts a request into a {@link SqlCall}. Refuses unknown fields, because a misspelt one could change what it does. */
 record RequestReader(Duration defaultTimeout) {
     static final int STATEMENTS_MAX = 1_000;
     static final int PARAMETERS_MAX = 65_535;

@@ -66,12 +66,7 @@ record ResultTable(
     @Schema(name = "Notice")
     record Notice(String severity, String sqlstate, String message) {}
 
-    /**
-     * The rows of a result.
-     *
-     * @param types object id of each column's type
-     * @param values as PostgreSQL wrote them
-     */
+    /** The rows of a result as PostgreSQL wrote them, and the object id of each column's type. */
     @JsonSerialize(using = RowsSerializer.class)
     @Schema(hidden = true)
     record Rows(List<Integer> types, Iterable<List<@Nullable String>> values) {}

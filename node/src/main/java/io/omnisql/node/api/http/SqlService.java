@@ -19,10 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Executes requests in sessions of the SQL front end, which routes them, survives failovers and keeps idempotency keys. Blocks, so
- * callers use virtual threads.
- */
+/** Executes requests in sessions of the SQL front end, which handles routing, failovers and idempotency keys. Blocks. */
 public final class SqlService implements AutoCloseable {
     private static final int REQUESTS_MAX = 64;
     private static final int BODY_BYTES_MAX = 16 << 20;

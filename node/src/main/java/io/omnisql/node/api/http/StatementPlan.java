@@ -31,12 +31,7 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
     /** Some of these, such as CREATE DATABASE, commit at once if they begin a pipeline. PostgreSQL refuses those in any other place. */
     private static final Set<String> MAY_COMMIT = Set.of("create", "alter", "drop");
 
-    /**
-     * One statement of a text.
-     *
-     * @param comments the comments and white space before it
-     * @param head its first tokens, with words in lower case
-     */
+    /** One statement of a text, the comments and white space before it, and its first tokens with words in lower case. */
     private record Part(String comments, String sql, List<String> head) {
         static Part of(byte[] text, Classifier.Span span) {
             return new Part(

@@ -31,11 +31,7 @@ public record RoleChanges(PgServer server, String firstRole) {
 
     private static final String UNAVAILABLE = "no_majority";
 
-    /**
-     * Creates, changes or drops the role if its state differs. All statements for a role are one transaction.
-     *
-     * @throws IOException if the cluster does not answer in time
-     */
+    /** Creates, changes or drops the role in one transaction if its state differs. Throws if the cluster does not answer in time. */
     public Reply apply(RoleRequest wanted) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try {
@@ -51,11 +47,7 @@ public record RoleChanges(PgServer server, String firstRole) {
         }
     }
 
-    /**
-     * Creates the schema, changes its owner or drops it if its state differs. A schema that contains objects is not dropped.
-     *
-     * @throws IOException if the cluster does not answer in time
-     */
+    /** The same for a schema and its owner. A schema that contains objects is not dropped. */
     public Reply apply(SchemaRequest wanted, String database) throws IOException {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         try (var session = AdminSession.open(server, firstRole, database, deadline)) {

@@ -7,12 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A role as the catalog has it.
- *
- * @param verifier of its password, in PostgreSQL's notation; null if it has no password
- * @param memberships the roles of which it is a member
- */
+/** A role as the catalog has it. The verifier is in PostgreSQL's notation; null if it has no password. */
 record StoredRole(
         boolean login, int connectionLimit, @Nullable String verifier, List<Membership> memberships) {
     /** One row for each membership; at least one if the role exists. */
@@ -25,11 +20,7 @@ record StoredRole(
              WHERE a.rolname = $1::pg_catalog.text
              ORDER BY g.rolname""";
 
-    /**
-     * A membership in the role {@code group}.
-     *
-     * @param isOwn whether the first role has granted it, so that it can revoke it
-     */
+    /** A membership in a role. It is own if the first role has granted it, and so can revoke it. */
     record Membership(String group, boolean isOwn) {}
 
     /** Reads the role in a session of the superuser; empty if it does not exist. */

@@ -22,14 +22,7 @@ public sealed interface Change {
     /** The request is invalid in any case. */
     record Refused(String reason) implements Change {}
 
-    /**
-     * A request to change the members. Any member accepts it.
-     *
-     * @param expectedConfigurationId the configuration that the caller believes to be in force
-     * @param members all members of the next configuration
-     * @param prepareQuorum a majority if null
-     * @param acceptQuorum a majority if null
-     */
+    /** All members of the configuration that should follow the expected one. Null quorums are majorities. Any member accepts it. */
     record Request(
             long expectedConfigurationId,
             List<Member> members,

@@ -36,13 +36,7 @@ public final class ClusterBootstrap {
     private volatile @Nullable UUID firstMemberIncarnation;
     private String lastReason = "";
 
-    /**
-     * The cluster to bootstrap.
-     *
-     * @param clusterUid derived from the nonce, which must be the same on all nodes
-     * @param self id of this node
-     * @param members the initial members: ids and addresses
-     */
+    /** The initial members' ids and addresses, and this node's id. The uid comes from the nonce, which all nodes must share. */
     public record Plan(
             UUID clusterUid,
             long self,

@@ -53,11 +53,7 @@ public record ClusterMembership(long id, long nextMemberId, List<Member> members
         return new Member(replica.value(), UUID.fromString(parts[0]), parts[2], Integer.parseInt(parts[1]));
     }
 
-    /**
-     * Converts to the form that the log stores.
-     *
-     * @throws IllegalArgumentException if an id or address occurs twice, the quorums do not overlap, or the metadata are too large
-     */
+    /** The form that the log stores. Throws {@link IllegalArgumentException} for duplicates, disjoint quorums or too much metadata. */
     public Configuration configuration() {
         var lines = new StringBuilder(FORMAT).append(' ').append(nextMemberId);
         var ids = new TreeSet<NodeId>();

@@ -40,14 +40,7 @@ public record DiscoveryMessage(
             @Nullable ClusterMembership configuration,
             @Nullable Learning learning) {}
 
-    /**
-     * The progress of a node that may become a voting member.
-     *
-     * @param isLearner whether it runs and has no vote
-     * @param caughtUp whether it has executed nearly all decided entries
-     * @param lagEntries number of decided entries that it has not executed
-     * @param acceptedIndex number of log entries that it holds
-     */
+    /** The progress of a node that may become a voting member. The fields mean the same as in {@link MembershipView}. */
     public record Learning(boolean isLearner, boolean caughtUp, long lagEntries, long acceptedIndex) {}
 
     /** Sends discovery requests to nodes that are not peers yet. Blocks for a limited time. */

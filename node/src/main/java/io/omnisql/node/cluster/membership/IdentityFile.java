@@ -13,9 +13,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
-/**
- * Stores the identity of this node in its data folder. A change is durable before any other component or node can see it. Thread-safe.
- */
+/** The identity of this node in its data folder. A change is durable before anybody can see it. Thread-safe. */
 public final class IdentityFile {
     private static final Logger LOG = Logger.getLogger(IdentityFile.class);
     private static final String NAME = "identity.json";
@@ -128,10 +126,7 @@ public final class IdentityFile {
         }
     }
 
-    /**
-     * Changes the cluster uid when the only remaining member becomes a cluster of its own, so that the former members cannot connect to
-     * it.
-     */
+    /** Changes the uid when the last member becomes a cluster of its own, so that the former members cannot connect to it. */
     public synchronized void becomeOtherCluster(UUID clusterUid) throws IOException {
         write(identity.inCluster(clusterUid));
     }
@@ -143,15 +138,11 @@ public final class IdentityFile {
         }
     }
 
-    /**
-     * Moves the contents of the folder to an archive, deletes older archives and formats the folder again. No component may use the
-     * folder meanwhile.
-     */
+    /** Archives the contents of the folder, deletes older archives and formats it again. No component may use it meanwhile. */
     public synchronized void retire() throws IOException {
         Path archive = folder.resolve(ARCHIVE + identity.memberId() + "-" + System.currentTimeMillis());
         Files.createDirectories(archive);
-        // Moves the identity last: after a crash the next start finds an identity without a log and retires the folder
-        // again.
+        // The identity is last: after a crash the next start finds it without a log, and retires the folder again.
         for (String name : STATE) {
             Path part = folder.resolve(name);
             if (Files.exists(part)) {

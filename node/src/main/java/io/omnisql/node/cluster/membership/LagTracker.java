@@ -8,10 +8,7 @@ import java.time.Duration;
  * the last five seconds. Thread-safe.
  */
 final class LagTracker {
-    /**
-     * About one second of entries at the maximum write rate. A learner fetches entries in batches, so it always lags by about one
-     * batch.
-     */
+    /** About one second of entries at the maximum write rate. A learner fetches them in batches, so it always lags a little. */
     private static final long LAG_MAX = 10_000;
 
     private static final long FRESH_NANOS = Duration.ofSeconds(5).toNanos();

@@ -3,14 +3,7 @@ package io.omnisql.node.cluster.membership;
 import java.util.Objects;
 import java.util.UUID;
 
-/**
- * A member of a configuration, as the admin API and discovery messages show it.
- *
- * @param memberId never reused for another data folder
- * @param incarnation of its data folder
- * @param address host:port at which peers reach it
- * @param priority the candidate with the larger priority wins an election
- */
+/** A member: an id that no other data folder ever gets, its folder's incarnation, and host:port. The larger priority wins elections. */
 public record Member(long memberId, UUID incarnation, String address, int priority) {
     private static final int ADDRESS_CHARS_MAX = 260;
     private static final int PORT_MAX = 65_535;

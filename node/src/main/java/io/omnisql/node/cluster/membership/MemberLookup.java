@@ -6,21 +6,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 
-/**
- * Asks nodes at several addresses whether they are members of a cluster.
- *
- * @param incarnation of the data folder of the node that asks
- */
+/** Asks nodes at several addresses, in the name of this data folder, whether they are members of a cluster. */
 record MemberLookup(UUID incarnation, DiscoveryMessage.Asking asking) {
     /** The node that asks does not know its cluster yet. */
     private static final UUID ANY_CLUSTER = new UUID(0, 0);
 
-    /**
-     * The answers.
-     *
-     * @param members answers of nodes whose latest configuration contains them with their current incarnation
-     * @param problems for each other address the reason
-     */
+    /** The answers of nodes that are in their latest configuration with their current incarnation, and a reason for each other one. */
     record Answers(List<DiscoveryMessage.Answer> members, List<String> problems) {}
 
     /** Asks all addresses one after the other. Blocks for a limited time per address. */

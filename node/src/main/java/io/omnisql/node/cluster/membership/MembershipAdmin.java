@@ -5,10 +5,7 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The administrative requests to a node, usually from the Kubernetes operator. All methods may block for a limited time. Requests may
- * be repeated.
- */
+/** The administrative requests to a node, usually from the operator. They may be repeated, and block for a limited time. */
 public interface MembershipAdmin {
     /** The current state of the node. */
     MembershipView view();
@@ -37,12 +34,7 @@ public interface MembershipAdmin {
     /** Archives the data and the identity of a node that is no longer a member. The node can then join a cluster again. */
     Reply retire();
 
-    /**
-     * Turns this member into a cluster of its own after a permanent loss of the quorum. Refused while enough members for a quorum
-     * answer.
-     *
-     * @param typedUid the cluster's uid, to confirm which cluster is meant
-     */
+    /** Makes this member a cluster of its own after the loss of the quorum. The uid confirms which. Refused while a quorum answers. */
     Reply recoverFromQuorumLoss(UUID typedUid);
 
     /** Always refuses, because no write holds up the log. Kept for programs that call it; pg_cancel_backend cancels a statement. */
@@ -54,12 +46,7 @@ public interface MembershipAdmin {
     /** Creates a schema, changes its owner or drops it if it is empty, with the rights of the cluster's first role. */
     Reply changeSchema(SchemaRequest wanted);
 
-    /**
-     * The cluster to join.
-     *
-     * @param memberId an id that was never used before
-     * @param members addresses of nodes of the cluster, at least one of which must answer
-     */
+    /** The cluster to join, an id that was never used before, and addresses of its nodes, of which one must answer. */
     record Join(UUID clusterUid, long memberId, List<String> members) {
         public Join {
             Objects.requireNonNull(clusterUid, "clusterUid");

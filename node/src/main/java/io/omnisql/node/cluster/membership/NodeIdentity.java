@@ -28,12 +28,7 @@ public record NodeIdentity(
     /** The log carries PostgreSQL's WAL. In the formats up to 2 it carries SQL text and row changes. */
     static final int WAL_FORMAT = 3;
 
-    /**
-     * The first configuration that a node knew.
-     *
-     * @param initialMember true for an initial member of the cluster, false for a node that joined later. The file says {@code founded},
-     *     as existing ones do.
-     */
+    /** The first configuration that a node knew, and whether it is an initial member. Stored files call that {@code founded}. */
     public record Beginning(@JsonProperty("founded") boolean initialMember, ClusterMembership configuration) {}
 
     /** The identity of a folder that was just formatted. */

@@ -9,10 +9,7 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/**
- * Measures how far this node is behind the cluster. A learner only knows the decided entries that it has received, so it regularly asks
- * the members for their decided index.
- */
+/** Measures how far this node is behind. A learner knows only the entries that it has, so it asks the members regularly. */
 public final class Progress {
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final Duration FRESH = Duration.ofSeconds(5);

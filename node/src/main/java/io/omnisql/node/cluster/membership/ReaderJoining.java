@@ -44,8 +44,7 @@ public final class ReaderJoining {
             return true;
         }
         MemberLookup.Answers answers = new MemberLookup(own.incarnation(), asking).at(addresses);
-        // A cluster that was recovered after a quorum loss has a higher configuration id than the remains of the lost
-        // one.
+        // A cluster that was recovered after a quorum loss has a higher configuration id than the lost one.
         var newest = answers.members().stream()
                 .max(Comparator.comparingLong(member -> configuration(member).id()));
         if (newest.isEmpty()) {

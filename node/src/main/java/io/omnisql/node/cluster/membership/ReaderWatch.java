@@ -30,13 +30,7 @@ public final class ReaderWatch implements AutoCloseable {
     private final Periodic periodic = new Periodic();
     private int checks; // Only the watch's own thread uses it.
 
-    /**
-     * Does nothing before {@link #start}.
-     *
-     * @param inForce returns the members in force here
-     * @param asked addresses of members, from the settings
-     * @param hasRecentReport returns whether a member has answered this node recently
-     */
+    /** Does nothing before {@link #start}. {@code asked} are the addresses of members in the settings. */
     public ReaderWatch(
             Belonging identity,
             Supplier<ClusterMembership> inForce,

@@ -31,11 +31,7 @@ public final class Reconfiguration {
         this.watch = watch;
     }
 
-    /**
-     * Returns when this node has seen the decision, when the change is refused, or after 20 seconds.
-     *
-     * @param newMemberCheck checks whether new members may vote; used once, before the change is proposed
-     */
+    /** Returns when this node has seen the decision, after a refusal, or after 20 seconds. Checks new members once, at first. */
     public Reply order(Change.Request asked, NewMemberCheck newMemberCheck) throws InterruptedException {
         boolean isChecked = false;
         long deadline = System.nanoTime() + TIMEOUT.toNanos();

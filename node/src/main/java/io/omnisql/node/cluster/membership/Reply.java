@@ -4,20 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of an administrative request. */
 public sealed interface Reply {
-    /**
-     * The request succeeded.
-     *
-     * @param body of the response
-     */
+    /** The request succeeded with this response. */
     record Done(Object body) implements Reply {}
 
-    /**
-     * The request failed.
-     *
-     * @param code for programs
-     * @param message for people
-     * @param configuration in force here, if the request expected another one; otherwise null
-     */
+    /** The request failed, with a code for programs. The configuration in force is named if the request expected another one. */
     record Refused(
             Reason reason,
             String code,

@@ -93,10 +93,7 @@ final class AcceptedHandshake implements PeerSocket.Events {
         socket.writeNow(kind, proof == null ? payload : proof.seal(kind.code(), payload));
     }
 
-    /**
-     * Whether the dialling node may be the one at this host. Always true without encryption, because then there is no certificate
-     * to check.
-     */
+    /** Whether the dialling node may be the one at this host. Without encryption there is no certificate, so it always may. */
     boolean mayBeAt(String host) {
         return certificate == null || certificate.names(host);
     }

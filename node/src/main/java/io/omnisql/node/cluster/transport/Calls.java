@@ -29,12 +29,7 @@ final class Calls {
         this.places = new Semaphore(settings.callsMax());
     }
 
-    /**
-     * Sends a request. The stage fails when the request is too large, too many requests wait, the peer does not answer in time, or
-     * the connection breaks.
-     *
-     * @param link sends the frame; returns false if it cannot
-     */
+    /** Sends a request over {@code link}, which returns false if it cannot. Fails as {@link PeerCalls#call} describes. */
     CompletionStage<byte[]> call(
             PeerCalls.Kind kind, byte[] payload, Duration timeout, Predicate<FrameSender.Outgoing> link) {
         if ((long) CALL_HEADER_BYTES + payload.length > settings.messageBytesMax()) {

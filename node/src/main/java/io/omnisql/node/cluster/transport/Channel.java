@@ -8,10 +8,7 @@ enum Channel {
     BULK(0),
     /** Messages that must not wait behind a large one. */
     URGENT(1),
-    /**
-     * The SQL session of one client. After the handshake the bytes are PostgreSQL's protocol. There is one connection for each
-     * session.
-     */
+    /** The SQL session of one client. After the handshake the bytes are PostgreSQL's protocol. */
     SESSION(2),
     /** A session of pg_rewind with the primary. After the handshake the bytes are PostgreSQL's protocol. */
     REWIND(3);

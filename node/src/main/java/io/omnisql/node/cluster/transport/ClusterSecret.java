@@ -6,10 +6,7 @@ import java.security.InvalidKeyException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * The secret that only the nodes of one cluster know. It never leaves this object: {@link MutualAuthentication} proves that a node knows it.
- * Thread-safe.
- */
+/** The secret of a cluster's nodes. It never leaves this object: {@link MutualAuthentication} proves it. Thread-safe. */
 public final class ClusterSecret {
     /** The shortest secret, in characters: 16 random bytes in hexadecimal digits. */
     public static final int CHARS_MIN = 32;
@@ -21,12 +18,7 @@ public final class ClusterSecret {
 
     private final SecretKeySpec key;
 
-    /**
-     * Creates the secret from its text.
-     *
-     * @throws IllegalArgumentException when the text is shorter than {@link #CHARS_MIN} or longer than {@link #CHARS_MAX}; the
-     *     message does not contain the text
-     */
+    /** Throws {@link IllegalArgumentException}, whose message does not contain the text, if that is too short or too long. */
     public ClusterSecret(String text) {
         if (text.length() < CHARS_MIN || text.length() > CHARS_MAX) {
             throw new IllegalArgumentException(

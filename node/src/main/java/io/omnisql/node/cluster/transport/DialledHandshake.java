@@ -9,10 +9,7 @@ import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The dialling side of the handshake. TLS has already verified that the peer's certificate names the dialled host. An object serves
- * one connection, on its event loop.
- */
+/** The dialling side of one handshake, on its event loop. TLS has verified that the peer's certificate names the host. */
 final class DialledHandshake implements PeerSocket.Events {
     private static final int REASON_CHARS_MAX = 300;
 
@@ -22,11 +19,7 @@ final class DialledHandshake implements PeerSocket.Events {
     private final Buffer first;
     private final Promise<Buffer> answer = Promise.promise();
 
-    /**
-     * Starts the handshake.
-     *
-     * @param first payload to send as soon as the protocol allows it
-     */
+    /** Starts the handshake, and sends {@code first} as soon as the protocol allows it. */
     DialledHandshake(Vertx vertx, NetSocket connected, TransportSettings settings, FrameKind kind, Buffer first) {
         this.socket = new PeerSocket(vertx, connected, settings, this);
         this.proof = settings.proof(MutualAuthentication.Side.DIALLING);

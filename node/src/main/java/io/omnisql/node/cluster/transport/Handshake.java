@@ -50,12 +50,7 @@ record Handshake(Identity self, long configurationId, Addressee to, Channel chan
         out.appendLong(id.getMostSignificantBits()).appendLong(id.getLeastSignificantBits());
     }
 
-    /**
-     * Decodes a peer's hello.
-     *
-     * @throws UnknownProtocolException when the sender does not use this protocol; an answer is then useless
-     * @throws IOException when the sender uses another version, or the bytes are malformed
-     */
+    /** Throws {@link UnknownProtocolException} if an answer is useless, {@link IOException} for another version or malformed bytes. */
     static Handshake decode(Buffer bytes) throws IOException {
         Cursor in = new Cursor(bytes);
         if (bytes.length() < Long.BYTES || in.nextLong() != MAGIC) {

@@ -3,14 +3,7 @@ package io.omnisql.node.cluster.transport;
 import io.omnisql.omnipaxos.NodeId;
 import java.util.UUID;
 
-/**
- * The identity of a node towards its peers.
- *
- * @param clusterUid unique id of the cluster
- * @param node the node's member id
- * @param incarnation id of the node's data folder; a new disk gets a new id
- * @param address host:port at which peers reach the node
- */
+/** A node towards its peers: its cluster, its member id, the id of its data folder, and the host:port at which they reach it. */
 public record Identity(UUID clusterUid, NodeId node, UUID incarnation, String address) {
     /** Maximum length of an address. */
     public static final int ADDRESS_CHARS_MAX = 300;

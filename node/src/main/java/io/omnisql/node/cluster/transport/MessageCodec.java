@@ -148,11 +148,7 @@ final class MessageCodec {
         return out.appendByte(EntryCodec.type(entry)).appendInt(content.length).appendBytes(content);
     }
 
-    /**
-     * Decodes one message.
-     *
-     * @throws IOException when the bytes are not exactly one message
-     */
+    /** Throws {@link IOException} unless the bytes are exactly one message. */
     static Message decode(Buffer bytes) throws IOException {
         Cursor in = new Cursor(bytes);
         byte version = in.nextByte();

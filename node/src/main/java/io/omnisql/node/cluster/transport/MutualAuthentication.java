@@ -54,11 +54,7 @@ public final class MutualAuthentication {
         }
     }
 
-    /**
-     * Generates this side's nonce.
-     *
-     * @param purpose the purpose of the port; a proof for one port is invalid for another
-     */
+    /** Generates this side's nonce. A proof for one purpose, such as a port, is invalid for another. */
     public MutualAuthentication(ClusterSecret secret, String purpose, Side side) {
         this.secret = secret;
         this.purpose = purpose.getBytes(StandardCharsets.UTF_8);

@@ -5,10 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Requests between nodes over the peer links: read indexes, snapshots, membership, and the reports of standbys.
- * The transport does not interpret the payloads.
- */
+/** Requests between nodes, such as for read indexes and snapshots. The transport does not interpret the payloads. */
 public interface PeerCalls {
 
     /**

@@ -140,10 +140,7 @@ final class PeerConnection implements PeerSocket.Events {
         }
     }
 
-    /**
-     * Dials again after a pause. The pause grows with each failure and is partly random, so that nodes that failed together do not
-     * dial together.
-     */
+    /** Dials again after a pause that grows with each failure. It is partly random, so that nodes do not dial together. */
     private void redial() {
         long most = transport.settings().redialMax().toMillis();
         long doubled = transport.settings().redialMin().toMillis() << Math.min(failures, DOUBLINGS_MAX);

@@ -8,12 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/**
- * The members of a configuration and their addresses.
- *
- * @param configurationId id of the configuration
- * @param members all members, including this node if it is one
- */
+/** All members of a configuration and their addresses, including this node if it is one. */
 public record PeerDirectory(long configurationId, SortedMap<NodeId, Peer> members) {
     public PeerDirectory {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
@@ -24,24 +19,14 @@ public record PeerDirectory(long configurationId, SortedMap<NodeId, Peer> member
         return members.values().stream().map(Peer::host).toList();
     }
 
-    /**
-     * The address of a node.
-     *
-     * @param incarnation id of the node's data folder
-     * @param address address at which this node reaches it
-     * @param host host that the node announces; its certificate must name this host
-     */
+    /** A node's data folder, the address at which this node reaches it, and the host that it announces and its certificate must name. */
     public record Peer(UUID incarnation, SocketAddress address, String host) {
         /** A node that is reached at the host that it announces. */
         public Peer(UUID incarnation, SocketAddress address) {
             this(incarnation, address, address.host());
         }
 
-        /**
-         * Parses an address in the form host:port.
-         *
-         * @throws IllegalArgumentException when the text has another form
-         */
+        /** Parses host:port. Throws {@link IllegalArgumentException} if the text has another form. */
         public static SocketAddress address(String text) {
             int colon = text.lastIndexOf(':');
             if (colon <= 0) {

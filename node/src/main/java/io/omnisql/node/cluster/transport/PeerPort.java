@@ -45,12 +45,7 @@ final class PeerPort {
         }
     }
 
-    /**
-     * What the port does with its connections.
-     *
-     * @param hosts the hosts of the members that this node knows
-     * @param refused receives the address and the reason of each connection that ends during its handshake
-     */
+    /** The members' hosts, and the handlers. {@code refused} gets address and reason when a connection ends in its handshake. */
     record Handlers(
             Supplier<Collection<String>> hosts,
             DiscoveryService.Handler discovery,

@@ -61,10 +61,7 @@ final class PeerSocket {
         return sender;
     }
 
-    /**
-     * Ends the handshake. From now on frames may be as large as the settings allow, and the time limit counts from the last
-     * received byte.
-     */
+    /** Ends the handshake. Frames may now be as large as the settings allow, and the time limit counts from the last byte. */
     void establish(Traffic.Tally counts, Events link) {
         events = link;
         tally = counts;

@@ -99,12 +99,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
             Consumer<NetSocket> sessions,
             Consumer<NetSocket> rewinds) {}
 
-    /**
-     * Opens the port, then starts to dial all members. Returns when the port is open. Do not call it on an event loop; call it once
-     * only.
-     *
-     * @throws IOException when the address cannot be bound
-     */
+    /** Opens the port, or throws, and then starts to dial all members. Blocks, and may be called once only. */
     public void start(PeerDirectory first, Handlers handlers) throws IOException {
         directory = first;
 

@@ -108,11 +108,7 @@ public record TransportSettings(
         return listen.isSsl();
     }
 
-    /**
-     * Returns these settings if they let a node verify its peers.
-     *
-     * @throws IllegalArgumentException when they do not; the message names what is missing
-     */
+    /** Returns these settings. Throws {@link IllegalArgumentException} if they do not let a node verify its peers. */
     public TransportSettings checked() {
         if (secret == null && !isEncrypted()) {
             throw new IllegalArgumentException("omnisql.peer.secret-file: without encryption between nodes"

@@ -8,10 +8,7 @@ import java.util.List;
 /** The interface of the log on disk that the replica uses. */
 public interface DurableLog extends AutoCloseable {
 
-    /**
-     * Enqueues one atomic batch and returns at once. The listener is notified, in token order, when the batch is durable. Only one
-     * thread at a time may call this method; tokens ascend.
-     */
+    /** Enqueues one atomic batch and returns at once. One thread at a time; tokens ascend, and the listener gets them in order. */
     void append(long token, List<LogWrite> writes);
 
     /** Whether {@link #append} would have to wait for the disk now. */

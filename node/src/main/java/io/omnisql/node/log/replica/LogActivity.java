@@ -14,26 +14,13 @@ public interface LogActivity {
     /** The entries that the log still holds. Asks the disk, so it may block. */
     Retained retained() throws IOException;
 
-    /**
-     * The first slot from which the entries up to the end of the log take at most about {@code bytes}. Asks the disk, so it may
-     * block.
-     */
+    /** The first slot from which the rest of the log takes at most about {@code bytes}. May block on the disk. */
     long indexOfLast(long bytes) throws IOException;
 
-    /**
-     * The entries that the log still holds.
-     *
-     * @param from slot of the first entry
-     * @param bytes approximate size of the entries in the log's files
-     */
+    /** The slot of the first entry that the log still holds, and the approximate size of all of them in its files. */
     record Retained(long from, long bytes) {}
 
-    /**
-     * Disk use of the log.
-     *
-     * @param segments the number of sealed segments plus the active one; the spare segment is not counted
-     * @param bytes size of these files, including the parts that are not written yet
-     */
+    /** The number of segments without the spare one, and their size including the parts that are not written yet. */
     record DiskUse(long segments, long bytes) {}
 
     /** Called on the log's own thread: implementations must only count. */
@@ -41,11 +28,7 @@ public interface LogActivity {
         /** Ignores all calls. */
         Listener NONE = (taken, batches, bytes) -> {};
 
-        /**
-         * One write and one fsync made a group of batches durable.
-         *
-         * @param taken duration of the write and the fsync together
-         */
+        /** One write and one fsync, which took this long together, made a group of batches durable. */
         void synced(Duration taken, int batches, long bytes);
     }
 }

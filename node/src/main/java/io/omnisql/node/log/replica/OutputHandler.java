@@ -101,10 +101,7 @@ final class OutputHandler {
         return reported != null && System.nanoTime() - reported <= within.toNanos();
     }
 
-    /**
-     * Sends older entries from the disk to a peer, one request at a time for each peer. The peer asks again when it has received
-     * them.
-     */
+    /** Sends older entries from the disk, one request at a time for each peer. The peer asks again when it has them. */
     private void catchUp(CatchUp step) {
         if (!catchingUp.add(step.to())) {
             return; // The protocol repeats the request if it still needs the entries.

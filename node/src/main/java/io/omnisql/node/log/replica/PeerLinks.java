@@ -13,10 +13,7 @@ public interface PeerLinks {
      */
     void send(NodeId to, Message message);
 
-    /**
-     * Like {@link #send}, for a message that does not justify its own packet. It leaves with the next message to that peer, at the
-     * latest with {@link #flush}.
-     */
+    /** Like {@link #send}, but the message waits for the next one to that peer, or for {@link #flush}. */
     default void sendCoalesced(NodeId to, Message message) {
         send(to, message);
     }

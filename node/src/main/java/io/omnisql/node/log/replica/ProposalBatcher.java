@@ -18,10 +18,7 @@ final class ProposalBatcher {
     private final ArrayDeque<ReplicaInput> held = new ArrayDeque<>();
     private long releaseAtNanos;
 
-    /**
-     * Holds the input back if it is a proposal and the log is busy. Proposals never overtake each other. Returns false when the caller
-     * must process the input now.
-     */
+    /** Holds a proposal back if the log is busy; proposals keep their order. Returns false if the caller must process the input. */
     boolean hold(ReplicaInput input, boolean isLogBusy, long nowNanos) {
         if (!isLogBusy || !input.isProposal()) {
             return false;

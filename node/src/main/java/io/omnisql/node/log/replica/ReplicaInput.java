@@ -7,13 +7,7 @@ import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.OmniPaxos;
 import java.util.function.Consumer;
 
-/**
- * An input of the protocol. It waits in the {@link InputQueue} for the next step.
- *
- * @param bytes the size of the log entries in this input
- * @param isProposal proposals may be held back while the log is busy
- * @param action passes the input to the protocol, in a step
- */
+/** An input that waits for the next step: the size of its log entries, and the action that passes it to the protocol. */
 record ReplicaInput(long bytes, boolean isProposal, Consumer<StepExecutor> action) {
     /** A call of the protocol that has no entries. */
     static ReplicaInput call(Consumer<OmniPaxos> call) {

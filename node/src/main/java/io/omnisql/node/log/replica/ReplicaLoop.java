@@ -33,12 +33,7 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
     private final ExecutorService blocking = Executors.newVirtualThreadPerTaskExecutor();
     private volatile @Nullable StepExecutor steps;
 
-    /**
-     * Creates a replica that only collects inputs until {@link #start}.
-     *
-     * @param inputsMax how many inputs may wait
-     * @param inputBytesMax how many bytes of log entries the waiting inputs may hold
-     */
+    /** Only collects inputs until {@link #start}. At most so many may wait, with at most so many bytes of log entries. */
     public ReplicaLoop(int inputsMax, long inputBytesMax, FatalError fatalError) {
         this.inputs = new InputQueue(inputsMax, inputBytesMax);
         this.fatalError = fatalError;
@@ -95,18 +90,12 @@ public final class ReplicaLoop implements ReplicaInbox, DurableLog.Listener, Aut
         });
     }
 
-    /**
-     * Asks this node to transfer leadership to the given node, or to the best follower when none is given. Returns false when too
-     * many requests wait. The {@link #status} of both nodes shows when the transfer is done.
-     */
+    /** Starts a transfer to this node, or to the best follower; {@link #status} shows its end. False when too many requests wait. */
     public boolean transferLeadership(@Nullable NodeId to) {
         return call(core -> core.transferLeadership(to));
     }
 
-    /**
-     * Proposes another configuration: see {@link OmniPaxos#reconfigure}. {@link #status} shows when it is in force. The future
-     * fails when too many requests wait.
-     */
+    /** See {@link OmniPaxos#reconfigure}; {@link #status} shows when it is in force. Fails when too many requests wait. */
     public CompletableFuture<ProposeResult> reconfigure(long proposalId, Configuration next) {
         return answered((core, answer) -> answer.complete(core.reconfigure(proposalId, next)));
     }

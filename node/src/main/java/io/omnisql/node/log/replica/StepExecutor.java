@@ -108,10 +108,7 @@ final class StepExecutor implements Runnable {
         }
     }
 
-    /**
-     * Runs steps until no input waits. The holder of the lock checks the queue again after it has released the lock, so no input is
-     * missed.
-     */
+    /** Runs steps until no input waits. The lock's holder checks the queue again after releasing it, so no input is missed. */
     private void runSteps() {
         boolean hasMore = false;
         for (int steps = 0; hasMore || inputs.hasMore(tokenSeen); steps++) {

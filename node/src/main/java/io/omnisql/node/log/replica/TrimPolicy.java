@@ -28,10 +28,7 @@ public record TrimPolicy(long retainedBytesMax, long slackEntries) {
         return goal;
     }
 
-    /**
-     * Returns the index below which no member needs entries. Only a leader knows this, and only for the members that joined its
-     * ballot.
-     */
+    /** The index below which no member needs entries. Only a leader knows it, and only for the members in its ballot. */
     private long unneededUpTo(Status status, long durableAppliedIndex) {
         if (!status.isLeading()) {
             return 0;

@@ -84,11 +84,7 @@ final class BatchCodec {
         return new Ballot(in.getLong(), in.getLong(), in.getInt(), in.getLong());
     }
 
-    /**
-     * Decodes a whole body.
-     *
-     * @throws IllegalArgumentException when the bytes are not a body
-     */
+    /** Throws {@link IllegalArgumentException} unless the bytes are a whole body. */
     static List<LogWrite> decode(ByteBuffer body) {
         try {
             int count = body.getInt();
@@ -128,11 +124,7 @@ final class BatchCodec {
         return new LogWrite.AppendEntries(from, entries);
     }
 
-    /**
-     * Updates the index with the places of the batch's entries.
-     *
-     * @param bodyOffset offset of the record's body in the segment
-     */
+    /** Updates the index with the places of the batch's entries. The record's body begins at this offset of the segment. */
     static void locate(List<LogWrite> writes, long segment, int bodyOffset, SlotIndex index) {
         int offset = bodyOffset + Integer.BYTES;
         for (LogWrite write : writes) {

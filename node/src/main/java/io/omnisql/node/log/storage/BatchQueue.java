@@ -7,10 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The batches that the replica has appended and the log's thread has not yet written. Bounded in bytes; {@link #add} waits a
- * limited time for space. Thread-safe.
- */
+/** The batches that the log's thread has not yet written. Bounded in bytes; {@link #add} waits a limited time. Thread-safe. */
 final class BatchQueue {
     /** A write counts as stalled only after at least this many checks. */
     private static final int CHECKS_MIN = 10;
@@ -99,10 +96,7 @@ final class BatchQueue {
         }
     }
 
-    /**
-     * Returns the waiting batches up to {@link WalSettings#groupBytesMax}, at least one. Waits for the first batch. Returns an
-     * empty list when the queue is finished and empty.
-     */
+    /** Waits for a batch, and returns it with more up to {@link WalSettings#groupBytesMax}. Empty when the queue is finished. */
     synchronized List<GroupWriter.Batch> take() throws InterruptedException {
         while (waiting.isEmpty() && !finishing) {
             wait();

@@ -35,11 +35,7 @@ final class ConfigurationStateCodec {
         out.putInt(metadata.length).put(metadata);
     }
 
-    /**
-     * Decodes a configuration.
-     *
-     * @throws IllegalArgumentException when the bytes are not a valid configuration
-     */
+    /** Throws {@link IllegalArgumentException} if the bytes are not a valid configuration. */
     static Configuration decodeConfiguration(ByteBuffer in) {
         long id = in.getLong();
         int count = bounded(in.getInt(), Configuration.REPLICAS_MAX, "replicas");

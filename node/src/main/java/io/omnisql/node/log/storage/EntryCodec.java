@@ -66,11 +66,7 @@ public final class EntryCodec {
         return in.getInt(offset + 1);
     }
 
-    /**
-     * Decodes the entry at the buffer's position and moves the position behind it.
-     *
-     * @throws IllegalArgumentException when the bytes are not the entry of this slot
-     */
+    /** Reads the entry at the buffer's position. Throws {@link IllegalArgumentException} if it is not that of this slot. */
     static Entry decode(long slot, ByteBuffer in) {
         require(in.remaining() >= HEADER_BYTES, "an entry is cut");
         byte type = in.get();

@@ -27,12 +27,7 @@ final class EntryReader implements Closeable {
         this.folder = folder;
     }
 
-    /**
-     * Returns the entries at {@code places}, the first of which is slot {@code from}: at least one, at most {@code bytesMax} bytes.
-     * Stops before a damaged entry.
-     *
-     * @throws LogCorruptionException when the first entry is damaged
-     */
+    /** At least one of the entries at these places, at most {@code bytesMax} bytes. Stops before a damaged one; throws if it is first. */
     List<Entry> read(long from, long[] places, long bytesMax) throws IOException {
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;

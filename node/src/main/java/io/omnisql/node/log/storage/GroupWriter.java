@@ -47,10 +47,7 @@ final class GroupWriter implements Closeable {
         listener = counting;
     }
 
-    /**
-     * Makes the group durable, then makes its entries readable. A group of lazy batches only is written without an fsync; the fsync
-     * of the next group makes it durable.
-     */
+    /** Makes the group durable, then its entries readable. A group of only lazy batches waits for the next group's fsync. */
     void write(List<Batch> group) throws IOException {
         firstOfGroup = active.header().number(); // The index lacks staged entries; their segments must stay.
         boolean isLazy = true;

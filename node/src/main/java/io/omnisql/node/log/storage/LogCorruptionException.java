@@ -10,12 +10,7 @@ import java.nio.file.Path;
 public final class LogCorruptionException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * Creates the exception.
-     *
-     * @param offset offset of the first byte in doubt
-     * @param reason what is wrong there
-     */
+    /** Names the offset of the first byte in doubt, and what is wrong there. */
     public LogCorruptionException(Path file, long offset, String reason) {
         super("Corrupt log: " + file + " at offset " + offset + ": " + reason);
     }

@@ -7,13 +7,7 @@ import io.omnisql.omnipaxos.LogWrite;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The durable state after some batch, without the entries.
- *
- * @param configurationState null before the first batch that sets it
- * @param compactedIndex entries below this index are no longer needed
- * @param acceptedIndex length of the log: an exclusive index
- */
+/** The durable state after some batch, without the entries. The configuration is null before the first batch that sets it. */
 record LogHead(
         @Nullable ConfigurationState configurationState,
         Ballot promise,
@@ -27,12 +21,7 @@ record LogHead(
         return new LogHead(null, none, none, 0, 0, 0);
     }
 
-    /**
-     * Returns the state after one more batch.
-     *
-     * @throws IllegalArgumentException when the batch leaves a gap in the log, decides entries that the log does not hold, or
-     *     compacts entries that are not decided
-     */
+    /** The state after one more batch. Throws {@link IllegalArgumentException} for a gap, or an index beyond what it may cover. */
     LogHead after(List<LogWrite> writes) {
         ConfigurationState state = configurationState;
         Ballot promised = promise;

@@ -5,10 +5,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Computes how many bytes of the log's files lie between an entry and the last one. Create one object for each query, because it
- * caches file sizes.
- */
+/** Computes the bytes of the log's files between an entry and the last one. It caches file sizes, so it serves one query. */
 final class LogSpan {
     private final SegmentFolder folder;
     private final SlotIndex index;
@@ -40,10 +37,7 @@ final class LogSpan {
         return fits;
     }
 
-    /**
-     * Places ascend with the slots. Returns 0 when one of the entries was trimmed or replaced in the meantime; the next query is
-     * correct.
-     */
+    /** Places ascend with the slots. Returns 0 if one of the entries was trimmed or replaced meanwhile. */
     private long bytesFrom(long from, long until) throws IOException {
         long[] first = index.places(from, from + 1);
         long[] last = index.places(until - 1, until);

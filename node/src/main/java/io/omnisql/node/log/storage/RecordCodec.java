@@ -37,12 +37,7 @@ record RecordCodec(long logId, long segment) {
         return (HEADER_BYTES + bodyBytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }
 
-    /**
-     * Appends one record to {@code out}.
-     *
-     * @param offset the place in the segment to which the caller will write the record
-     * @param forced the offset up to which the segment is durable
-     */
+    /** Appends a record that the caller will write at {@code offset} of a segment that is durable up to {@code forced}. */
     void encode(List<LogWrite> writes, int offset, int forced, ByteBuffer out) {
         int start = out.position();
         out.putLong(0).putLong(0).putLong(0);
@@ -80,11 +75,7 @@ record RecordCodec(long logId, long segment) {
         return in.getInt(offset + FORCED_AT);
     }
 
-    /**
-     * Decodes the batch of the record at {@code offset}.
-     *
-     * @throws IllegalArgumentException when the record is complete but does not contain a batch
-     */
+    /** The batch in the complete record at {@code offset}. Throws {@link IllegalArgumentException} if it has none. */
     static List<LogWrite> decode(ByteBuffer in, int offset) {
         if (in.get(offset + KIND_AT) != BATCH) {
             throw new IllegalArgumentException("unknown kind of record: " + in.get(offset + KIND_AT));

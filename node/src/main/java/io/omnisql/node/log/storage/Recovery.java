@@ -110,10 +110,7 @@ final class Recovery {
         return scan;
     }
 
-    /**
-     * The segments before this one are deleted because nobody needs their entries. The header of this segment has the rest of the
-     * state.
-     */
+    /** Earlier segments were deleted because nobody needs their entries. This one's header has the rest of the state. */
     private void beginAfterDeleted(SegmentHeader header) {
         if (previous == null && header.number() > 1) {
             head = header.head();
@@ -154,8 +151,7 @@ final class Recovery {
                     "Unacknowledged torn write removed from the log's end: file=%s offset=%d bytes=%d",
                     scan.path(), scan.end(), tailBytes);
         }
-        // Readable bytes may exist only in the page cache, even after a failed fsync. Writing them again makes them
-        // durable.
+        // Readable bytes may exist only in the page cache, even after a failed fsync. So they are written again.
         ByteBuffer unproven = ByteBuffer.allocate(scan.end() - scan.forced() + tailBytes);
         unproven.put(scan.bytes().slice(scan.forced(), scan.end() - scan.forced()))
                 .rewind();

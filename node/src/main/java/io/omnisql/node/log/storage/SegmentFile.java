@@ -15,10 +15,7 @@ public interface SegmentFile extends Closeable {
     /** Reads until {@code bytes} is full or the file ends. Returns the number of bytes read. */
     int read(ByteBuffer bytes, long position) throws IOException;
 
-    /**
-     * Maps the whole file for reading until {@code arena} is closed. The bytes stay outside the heap, because a segment may be
-     * large compared with the heap.
-     */
+    /** Maps the whole file for reading until {@code arena} is closed, because a segment may be too large for the heap. */
     ByteBuffer map(Arena arena) throws IOException;
 
     /** Makes all written bytes durable. */

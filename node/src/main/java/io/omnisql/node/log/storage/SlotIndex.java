@@ -80,10 +80,7 @@ final class SlotIndex {
         size = slot;
     }
 
-    /**
-     * The segment of the first slot, or {@code otherwise} when the index is empty. All other slots are in this segment or in later
-     * ones.
-     */
+    /** The segment of the first slot, which is the oldest one in use; {@code otherwise} when the index is empty. */
     synchronized long firstSegment(long otherwise) {
         return begin < size ? segment(placeOf(begin)) : otherwise;
     }

@@ -63,10 +63,7 @@ final class SpareSegment implements Closeable {
         }
     }
 
-    /**
-     * Deletes the segments below {@code firstNeeded}, before any file that is prepared after this call. The next call repeats a
-     * failed deletion.
-     */
+    /** Deletes the segments below {@code firstNeeded} before the next file is prepared. The next call repeats a failed deletion. */
     void deleteSegmentsBelow(long firstNeeded) {
         background.execute(() -> {
             try {

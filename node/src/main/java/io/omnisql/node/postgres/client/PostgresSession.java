@@ -25,10 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A blocking session of the node with its PostgreSQL, for one thread at a time. Any thread may call {@link #close}; a waiting call then
- * fails.
- */
+/** A blocking session of the node with its PostgreSQL, for one thread at a time. Any thread may close it; a waiting call fails. */
 public final class PostgresSession implements AutoCloseable {
 
     private static final int BUFFER_BYTES = 64 << 10;
@@ -64,12 +61,7 @@ public final class PostgresSession implements AutoCloseable {
         this.key = channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);
     }
 
-    /**
-     * Opens a session over the trusted socket.
-     *
-     * @param options settings for the session; they override the defaults of the role and the database
-     * @throws PostgresError when PostgreSQL refuses the session (57P03 during its startup)
-     */
+    /** Opens a session with options that override the role's and the database's. A refusal is a {@link PostgresError}. */
     public static PostgresSession open(
             SocketAddress address, String user, String database, Map<String, String> options, Duration timeout)
             throws IOException {
@@ -154,11 +146,7 @@ public final class PostgresSession implements AutoCloseable {
         return rows;
     }
 
-    /**
-     * Executes START_REPLICATION and transfers the connection to the result. Afterwards, this session can only be closed.
-     *
-     * @throws PostgresError when PostgreSQL refuses the command; the session can then be used again
-     */
+    /** Executes START_REPLICATION and gives the connection to the result. After a {@link PostgresError} the session is still usable. */
     public ReplicationConnection startReplication(String command) throws IOException {
         query(command);
         for (Reply reply = next(); reply.type != 'W'; reply = next()) {

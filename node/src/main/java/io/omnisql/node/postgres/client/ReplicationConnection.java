@@ -23,11 +23,7 @@ public final class ReplicationConnection implements AutoCloseable {
         this.channel = channel;
     }
 
-    /**
-     * Waits for the next CopyData message and returns its body, which is valid until the next call.
-     *
-     * @throws IOException when the stream has ended or was closed
-     */
+    /** Waits for the next CopyData message, whose body is valid until the next call. Throws when the stream has ended. */
     public ByteBuffer next() throws IOException {
         while (true) {
             PostgresSession.Reply reply = session.next();

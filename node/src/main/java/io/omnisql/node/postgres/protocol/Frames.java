@@ -59,12 +59,7 @@ public final class Frames {
         return next(WHOLE_BYTES_MAX);
     }
 
-    /**
-     * Moves to the next frame. Returns false if more bytes must arrive first.
-     *
-     * @param wholeBytesMax a message up to this size is not cut into pieces
-     * @throws ProtocolViolation if the length of a message is invalid
-     */
+    /** Moves to the next frame; false if more bytes must arrive. Cuts only larger messages. May throw {@link ProtocolViolation}. */
     public boolean next(int wholeBytesMax) {
         if (missing > 0) {
             return unread() > 0 ? take(false, missing) : exhausted();

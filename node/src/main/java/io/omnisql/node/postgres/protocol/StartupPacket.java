@@ -60,11 +60,7 @@ public sealed interface StartupPacket {
         }
     }
 
-    /**
-     * Reads a packet of {@link Frames#nextPacket}.
-     *
-     * @throws SqlFailure if it is malformed, or its texts are not UTF-8
-     */
+    /** Reads a packet of {@link Frames#nextPacket}. Throws {@link SqlFailure} if it is malformed or not UTF-8. */
     static StartupPacket decode(Buffer packet) {
         int code = packet.getInt(0);
         Buffer content = packet.slice(Integer.BYTES, packet.length());

@@ -15,12 +15,7 @@ import java.util.regex.Pattern;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
-/**
- * The verifier that PostgreSQL stores instead of a password ({@code pg_authid.rolpassword}). It can check a password but does not reveal
- * it.
- *
- * @param iterations hash iterations of each password check
- */
+/** What PostgreSQL stores in {@code pg_authid.rolpassword}. It can check a password, but does not reveal it. */
 @SuppressWarnings("ArrayRecordComponent") // Never compared as a record.
 public record ScramVerifier(int iterations, byte[] salt, byte[] storedKey, byte[] serverKey) {
     private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_256;
@@ -32,11 +27,7 @@ public record ScramVerifier(int iterations, byte[] salt, byte[] storedKey, byte[
     private static final Pattern FORM =
             Pattern.compile("SCRAM-SHA-256\\$(\\d{1,7}):([A-Za-z0-9+/=]+)\\$([A-Za-z0-9+/=]+):([A-Za-z0-9+/=]+)");
 
-    /**
-     * The verifier that PostgreSQL itself would compute. One node can compute it for all nodes.
-     *
-     * @param salt 16 bytes from a secure source
-     */
+    /** The verifier that PostgreSQL itself would compute. The salt is 16 bytes from a secure source. */
     public static ScramVerifier of(String password, byte[] salt) {
         byte[] salted = salted(password, salt, ITERATIONS_DEFAULT);
         return new ScramVerifier(
@@ -53,10 +44,7 @@ public record ScramVerifier(int iterations, byte[] salt, byte[] storedKey, byte[
         return of(password, salt).text();
     }
 
-    /**
-     * Parses PostgreSQL's notation. Empty when the text is something else, such as an MD5 hash, or when a check would take too many
-     * iterations.
-     */
+    /** Parses PostgreSQL's notation. Empty for anything else, such as an MD5 hash, and if a check would take too many iterations. */
     public static Optional<ScramVerifier> parse(String text) {
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
@@ -101,9 +89,7 @@ public record ScramVerifier(int iterations, byte[] salt, byte[] storedKey, byte[
         return MessageDigest.isEqual(ScramFunctions.storedKey(MECHANISM, clientKey), storedKey);
     }
 
-    /**
-     * Whether the client's proof shows that it knows the password. {@code authMessage} is the AuthMessage of RFC 5802. Runs no iterations.
-     */
+    /** Whether the client's proof for this AuthMessage of RFC 5802 shows that it knows the password. Runs no iterations. */
     public boolean isProvenBy(byte[] clientProof, String authMessage) {
         return clientProof.length == KEY_BYTES
                 && ScramFunctions.verifyClientProof(MECHANISM, clientProof, storedKey, authMessage);

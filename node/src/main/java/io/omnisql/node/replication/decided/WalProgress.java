@@ -30,11 +30,7 @@ public final class WalProgress {
     private DecidedWal wal;
     private long appliedPosition;
 
-    /**
-     * The first {@code index} entries, and what they amount to.
-     *
-     * @param received the end of their WAL, including an incomplete record
-     */
+    /** The first {@code index} entries, what they amount to, and the end of their WAL including an incomplete record. */
     public record Stage(long index, LogPoint point, long received) {}
 
     private record EndedEpoch(long end, long index) {}

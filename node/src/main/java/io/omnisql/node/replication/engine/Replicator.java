@@ -56,10 +56,7 @@ import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The replication of one node. It takes the protocol's output, runs the {@link RoleMachine} on its own thread, and gives the other parts
- * of the node their views of it.
- */
+/** The replication of one node. It takes the protocol's output, and runs the {@link RoleMachine} on a thread of its own. */
 public final class Replicator implements Replication, Applier, ReplicaListener, PeerCalls.Handler, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Replicator.class);
     private static final Duration BUSY_PAUSE = Duration.ofMillis(4);

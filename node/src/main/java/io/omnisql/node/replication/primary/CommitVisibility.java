@@ -11,10 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Waits until decided commits are visible on the primary. A standby can show a commit earlier, because the committing session must first
- * wake up. Thread-safe.
- */
+/** Waits until decided commits are visible on the primary. A standby can be faster than the committing session. Thread-safe. */
 final class CommitVisibility {
     private static final Duration POLL = Duration.ofNanos(200_000);
 

@@ -120,12 +120,7 @@ public final class RunningPrimary implements AutoCloseable {
         }
     }
 
-    /**
-     * Takes the state of the standbys, and repeats the acknowledgement. Must be called several times a second.
-     *
-     * @param lag of the most advanced standby that works
-     * @param xmin the oldest transaction that queries on standbys need; 0 for none
-     */
+    /** Takes the lag of the best working standby and the oldest transaction that queries need (or 0), several times a second. */
     public void standbys(Duration lag, long xmin) {
         this.lag = lag;
         WalStream current = stream;

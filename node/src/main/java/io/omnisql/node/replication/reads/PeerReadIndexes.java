@@ -38,22 +38,10 @@ final class PeerReadIndexes {
     private boolean isUnderWay;
     private int failures;
 
-    /**
-     * How a read replica requests read indexes.
-     *
-     * @param members returns the members that may be asked; they may change
-     * @param outcomes receives the outcome for each read
-     */
+    /** How a read replica requests read indexes: from members that may change, with one outcome for each read. */
     record Asked(PeerCalls peers, Supplier<List<NodeId>> members, Consumer<ReadOutcome> outcomes) {}
 
-    /**
-     * Sends no request yet.
-     *
-     * @param ids returns unused ids for requests to {@code core}
-     * @param core requests a read index from this node's core; returns false when the core refuses
-     * @param waitingMax limit for reads that wait for the next request to a member, and for requests of read replicas that wait for
-     *     the core
-     */
+    /** {@code core} requests a read index under an unused id, or returns false. The limit holds for each of the two sides. */
     PeerReadIndexes(LongSupplier ids, LongPredicate core, Asked asked, int waitingMax) {
         this.ids = ids;
         this.core = core;
@@ -122,9 +110,7 @@ final class PeerReadIndexes {
 
     // ---- at the member
 
-    /**
-     * Answers a read replica as soon as the core confirms a read index. The core is asked only now, because an older index could be stale.
-     */
+    /** Answers a read replica when the core confirms a read index. It is asked only now, because an older index could be stale. */
     CompletionStage<byte[]> answer() {
         if (answers.size() >= waitingMax) {
             return CompletableFuture.failedStage(new IOException("Too many read index requests wait here"));

@@ -40,11 +40,7 @@ public final class Reads {
     private final ConcurrentMap<Long, PendingRead> pending = new ConcurrentHashMap<>();
     private volatile @Nullable Long refusesFromNanos;
 
-    /**
-     * Accepts reads at once. Retries and timeouts begin with {@link #start}.
-     *
-     * @param askedMembers returns the members that a read replica asks for read indexes; null on a member, which asks its own core
-     */
+    /** Accepts reads at once. {@code askedMembers} returns those that a read replica asks for read indexes; null on a member. */
     public Reads(
             ReplicaLoop loop,
             AppliedIndex applied,
@@ -112,10 +108,7 @@ public final class Reads {
         }
     }
 
-    /**
-     * A read with a staleness bound must see everything that was decided up to that long before it arrived. Its waiting time here does not
-     * count.
-     */
+    /** A staleness bound counts from the arrival of the read, so its waiting time here does not count. */
     private void here(PendingRead read) {
         Status status = loop.status();
         if (status != null
@@ -240,10 +233,7 @@ public final class Reads {
     private static final class PendingRead {
         final long id;
         final ReadRequest request;
-        /**
-         * Arrival time on the clock of {@link StalenessTracker}. Retries keep it and the id, so an answer may belong to an earlier
-         * attempt.
-         */
+        /** On the clock of {@link StalenessTracker}. Retries keep it and the id, so an answer may be that of an earlier attempt. */
         final long arrivedNanos;
 
         final CompletableFuture<ReadGrant> grant = new CompletableFuture<>();

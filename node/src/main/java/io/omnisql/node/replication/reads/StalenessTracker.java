@@ -31,12 +31,7 @@ final class StalenessTracker {
     private final LongAdder rounds = new LongAdder();
     private @Nullable Round latest; // Guarded by this.
 
-    /**
-     * How to request read indexes.
-     *
-     * @param ids returns unused ids
-     * @param ask sends a request with this id; returns false when it was refused
-     */
+    /** How to request read indexes: {@code ask} sends a request under one of the unused ids, or returns false. */
     record ReadIndexRequests(LongSupplier ids, LongPredicate ask) {}
 
     private record Round(long askedNanos, CompletableFuture<OptionalLong> readIndex) {

@@ -16,10 +16,7 @@ public interface Consensus {
     /** The stages of the decided log. */
     WalProgress progress();
 
-    /**
-     * Appends an entry if this node leads under this ballot. It may be refused or lost without notice; {@link #refusals} then changes, or
-     * the ballot changes.
-     */
+    /** Appends an entry if this node leads under this ballot. If it is refused or lost, {@link #refusals} or the ballot changes. */
     void append(Ballot ballot, LogEntry entry);
 
     /** Number of entries that were refused while their ballot was still the promised one. */

@@ -93,11 +93,6 @@ public interface Database {
     /** Lets the log continue from the fetched snapshot, if it has not reached it. */
     void skipToSnapshot() throws IOException;
 
-    /**
-     * What a primary says about itself.
-     *
-     * @param history the end of each earlier timeline, the oldest first
-     * @param checkpoint the position of its last checkpoint record
-     */
+    /** What a primary says about itself. The history has the end of each earlier timeline, the oldest first. */
     record Identity(long systemId, int timeline, List<WalEnd> history, long checkpoint) {}
 }

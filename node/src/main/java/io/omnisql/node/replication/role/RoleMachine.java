@@ -61,11 +61,7 @@ public final class RoleMachine {
 
     private sealed interface State {}
 
-    /**
-     * PostgreSQL does not run. Nothing is started before {@code retryNanos}.
-     *
-     * @param successor the member that should take over after a planned handover
-     */
+    /** PostgreSQL does not run, and does not start before {@code retryNanos}. A planned handover names a successor. */
     private record Stopped(
             long sinceNanos, long retryNanos, @Nullable NodeId successor) implements State {}
 
@@ -88,11 +84,7 @@ public final class RoleMachine {
         ADMITTED
     }
 
-    /**
-     * Starts with a stopped PostgreSQL.
-     *
-     * @param steps is told of each step when it is done
-     */
+    /** Starts with a stopped PostgreSQL. {@code steps} is told of each step when it is done. */
     public RoleMachine(Consensus log, Database database, RandomGenerator random, Consumer<Step> steps, long nowNanos) {
         this.log = log;
         this.database = database;

@@ -15,10 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * Downloads one snapshot from one peer into the part file. After a failed request it retries at the same position; it gives up after
- * ten failures in a row.
- */
+/** Downloads one snapshot from one peer. It repeats a failed request, and gives up after ten failures in a row. */
 final class Download {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
     private static final long NOT_YET_MILLIS = 20;

@@ -8,12 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
-/**
- * What a node needs to take a snapshot.
- *
- * @param mark {@link io.omnisql.node.log.replica.ReplicaLoop#mark}
- * @param rateKib maximum rate, in KiB/s, at which a snapshot is taken and sent to each peer
- */
+/** What a node needs to take a snapshot. The rate in KiB/s limits the taking, and the sending to each peer. */
 public record SnapshotSource(
         PostgresServer server,
         Applied applied,

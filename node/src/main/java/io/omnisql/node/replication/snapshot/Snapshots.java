@@ -34,14 +34,7 @@ public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
     private Duration pause = PAUSE_MIN;
     private String lastProblem = "";
 
-    /**
-     * The progress of taking and fetching snapshots.
-     *
-     * @param isTaking whether this node takes a snapshot now
-     * @param servedBytes size of the snapshot for peers on this disk
-     * @param isFetching whether this node waits for a snapshot
-     * @param fetchedBytes number of bytes received so far
-     */
+    /** Whether this node takes a snapshot and waits for one, and the bytes that it has of each. */
     public record Progress(boolean isTaking, long servedBytes, boolean isFetching, long fetchedBytes) {}
 
     /** Deletes the files of an earlier run from the folder, and starts to serve. */

@@ -55,11 +55,7 @@ public final class WalSource implements AutoCloseable {
         this.onReplay = onReplay;
     }
 
-    /**
-     * Opens the socket to which the standby connects. The log must have a timeline.
-     *
-     * @param onReplay gets the standby's replay position after each of its reports
-     */
+    /** Opens the standby's socket; the log must have a timeline. {@code onReplay} gets the replay position of each report. */
     public static WalSource start(
             PostgresServer server, WalProgress progress, WalCursor.Entries log, LongConsumer onReplay)
             throws IOException {

@@ -39,12 +39,7 @@ public final class WalParser {
     /** The end of the padding after a verified record; 0 while no padding is being read. */
     private long paddingEnd;
 
-    /**
-     * Starts between two records.
-     *
-     * @param start the end of a record, or the start of one
-     * @param lastRecord where the record before {@code start} begins; 0 if that is unknown
-     */
+    /** Starts between two records. {@code lastRecord} is where the first of them begins; 0 if that is unknown. */
     public WalParser(long start, long lastRecord, RecordListener listener) {
         this.position = start;
         this.end = start;

@@ -46,13 +46,7 @@ public record QuorumLossRecovery(ClusterSettings settings, Path folder) {
     private static final long TOKEN = 1;
     private static final Duration DISK_MAX = Duration.ofMinutes(1);
 
-    /**
-     * The result of a recovery.
-     *
-     * @param clusterUid of the new cluster
-     * @param provableIndex all entries below it were certainly decided
-     * @param keptIndex all entries below it were accepted here and are now decided
-     */
+    /** The new cluster. Entries below {@code provableIndex} were certainly decided; those below {@code keptIndex} are now. */
     public record Outcome(UUID clusterUid, long provableIndex, long keptIndex, ClusterMembership configuration) {
         public String text() {
             return "This node is now a cluster of its own: uid=" + clusterUid + " member="
@@ -91,10 +85,7 @@ public record QuorumLossRecovery(ClusterSettings settings, Path folder) {
         return new RecoveryOrder(clusterUid, UUID.randomUUID(), configurationId + CONFIGURATIONS_SKIPPED);
     }
 
-    /**
-     * Executes the order, or continues an attempt that was interrupted. Returns empty if an earlier attempt had completed it. No
-     * component of the node may run.
-     */
+    /** Executes or continues the order, while no component of the node runs. Empty if an earlier attempt had completed it. */
     public Optional<Outcome> carryOut(IdentityFile file, RecoveryOrder order) throws IOException {
         UUID clusterUid = file.get().belonging().clusterUid();
         if (!clusterUid.equals(order.clusterUid()) && !clusterUid.equals(order.nextClusterUid())) {

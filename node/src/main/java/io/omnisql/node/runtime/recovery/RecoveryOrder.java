@@ -33,10 +33,7 @@ public record RecoveryOrder(UUID clusterUid, UUID nextClusterUid, long nextConfi
                 : Optional.empty();
     }
 
-    /**
-     * Deletes the completed order. The deletion is durable when this returns, so that the node never repeats the recovery after the new
-     * cluster has made progress.
-     */
+    /** Deletes the completed order durably, so that the node never repeats the recovery after the new cluster has gone on. */
     public static void delete(Path folder) throws IOException {
         DurableFile.delete(folder.resolve(NAME));
     }

@@ -86,10 +86,7 @@ public record ClusterSettings(
         return !askedMembers.isEmpty();
     }
 
-    /**
-     * Throws {@link IllegalArgumentException} if the data folder belongs to a read replica and this node is none, or the other way
-     * round.
-     */
+    /** Throws {@link IllegalArgumentException} unless both the data folder and the settings are a read replica's, or neither. */
     public void check(NodeIdentity identity) {
         Long memberId = identity.memberId();
         if (memberId == null || ReaderId.is(memberId) == isReader()) {

@@ -5,10 +5,7 @@ public final class Limits {
     /** Concurrent authenticated SQL clients; further ones get 53300. */
     public static final int CLIENTS_MAX = 500;
 
-    /**
-     * Connections to the SQL port whose clients have not authenticated yet; beyond it a new connection displaces one of them. All clients
-     * can reconnect at once.
-     */
+    /** Connections to the SQL port before their login; beyond it a new one displaces one. All clients can reconnect at once. */
     public static final int UNAUTHENTICATED_MAX = CLIENTS_MAX;
 
     private static final int HEAP_SHARES = 8;

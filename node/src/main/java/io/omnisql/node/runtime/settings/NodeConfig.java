@@ -66,10 +66,7 @@ public interface NodeConfig {
 
     /** This node. */
     interface Node {
-        /**
-         * Its id among {@code omnisql.cluster.members}; used only to bootstrap a cluster. The identity in the data folder takes
-         * precedence.
-         */
+        /** Its id among {@code omnisql.cluster.members}, only to bootstrap a cluster. The data folder's identity takes precedence. */
         OptionalLong id();
 
         /** Its location (a zone, a region); a label in status and metrics. */
@@ -164,10 +161,7 @@ public interface NodeConfig {
         @WithDefault("leader")
         ReadLevel defaultReadLevel();
 
-        /**
-         * The TLS configuration ({@code quarkus.tls.NAME...}) with this port's certificate; if missing, client connections are
-         * unencrypted.
-         */
+        /** The TLS configuration ({@code quarkus.tls.NAME...}) with this port's certificate; without one there is no encryption. */
         Optional<String> tlsConfigurationName();
 
         /** Whether unencrypted sessions are refused. */
@@ -265,10 +259,7 @@ public interface NodeConfig {
 
     /** The initial members and contents of a new cluster. */
     interface Bootstrap {
-        /**
-         * Addresses of the initial members, in the same order on every node: the first gets id 1. An alternative to {@code
-         * omnisql.cluster.members}.
-         */
+        /** Instead of {@code omnisql.cluster.members}: the members' addresses in the same order on every node, from id 1 on. */
         Optional<List<String>> members();
 
         /** A text that no other cluster uses; {@code omnisql.cluster.id} if missing. */

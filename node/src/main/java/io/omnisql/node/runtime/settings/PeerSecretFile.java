@@ -15,12 +15,7 @@ public final class PeerSecretFile {
 
     private PeerSecretFile() {}
 
-    /**
-     * Returns the secret without surrounding white space.
-     *
-     * @throws IllegalArgumentException if the file cannot be read, all users may read it, or its text is no valid secret; the
-     *     message names the key and never contains the text
-     */
+    /** Reads the secret. Throws {@link IllegalArgumentException}, without the text, if it is unreadable, public or invalid. */
     public static ClusterSecret read(Path file) {
         try {
             if (isOpenToAll(file)) {

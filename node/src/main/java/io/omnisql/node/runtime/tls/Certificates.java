@@ -16,10 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jboss.logging.Logger;
 
-/**
- * The certificates of the TLS configurations in the settings ({@code quarkus.tls.NAME...}). Reloads them when their files change.
- * Thread-safe.
- */
+/** The certificates of the TLS configurations ({@code quarkus.tls.NAME...}), reloaded when their files change. Thread-safe. */
 @Singleton
 public class Certificates {
     private static final Logger LOG = Logger.getLogger(Certificates.class);
@@ -42,10 +39,7 @@ public class Certificates {
         Optional<SSLOptions> _ = ofPeerPort();
     }
 
-    /**
-     * TLS of the SQL port; empty if the settings name none. Throws {@link IllegalArgumentException} if the settings contradict each
-     * other.
-     */
+    /** TLS of the SQL port; empty if there is none. Throws {@link IllegalArgumentException} if the settings contradict each other. */
     public Optional<Encryption> ofSqlPort() {
         NodeConfig.Sql sql = config.sql();
         if (sql.tlsConfigurationName().isEmpty()) {

@@ -69,10 +69,7 @@ final class ReloadableCertificate {
         return name;
     }
 
-    /**
-     * Takes over the content of files that were read again. Returns whether it differs from before. If the new content cannot be used,
-     * this throws and the old content stays in use.
-     */
+    /** Takes the files that were read again, and returns whether they differ. Throws, and keeps the old ones, if they are unusable. */
     synchronized boolean renew(TlsConfiguration read, Vertx vertx) throws Exception {
         List<Certificate> next = contentOf(read);
         if (next.equals(content)) {

@@ -21,11 +21,7 @@ public record ClientNetwork(String prefix) {
         return new ClientNetwork(HexFormat.of().formatHex(prefix));
     }
 
-    /**
-     * The network of a client whose address is known as text.
-     *
-     * @throws IllegalArgumentException when the text is not a literal IP address; no name is looked up
-     */
+    /** The same for a literal IP address. Throws {@link IllegalArgumentException} for a name, and does not look it up. */
     public static ClientNetwork of(String literalAddress) {
         return of(InetAddress.ofLiteral(literalAddress));
     }

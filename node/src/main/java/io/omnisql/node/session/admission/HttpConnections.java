@@ -80,10 +80,7 @@ public class HttpConnections {
         }
     }
 
-    /**
-     * Quarkus opens the ports one by one after the start event and sends no event for it, so this method searches until it has found them
-     * all.
-     */
+    /** Quarkus opens the ports one by one after the start event and sends no event for it, so this searches until it has all. */
     private void guard(SingleThreadEventLoop acceptor, Set<Integer> missing, int searches) {
         Iterator<Channel> channels = acceptor.registeredChannelsIterator();
         while (channels.hasNext()) {

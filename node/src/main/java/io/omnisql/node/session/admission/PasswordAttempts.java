@@ -48,11 +48,7 @@ public final class PasswordAttempts {
         this.nanoTime = nanoTime;
     }
 
-    /**
-     * Asks whether a password may be checked now.
-     *
-     * @return zero when it may, which counts as the attempt; else how long to wait before asking again
-     */
+    /** Zero if a password may be checked now, which counts as the attempt; otherwise how long to wait before asking again. */
     public synchronized Duration admit(ClientNetwork client, String role) {
         long now = nanoTime.getAsLong();
         Pair pair = Pair.of(client, role);

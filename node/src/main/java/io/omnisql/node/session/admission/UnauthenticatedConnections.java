@@ -21,12 +21,7 @@ public final class UnauthenticatedConnections {
         this.connectionsMax = connectionsMax;
     }
 
-    /**
-     * Gives a new connection a place.
-     *
-     * @param disconnect closes this connection when its place is needed for another one; called at most once, on any thread, and must not
-     *     block
-     */
+    /** Gives a new connection a place. If another one needs it, {@code disconnect} runs once, on any thread, and must not block. */
     public Place add(ClientNetwork client, Runnable disconnect) {
         var place = new Place(client, disconnect);
         Place displaced = null;
@@ -81,11 +76,7 @@ public final class UnauthenticatedConnections {
             this.disconnect = disconnect;
         }
 
-        /**
-         * Gives the place back, because the client has authenticated or the connection is closed. May be called again.
-         *
-         * @return whether the connection still held it
-         */
+        /** Gives the place back after the login or the close. Returns whether the connection still held it. May be repeated. */
         public boolean leave() {
             return remove(this);
         }

@@ -7,12 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * PostgreSQL's answer to a call of the node.
- *
- * @param messages whole messages, without ReadyForQuery and notifications
- * @param isCut whether later messages were dropped because of their size
- */
+/** The whole messages that answer a call of the node, without ReadyForQuery and notifications. Too many bytes are cut off. */
 public record Answer(List<Buffer> messages, boolean isCut) {
     /** The messages of one type. */
     List<Buffer> all(char type) {
@@ -26,11 +21,7 @@ public record Answer(List<Buffer> messages, boolean isCut) {
         return errors.isEmpty() ? null : errors.getFirst();
     }
 
-    /**
-     * The values of all rows.
-     *
-     * @throws SqlFailure if a statement has failed
-     */
+    /** The values of all rows. Throws {@link SqlFailure} if a statement has failed. */
     List<List<byte @Nullable []>> rows() {
         Buffer error = error();
         if (error != null) {

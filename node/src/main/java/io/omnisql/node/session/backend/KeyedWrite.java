@@ -108,8 +108,7 @@ public final class KeyedWrite {
                     if (mayInstall
                             && error != null
                             && BackendMessage.sqlState(error).equals(SqlState.INVALID_SCHEMA_NAME)) {
-                        // If the installation fails, another session has won the race, or the second claim reports the
-                        // problem.
+                        // If this fails, another session has won the race, or the second claim reports why.
                         return rollBack()
                                 .compose(ignored -> targets.runBeside(target, INSTALLER, INSTALLATION, INSTALLATION_MAX)
                                         .otherwiseEmpty())

@@ -69,11 +69,7 @@ public final class SessionState {
         this.inTransaction = defaults;
     }
 
-    /**
-     * Takes the settings from the startup of the first target.
-     *
-     * @throws SqlFailure if the role or the database has an invalid setting
-     */
+    /** Takes the first target's settings. Throws {@link SqlFailure} if the role or the database has an invalid one. */
     public void start(Targets.Opened first) {
         initialBasics = Survey.of(first.greeting()).basics();
         List<SqlError> invalid = adopt(initialBasics);

@@ -14,12 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The first result of one statement with an idempotency key.
- *
- * @param description its RowDescription; null if it has no columns
- * @param completion its last message, usually CommandComplete
- */
+/** The first result of a keyed statement: its RowDescription if it has columns, its rows, and its last message. */
 record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer completion) {
     /** The types of the messages that are stored. */
     static final String TYPES = "TDCIs";

@@ -196,11 +196,7 @@ public final class Target {
         }
     }
 
-    /**
-     * Ends the session without telling the owner.
-     *
-     * @param isIdle false if a message may be incomplete, which the Terminate message would then continue
-     */
+    /** Ends the session without telling the owner. Only an idle one gets Terminate, which could continue an incomplete message. */
     public void close(boolean isIdle) {
         if (loss == null) {
             if (isIdle && call == null) {

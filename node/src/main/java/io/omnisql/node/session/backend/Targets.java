@@ -45,10 +45,7 @@ public final class Targets {
         return target == null || target.loss() != null ? null : target;
     }
 
-    /**
-     * Opens the target at this site. Fails with {@link SqlFailure} if PostgreSQL refuses the client, and otherwise if the server is not
-     * available.
-     */
+    /** Opens the target at this site. Fails with {@link SqlFailure} if PostgreSQL refuses the client, otherwise if it is unavailable. */
     public Future<Opened> open(Site site, Duration limit) {
         Server server = servers.at(site);
         if (server == null) {

@@ -184,8 +184,7 @@ final class PrimaryLink implements Link {
 
     private void takeAnswer() {
         if (BackendMessage.isFatal(answers)) {
-            // PostgreSQL sends the same error when it stops. The barrier fails then, and the client keeps its
-            // connection.
+            // PostgreSQL sends the same error when it stops. Then the barrier fails, and the client stays connected.
             isTerminated = BackendMessage.sqlState(answers.bytes()).equals(SqlState.ADMIN_SHUTDOWN);
             answers.passTo(toClient);
         } else if (running == null || running.status != 0) {

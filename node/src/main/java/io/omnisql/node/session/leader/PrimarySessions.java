@@ -35,9 +35,7 @@ public final class PrimarySessions implements ClientSessions {
         this.sockets = sockets;
     }
 
-    /**
-     * Opens a session and sends its StartupMessage. Fails if this node does not run the primary of that term. Call it on the event loop.
-     */
+    /** Opens a session with this StartupMessage, on the event loop. Fails if this node does not run the primary of that term. */
     public Future<Link> open(Context loop, long term, Buffer startup) {
         Tenure current = tenure(term);
         if (current == null) {

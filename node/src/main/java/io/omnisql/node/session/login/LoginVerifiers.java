@@ -24,10 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the SCRAM verifiers of roles from the catalogs of the node's PostgreSQL. Uses one session, which runs one query at a time.
- * Thread-safe.
- */
+/** Reads the SCRAM verifiers of roles from the node's PostgreSQL, in one session and one query at a time. Thread-safe. */
 public final class LoginVerifiers implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(LoginVerifiers.class);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);

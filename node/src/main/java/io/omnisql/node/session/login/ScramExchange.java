@@ -12,10 +12,7 @@ import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Authenticates a client by SCRAM-SHA-256 without channel binding (RFC 5802), message by message and without PostgreSQL. It is as strict
- * as PostgreSQL.
- */
+/** Authenticates a client by SCRAM-SHA-256 without channel binding (RFC 5802), as strictly as PostgreSQL but without it. */
 public final class ScramExchange {
     private static final String MECHANISM = "SCRAM-SHA-256";
     private static final int SASL = 10;

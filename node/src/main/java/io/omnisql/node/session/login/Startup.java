@@ -19,13 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/**
- * The checked startup parameters of a client.
- *
- * @param role truncated, as PostgreSQL stores it
- * @param parameters as PostgreSQL gets them
- * @param settings the node's defaults with the settings {@code omnisql.*} among the parameters
- */
+/** A client's checked startup: the role as PostgreSQL stores it, the parameters that it gets, and the settings among them. */
 public record Startup(String role, Map<String, String> parameters, ClientSettings settings) {
 
     private static final int NAME_BYTES_MAX = 63;
@@ -37,11 +31,7 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
     /** The prefix of parameters that request protocol extensions instead of settings. */
     private static final String PROTOCOL_OPTION = "_pq_.";
 
-    /**
-     * Checks the parameters.
-     *
-     * @throws SqlFailure if the node does not accept them
-     */
+    /** Checks the parameters. Throws {@link SqlFailure} if the node does not accept them. */
     public static Startup of(Map<String, String> given, ClientSettings defaults) {
         String role = truncated(given.getOrDefault("user", ""));
         if (role.isEmpty()) {
@@ -69,11 +59,7 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
         return new Startup(role, parameters, settings);
     }
 
-    /**
-     * PostgreSQL's first answer to a client that requests more than protocol 3.0; empty for other clients.
-     *
-     * @throws SqlFailure if the client needs another major version
-     */
+    /** The first answer to a client that requests more than protocol 3.0. Throws {@link SqlFailure} for another major version. */
     public static Optional<Buffer> negotiation(StartupMessage client) {
         int major = client.version() >>> Short.SIZE;
         if (major != StartupPacket.VERSION >>> Short.SIZE) {

@@ -51,13 +51,7 @@ public record ClientSettings(
         return new ClientSettings(readLevel, 0, Duration.ZERO, null, timeout);
     }
 
-    /**
-     * A copy with one setting changed.
-     *
-     * @param name without the prefix
-     * @param given null or empty for the value from {@code defaults}
-     * @throws SqlFailure if the name or the value is invalid
-     */
+    /** A copy with one setting changed, named without the prefix; null or empty resets it. Throws {@link SqlFailure} if invalid. */
     public ClientSettings with(String name, @Nullable String given, ClientSettings defaults) {
         String value = given == null || given.isEmpty() ? null : given;
         if (name.equals(APPLIED_INDEX)) {

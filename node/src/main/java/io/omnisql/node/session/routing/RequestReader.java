@@ -48,10 +48,7 @@ public final class RequestReader {
     private int reserved;
     private boolean isAnswerDue;
 
-    /**
-     * @param budget for the requests of all sessions
-     * @param defaults what {@code SHOW omnisql.*} shows for settings that the session has not changed
-     */
+    /** The budget is for the requests of all sessions. {@code SHOW omnisql.*} shows the defaults for unchanged settings. */
     public RequestReader(PreparedStatements prepared, MemoryBudget budget, ClientSettings defaults) {
         this.defaults = defaults;
         this.prepared = prepared;
@@ -68,11 +65,7 @@ public final class RequestReader {
         return input.unread() >= FREE_BYTES;
     }
 
-    /**
-     * The next request or part of one; null if more bytes must arrive first.
-     *
-     * @throws ProtocolViolation if the bytes are not messages of a client
-     */
+    /** The next request or part; null if more bytes must arrive. Throws {@link ProtocolViolation} if they are no client's messages. */
     public @Nullable Request next(Dialect dialect) {
         if (messages.isEmpty() && input.nextSize() <= FREE_BYTES) {
             releaseMemory();

@@ -10,11 +10,7 @@ public sealed interface Route {
     /** The server that the request needs is not available. The request waits for a change, at most for its timeout. */
     record Wait(ClientSettings settings) implements Route {}
 
-    /**
-     * The request runs at this site.
-     *
-     * @param settings the session's settings with those that the request itself gives
-     */
+    /** The request runs at this site, with the session's settings and those that it gives itself. */
     record Run(Site site, ClientSettings settings, Freshness freshness, Delivery delivery) implements Route {}
 
     /** What must hold before the request runs. */

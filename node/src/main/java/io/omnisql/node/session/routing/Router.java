@@ -56,11 +56,7 @@ public final class Router {
             boolean isReadOnly,
             boolean isSerializable) {}
 
-    /**
-     * What routing needs to know about the cluster.
-     *
-     * @param own the role of this node's PostgreSQL; null if it cannot take the request
-     */
+    /** What routing needs to know about the cluster. {@code own} is this node's PostgreSQL; null if it cannot take the request. */
     public record ClusterView(
             boolean isReadReplica,
             boolean hasLeader,
@@ -94,11 +90,7 @@ public final class Router {
         return effects.hasOnly(WITHOUT_DATA);
     }
 
-    /**
-     * The settings after a statement, which may be a SET.
-     *
-     * @throws SqlFailure if it sets an invalid value
-     */
+    /** The settings after a statement, which may be a SET. Throws {@link SqlFailure} if it sets an invalid value. */
     public static ClientSettings after(Statement statement, ClientSettings before, ClientSettings initial) {
         if (statement.kind() != Kind.SET || !statement.name().startsWith(ClientSettings.PREFIX)) {
             return before;

@@ -81,13 +81,7 @@ public final class Classifier {
         return statements;
     }
 
-    /**
-     * Where a statement stands in its text, in bytes.
-     *
-     * @param commentsStart the end of the statement before it
-     * @param end after its semicolon, if it has one
-     * @param head its first tokens; words in lower case
-     */
+    /** The offsets of the previous statement's end, of this one, and after its semicolon; and its first tokens, words in lower case. */
     public record Span(int commentsStart, int start, int end, List<String> head) {}
 
     /** The first statements of a text in UTF-8 with standard strings, without the empty ones. */

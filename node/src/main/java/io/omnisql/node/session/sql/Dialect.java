@@ -3,12 +3,7 @@ package io.omnisql.node.session.sql;
 import java.util.Map;
 import java.util.Set;
 
-/**
- * The settings of a session that change how PostgreSQL splits a text into tokens.
- *
- * @param hasBackslashEscapes whether {@code standard_conforming_strings} is off
- * @param encoding the value of {@code client_encoding}, as PostgreSQL reports it
- */
+/** The settings that change how PostgreSQL splits a text into tokens: {@code standard_conforming_strings} and the encoding. */
 public record Dialect(boolean hasBackslashEscapes, String encoding) {
     public static final Dialect STANDARD = new Dialect(false, "UTF8");
 
