@@ -238,10 +238,11 @@ start_node() {
   [ ! -f "$data/postgres-programs" ] || environment+=("OMNISQL_POSTGRES_PROGRAMS_FOLDER=$(cat "$data/postgres-programs")")
   ! is_reader "$n" || environment+=("OMNISQL_READER_MEMBERS=$(others_addresses "$n")")
   # The nodes share few cores. With less inlining the compiler ends sooner, and needs less memory.
-  local inlining=(-XX:FreqInlineSize=120 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7)
+  # A heap that does not shrink need not get its pages again.
+  local tuning=(-XX:FreqInlineSize=120 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7 -XX:MaxHeapFreeRatio=100)
   # shellcheck disable=SC2086 # Several options in one variable are several words.
   (umask 077 && cd "$root" && exec env "${environment[@]}" setsid "$JAVA_HOME/bin/java" \
-    -XX:+UseSerialGC -Xms64m -Xmx256m -XX:MaxMetaspaceSize=128m -XX:+ExitOnOutOfMemoryError "${inlining[@]}" ${OMNISQL_JAVA_OPTS:-} \
+    -XX:+UseSerialGC -Xms64m -Xmx256m -XX:MaxMetaspaceSize=128m -XX:+ExitOnOutOfMemoryError "${tuning[@]}" ${OMNISQL_JAVA_OPTS:-} \
     "-Dsmallrye.config.locations=$settings" \
     -jar "$root/node/target/quarkus-app/quarkus-run.jar" >>"$folder/node.log" 2>&1 </dev/null & echo $! >"$folder/node.pid")
   # For a moment the new process still has the command line of this script, and node_pid would not find it.

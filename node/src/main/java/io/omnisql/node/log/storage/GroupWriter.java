@@ -115,6 +115,7 @@ final class GroupWriter implements Closeable {
         active.close();
         active = folder.promoteSpare(spare.take(), header);
         deleteSegmentsBelow(index.firstSegment(firstOfGroup)); // Frees space before the next spare is prepared.
+        spare.evict(sealed.number() - 1);
         spare.prepare();
     }
 

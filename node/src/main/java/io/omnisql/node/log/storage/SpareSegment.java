@@ -77,6 +77,11 @@ final class SpareSegment implements Closeable {
         });
     }
 
+    /** Leaves the memory that caches this segment to the database. Only a node that is far behind reads it again. */
+    void evict(long number) {
+        background.execute(() -> PageCache.evict(folder.path(number)));
+    }
+
     /** Returns the prepared file. If the preparation failed, tries once more; this is safe because the file held no acknowledged data. */
     SegmentFile take() throws IOException {
         CompletableFuture<SegmentFile> prepared = next;
