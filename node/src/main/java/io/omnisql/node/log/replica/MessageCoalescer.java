@@ -3,29 +3,34 @@ package io.omnisql.node.log.replica;
 import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Output.Outgoing;
+import io.omnisql.omnipaxos.Status;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
- * Delays {@link Message.Decide} messages for at most {@link #WAIT_MAX}, so that they share a packet with the next message to the
- * same peer. The next entries mostly follow at once, and a separate packet costs both nodes more than its content. A peer whose
- * clients wait for the decided index gets its messages at once. Used only in a protocol step.
+ * Delays messages that no commit waits for by at most {@link #WAIT_MAX}, so that they share a packet and an fsync with later ones. These
+ * are the decided index, and the entries for a peer that the last quorum did not need. The first entries after that time go to all peers
+ * at once, so the fastest ones form the next quorum. A peer whose clients wait gets everything at once. Used only in a protocol step.
  */
 final class MessageCoalescer {
-    static final Duration WAIT_MAX = Duration.ofMillis(5);
+    static final Duration WAIT_MAX = Duration.ofMillis(20);
 
     /** How long after its last request a peer counts as one whose clients wait. */
-    private static final long ASKING_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Duration ASKING = Duration.ofSeconds(1);
 
     private static final int PEERS_MAX = 1_024;
 
     private final PeerLinks links;
-    private final Map<NodeId, Long> askedNanos = new TreeMap<>();
-    private final Set<NodeId> waiting = new TreeSet<>();
-    private long sinceNanos;
+    private final Map<NodeId, Long> askedNanos = new HashMap<>();
+    private final Map<NodeId, Long> entriesSentNanos = new HashMap<>();
+    private final Set<NodeId> outsideQuorum = new HashSet<>();
+
+    /** When the oldest delayed message to each peer is due, the earliest first. */
+    private final LinkedHashMap<NodeId, Long> dueNanos = new LinkedHashMap<>();
 
     MessageCoalescer(PeerLinks links) {
         this.links = links;
@@ -38,40 +43,56 @@ final class MessageCoalescer {
         }
     }
 
-    void send(Outgoing outgoing, long nowNanos) {
-        NodeId to = outgoing.to();
-        if (outgoing.message() instanceof Message.Decide && !isAsking(to, nowNanos)) {
-            if (waiting.isEmpty()) {
-                sinceNanos = nowNanos;
+    /** Takes the status of a step in which the decided index has advanced. */
+    void decided(Status status) {
+        outsideQuorum.clear();
+        for (Status.Peer peer : status.peers()) {
+            if (status.isLeading() && peer.acceptedIndex() < status.decidedIndex()) {
+                outsideQuorum.add(peer.node());
             }
-            waiting.add(to);
-            links.sendCoalesced(to, outgoing.message());
-        } else {
-            waiting.remove(to);
-            links.send(to, outgoing.message());
         }
     }
 
-    private boolean isAsking(NodeId peer, long nowNanos) {
-        Long last = askedNanos.get(peer);
-        return last != null && nowNanos - last <= ASKING_NANOS;
+    void send(Outgoing outgoing, long nowNanos) {
+        NodeId to = outgoing.to();
+        boolean hasEntries = outgoing.message() instanceof Message.AcceptDecide;
+        boolean mayWait = hasEntries
+                ? outsideQuorum.contains(to) && isRecent(entriesSentNanos, to, WAIT_MAX, nowNanos)
+                : outgoing.message() instanceof Message.Decide;
+        if (mayWait && !isRecent(askedNanos, to, ASKING, nowNanos)) {
+            dueNanos.putIfAbsent(to, nowNanos + WAIT_MAX.toNanos());
+            links.sendCoalesced(to, outgoing.message());
+            return;
+        }
+        if (hasEntries) {
+            entriesSentNanos.put(to, nowNanos);
+        }
+        dueNanos.remove(to);
+        links.send(to, outgoing.message());
+    }
+
+    private static boolean isRecent(Map<NodeId, Long> times, NodeId peer, Duration age, long nowNanos) {
+        Long last = times.get(peer);
+        return last != null && nowNanos - last < age.toNanos();
     }
 
     /** Whether a message is delayed. */
     boolean isAwaited() {
-        return !waiting.isEmpty();
+        return !dueNanos.isEmpty();
     }
 
-    /** Sends the delayed messages when {@link #WAIT_MAX} has passed. */
+    /** Sends the delayed messages when one of them is due. */
     void release(long nowNanos) {
-        if (!waiting.isEmpty() && nowNanos - sinceNanos >= WAIT_MAX.toNanos()) {
-            waiting.clear();
+        if (untilRelease(Long.MAX_VALUE, nowNanos) <= 0) {
+            dueNanos.clear();
             links.flush();
         }
     }
 
     /** The smaller of {@code nanos} and the time until the next {@link #release}, in nanoseconds. */
     long untilRelease(long nanos, long nowNanos) {
-        return waiting.isEmpty() ? nanos : Math.min(nanos, sinceNanos + WAIT_MAX.toNanos() - nowNanos);
+        return dueNanos.isEmpty()
+                ? nanos
+                : Math.min(nanos, dueNanos.firstEntry().getValue() - nowNanos);
     }
 }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * faster. Used only in a protocol step.
  */
 final class ProposalBatcher {
-    static final Duration HOLD_MAX = Duration.ofMillis(1);
+    static final Duration HOLD_MAX = Duration.ofMillis(5);
 
     private static final int HELD_MAX = 1_024;
 

@@ -27,7 +27,7 @@ final class StepExecutor implements Runnable {
     private static final Logger LOG = Logger.getLogger(StepExecutor.class);
     private static final int INPUTS_PER_STEP = 1_024;
     private static final int STEPS_PER_CALLER = 8;
-    private static final Duration SHORT_SLEEPS_PERIOD = Duration.ofMillis(20);
+    private static final Duration SHORT_SLEEPS_PERIOD = Duration.ofMillis(50);
     private static final Duration LAST_STEP_MAX = Duration.ofSeconds(5);
 
     private final ReplicaLoop.Parts parts;
@@ -147,7 +147,7 @@ final class StepExecutor implements Runnable {
     }
 
     /**
-     * Returns how long the thread may sleep. While proposals or messages were held back recently, it sleeps for 1 ms at most,
+     * How long the thread may sleep. While proposals or messages were held back recently, it sleeps no longer than a proposal may be held,
      * because an unpark costs the other thread more than a timed wake-up costs this one. Called with the lock held.
      */
     private long untilNext(long now) {
@@ -174,7 +174,7 @@ final class StepExecutor implements Runnable {
         }
     }
 
-    /** Ensures that this thread wakes within a millisecond, because proposals or messages are held back. */
+    /** Ensures that this thread wakes within {@link ProposalBatcher#HOLD_MAX}, because proposals or messages are held back. */
     private void wakeInTime() {
         long now = System.nanoTime();
         lastHeldNanos = now;
@@ -225,9 +225,11 @@ final class StepExecutor implements Runnable {
         if (parts.core().hasOutput()) {
             Output output = parts.core().takeOutput();
             Status before = status;
-            // Reads at level leader wait for this decided index, so it must cover every write that the output
-            // acknowledges.
+            // Reads at level leader wait for this decided index, so it must cover all that the output acknowledges.
             status = parts.core().status();
+            if (status.decidedIndex() > before.decidedIndex()) {
+                coalescer.decided(status);
+            }
             handler.handle(output);
             reportChange(before, status);
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes a read wait until this node, a member or a read replica, has applied what its level requires. Thread-safe; no method blocks. */
 public final class Reads {
-    private static final Duration SWEEP = Duration.ofMillis(10);
+    private static final Duration SWEEP = Duration.ofMillis(20);
     private static final SqlError REMOVED = SqlError.withHint(
             SqlState.CANNOT_CONNECT_NOW,
             "this node was removed from the cluster; nothing was done",

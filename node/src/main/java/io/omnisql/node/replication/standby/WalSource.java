@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WalSource implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(WalSource.class);
-    private static final Duration BATCH_PAUSE = Duration.ofMillis(20);
+    private static final Duration BATCH_PAUSE = Duration.ofMillis(50);
     private static final Duration KEEPALIVE = Duration.ofMillis(250);
     private static final Duration COPY_DONE_MAX = Duration.ofSeconds(30);
     private static final int FILE_READ_BYTES = 512 << 10;

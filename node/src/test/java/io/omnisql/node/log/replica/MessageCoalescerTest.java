@@ -3,9 +3,11 @@ package io.omnisql.node.log.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.omnipaxos.Ballot;
+import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Output.Outgoing;
+import io.omnisql.omnipaxos.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,8 @@ class MessageCoalescerTest {
     private static final Ballot BALLOT = new Ballot(1, 1, 0, 1);
     private static final Message DECIDE = new Message.Decide(BALLOT, Message.Sequence.NONE, 5);
     private static final Message ACCEPTED = new Message.Accepted(BALLOT, 5);
+
+    private static final Message ENTRIES = new Message.AcceptDecide(BALLOT, Message.Sequence.NONE, 5, List.of());
 
     private final List<String> links = new ArrayList<>();
     private final MessageCoalescer coalescer = new MessageCoalescer(new PeerLinks() {
@@ -87,5 +91,64 @@ class MessageCoalescerTest {
 
         assertThat(links).containsExactly("2 Accepted");
         assertThat(coalescer.isAwaited()).isFalse();
+    }
+
+    private void decideWith(NodeId fastest) {
+        var self = new NodeId(1);
+        var peers = List.of(
+                new Status.Peer(PEER, true, fastest.equals(PEER) ? 5 : 4),
+                new Status.Peer(OTHER, true, fastest.equals(OTHER) ? 5 : 4));
+        coalescer.decided(new Status(
+                self,
+                Configuration.ofMajorities(1, List.of(self, PEER, OTHER)),
+                Status.Role.LEADER,
+                Status.Phase.ACCEPT,
+                BALLOT,
+                BALLOT,
+                self,
+                5,
+                5,
+                0,
+                0,
+                true,
+                false,
+                peers));
+    }
+
+    private List<String> sendEntries(long now) {
+        links.clear();
+        send(PEER, ENTRIES, now);
+        send(OTHER, ENTRIES, now);
+        return links;
+    }
+
+    @Test
+    void entriesWaitOnlyForThePeerThatTheLastQuorumDidNotNeed() {
+        assertThat(sendEntries(NOW)).containsExactly("2 AcceptDecide", "3 AcceptDecide");
+        decideWith(PEER);
+
+        assertThat(sendEntries(NOW + 1)).containsExactly("2 AcceptDecide", "3 AcceptDecide coalesced");
+    }
+
+    @Test
+    void allPeersRaceForTheNextQuorumAfterTheWaitingTime() {
+        var _ = sendEntries(NOW);
+        decideWith(PEER);
+
+        assertThat(sendEntries(DUE)).containsExactly("2 AcceptDecide", "3 AcceptDecide");
+        decideWith(OTHER);
+
+        assertThat(sendEntries(DUE + 1)).containsExactly("2 AcceptDecide coalesced", "3 AcceptDecide");
+    }
+
+    @Test
+    void entriesReachTheOtherPeerInTimeIfTheQuorumFallsSilent() {
+        var _ = sendEntries(NOW - 1);
+        decideWith(PEER);
+        var _ = sendEntries(NOW);
+
+        coalescer.release(DUE);
+
+        assertThat(links).endsWith("3 AcceptDecide coalesced", "flush");
     }
 }
