@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.e2e.support.Installation;
 import io.omnisql.e2e.support.OnKubernetes;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,5 +46,22 @@ class DrainIT {
         });
 
         assertThat(cluster.resource().members()).as("no member was replaced").isEqualTo(members);
+    }
+
+    @Test
+    void changeOfAMachineIsRetriedAfterAConcurrentWrite() throws Exception {
+        var machines = KUBERNETES.machines();
+        String machine = machines.stoppable(KUBERNETES.shared());
+        List<Boolean> wasCordoned = new CopyOnWriteArrayList<>();
+
+        machines.changeSpec(machine, spec -> {
+            wasCordoned.add(Boolean.TRUE.equals(spec.getUnschedulable()));
+            if (wasCordoned.size() == 1) {
+                machines.changeSpec(machine, concurrent -> concurrent.setUnschedulable(true));
+            }
+            spec.setUnschedulable(false);
+        });
+
+        assertThat(wasCordoned).startsWith(false).endsWith(true);
     }
 }

@@ -1,17 +1,20 @@
 package io.omnisql.e2e.support;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.NodeSpec;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 public final class Machines {
     private static final Duration DRAINED_MAX = Duration.ofMinutes(3);
+    private static final Duration CHANGED_MAX = Duration.ofSeconds(30);
     private static final Duration SEEN_MAX = Duration.ofMinutes(3);
     private static final String HOOK = "OMNISQL_E2E_MACHINE";
 
@@ -112,13 +116,22 @@ public final class Machines {
     }
 
     private void unschedulable(String machine, boolean value) {
-        client.nodes()
-                .withName(machine)
-                .edit(node -> new NodeBuilder(node)
-                        .editSpec()
-                        .withUnschedulable(value)
-                        .endSpec()
-                        .build());
+        changeSpec(machine, spec -> spec.setUnschedulable(value));
+    }
+
+    /** Changes the machine's spec. The kubelet and the controllers write the same object, so it retries after a conflict. */
+    public void changeSpec(String machine, Consumer<NodeSpec> change) {
+        Awaitility.await()
+                .atMost(CHANGED_MAX)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsMatching(failure ->
+                        failure instanceof KubernetesClientException refused && refused.getCode() == HTTP_CONFLICT)
+                .untilAsserted(() -> {
+                    Node node = client.nodes().withName(machine).get();
+                    change.accept(node.getSpec());
+                    // A patch names taints by position, and could fail in other ways than by a conflict.
+                    client.resource(node).update();
+                });
     }
 
     /** Stops the machine. */
@@ -147,25 +160,15 @@ public final class Machines {
 
     /** Marks the stopped machine as lost. */
     public void markLost(String machine) {
-        client.nodes()
-                .withName(machine)
-                .edit(node -> new NodeBuilder(node)
-                        .editSpec()
-                        .addToTaints(OUT_OF_SERVICE)
-                        .endSpec()
-                        .build());
+        changeSpec(machine, spec -> spec.getTaints().add(OUT_OF_SERVICE));
     }
 
     /** Removes the mark. */
     public void unmarkLost(String machine) {
-        client.nodes()
-                .withName(machine)
-                .edit(node -> new NodeBuilder(node)
-                        .editSpec()
-                        .removeMatchingFromTaints(
-                                taint -> OUT_OF_SERVICE.getKey().equals(taint.getKey()))
-                        .endSpec()
-                        .build());
+        changeSpec(
+                machine,
+                spec -> spec.getTaints()
+                        .removeIf(taint -> OUT_OF_SERVICE.getKey().equals(taint.getKey())));
     }
 
     private void awaitReady(String machine, boolean ready) {
