@@ -124,10 +124,7 @@ class OperatorSoakIT {
             client.persistentVolumeClaims()
                     .inNamespace(namespace)
                     .resources()
-                    .forEach(claim -> claim.edit(found -> {
-                        found.getMetadata().setFinalizers(List.of());
-                        return found;
-                    }));
+                    .forEach(claim -> MergePatch.apply(claim, "{\"metadata\": {\"finalizers\": null}}"));
         }
     }
 
