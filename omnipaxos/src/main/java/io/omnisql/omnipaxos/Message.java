@@ -19,7 +19,26 @@ public sealed interface Message {
                 promise.sync() == null ? List.of() : promise.sync().suffix();
             case AcceptSync accept -> accept.sync().suffix();
             case ForwardedProposal proposal -> List.of(proposal.entry());
-            default -> List.of(); // The other messages with entries have a component of this name.
+            case AcceptDecide accept -> accept.entries;
+            case DecidedEntries decided -> decided.entries;
+            case FollowedEntries followed -> followed.entries;
+            case PrepareRequest _,
+                    Prepare _,
+                    Accepted _,
+                    NotAccepted _,
+                    Decide _,
+                    Probe _,
+                    SnapshotRequired _,
+                    LaterConfiguration _,
+                    FollowRequest _,
+                    TakeOver _,
+                    ForwardOutcome _,
+                    HeartbeatRequest _,
+                    HeartbeatReply _,
+                    ReadIndexRequest _,
+                    ReadIndexReply _,
+                    ConfirmRound _,
+                    RoundConfirmed _ -> List.of();
         };
     }
 
