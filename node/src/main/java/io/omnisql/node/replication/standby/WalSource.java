@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class WalSource implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(WalSource.class);
     private static final Duration BATCH_PAUSE = Duration.ofMillis(50);
+    private static final Duration RECONNECT_PAUSE = Duration.ofMillis(20);
     private static final Duration KEEPALIVE = Duration.ofMillis(250);
     private static final Duration COPY_DONE_MAX = Duration.ofSeconds(30);
     private static final int FILE_READ_BYTES = 512 << 10;
@@ -94,7 +95,7 @@ public final class WalSource implements AutoCloseable {
                 }
             } catch (IOException e) {
                 LOG.debugf("The standby's connection has ended: cause=%s", e);
-                LockSupport.parkNanos(BATCH_PAUSE.toNanos());
+                LockSupport.parkNanos(RECONNECT_PAUSE.toNanos());
             } catch (InterruptedException e) {
                 return;
             } catch (RuntimeException e) { // The standby connects again.
