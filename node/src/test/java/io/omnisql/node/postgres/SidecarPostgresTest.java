@@ -15,6 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the node together with the shipped entrypoint of the PostgreSQL container. */
 class SidecarPostgresTest {
+    private static final String DERIVED_FROM_SHARED_BUFFERS =
+            "'wal_buffers', 'commit_timestamp_buffers', 'subtransaction_buffers', 'transaction_buffers', 'shared_memory_size', 'shared_memory_size_in_huge_pages'";
     private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir
@@ -53,11 +55,16 @@ class SidecarPostgresTest {
             String settings =
                     "SELECT string_agg(name || '=' || setting, ', ' ORDER BY name) FROM pg_settings WHERE name NOT IN"
                             + " ('config_file', 'data_directory', 'hba_file', 'ident_file', 'unix_socket_directories', 'primary_conninfo')"
-                            + " AND name !~ '_buffers$|^shared_memory_size|^max_wal_size$'"; // A container has less
-            // memory and disk.
+                            + " AND name NOT IN ('shared_buffers', 'max_wal_size', " + DERIVED_FROM_SHARED_BUFFERS
+                            + ")";
+            String sizes = "SELECT current_setting('shared_buffers') || ' ' || current_setting('max_wal_size')";
             String locale =
                     "SELECT concat_ws(' ', encoding, datlocprovider, datcollate, datctype, datlocale) FROM pg_database WHERE oid = 1";
             assertThat(one.single(settings)).isEqualTo(other.single(settings));
+            assertThat(one.single(sizes))
+                    .as("a container has less memory and disk")
+                    .isEqualTo("64MB 512MB");
+            assertThat(other.single(sizes)).as("PostgreSQL's defaults").isEqualTo("128MB 1GB");
             assertThat(one.single(locale)).isEqualTo(other.single(locale));
         }
         await().atMost(SOON).until(() -> sidecar.printed().contains("ready to accept connections"));
