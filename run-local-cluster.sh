@@ -238,7 +238,7 @@ start_node() {
   [ ! -f "$data/postgres-programs" ] || environment+=("OMNISQL_POSTGRES_PROGRAMS_FOLDER=$(cat "$data/postgres-programs")")
   ! is_reader "$n" || environment+=("OMNISQL_READER_MEMBERS=$(others_addresses "$n")")
   # The nodes share few cores. With less inlining the compiler ends sooner, and needs less memory.
-  # A heap that does not shrink need not get its pages again.
+  # The heap keeps its size after a collection, because giving memory back and faulting it in again costs processor time.
   local tuning=(-XX:FreqInlineSize=120 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7 -XX:MaxHeapFreeRatio=100)
   # shellcheck disable=SC2086 # Several options in one variable are several words.
   (umask 077 && cd "$root" && exec env "${environment[@]}" setsid "$JAVA_HOME/bin/java" \

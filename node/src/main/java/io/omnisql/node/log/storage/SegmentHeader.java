@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
  * @param logId random id of the log, to recognize segments of other logs
  * @param configurationId the configuration that the log belongs to
  * @param number number of the segment, from 1
- * @param capacity bytes that were filled with zeros, and made durable, before the segment got its name
+ * @param capacity the durable size of the file when it got its name; it then read as zeros, written or as a hole
  * @param previousEnd offset at which the records of the previous segment end
  * @param head the state before the segment's first record
  */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares the file of the next segment and deletes segments that nobody needs. Both happen one after the other in the background,
- * so the log does not wait for them, and a full disk is noticed early.
+ * so the log does not wait for them.
  */
 final class SpareSegment implements Closeable {
     private static final Logger LOG = Logger.getLogger(SpareSegment.class);

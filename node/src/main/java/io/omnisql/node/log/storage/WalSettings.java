@@ -3,7 +3,7 @@ package io.omnisql.node.log.storage;
 /**
  * Settings and limits of the log on disk.
  *
- * @param segmentBytes size to which a segment is filled with zeros before its use; a larger batch gets a larger segment
+ * @param segmentBytes size that a segment gets before its use; a larger batch gets a larger segment
  * @param firstSegmentBytes size of the very first segment; it is smaller so that the first start does not wait for the disk
  * @param retainedBytes approximate size of the decided entries that recovery returns
  * @param groupBytesMax maximum size of the batches that share one write; a single batch may be larger
