@@ -29,11 +29,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node gives the same answers as a plain PostgreSQL, message by message. */
+@Tag("long")
 class SameAsPostgresIT {
     /** Each paragraph is a case: its name, then on each line a query of client a or b. */
     private static final Path SCRIPTS = Path.of("src/test/resources/io/omnisql/node/session/scripts.txt");

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** SQL over HTTP at a follower, from which a request takes the longest way. */
+@Tag("long")
 class SqlOverHttpIT {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
