@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -209,29 +210,45 @@ class MembershipIT {
                 rows = TestCluster.query(connection, "SELECT number FROM transfer ORDER BY 1");
             }
             String uid = administration.membership(3).path("clusterUid").asText();
-            cluster.node(3).stop();
-            cluster.removeNode(1);
-            cluster.removeNode(2);
+            int survivor = stopLeaderBetweenHandoverAndRejoin(cluster);
+            for (TestNode lost : cluster.running()) {
+                cluster.removeNode(lost.id());
+            }
 
-            assertThat(cluster.node(3)
+            assertThat(cluster.node(survivor)
                             .run("recover-from-quorum-loss", "00000000-0000-0000-0000-000000000000")
                             .exitCode())
                     .isEqualTo(78);
-            Program.Result recovered = cluster.node(3).run("recover-from-quorum-loss", uid);
+            Program.Result recovered = cluster.node(survivor).run("recover-from-quorum-loss", uid);
             assertThat(recovered.exitCode()).as(recovered.output()).isZero();
-            cluster.node(3).start();
+            cluster.node(survivor).start();
             cluster.awaitReady();
 
-            assertThat(administration.membership(3).path("clusterUid").asText()).isNotEqualTo(uid);
-            try (Connection connection = cluster.connect(3, "linearizable")) {
+            assertThat(administration.membership(survivor).path("clusterUid").asText())
+                    .isNotEqualTo(uid);
+            try (Connection connection = cluster.connect(survivor, "linearizable")) {
                 assertThat(TestCluster.query(connection, "SELECT number FROM transfer ORDER BY 1"))
                         .isEqualTo(rows);
             }
             cluster.addNode(4);
             administration.join(4);
-            administration.reconfigure(3, List.of(3, 4));
+            administration.reconfigure(survivor, List.of(survivor, 4));
             cluster.assertEqualDumps();
         }
+    }
+
+    /** Its data are still a primary's, and its log ends on the timeline of its successor. Returns its id. */
+    private static int stopLeaderBetweenHandoverAndRejoin(TestCluster cluster) throws IOException, SQLException {
+        TestNode former = cluster.leader();
+        Path obstacle = Files.createDirectory(
+                former.folder().resolve("postgresql/copy.json.tmp")); // It cannot record a rejoin.
+        TestNode successor = cluster.node(new Administration(cluster).handOver(former.id()));
+        cluster.execute("CREATE TABLE after_handover ()");
+        long decided = successor.statusNumber("decidedIndex");
+        Awaitility.await().atMost(TestCluster.TIMEOUT).until(() -> former.statusNumber("decidedIndex") >= decided);
+        former.stop();
+        Files.delete(obstacle);
+        return former.id();
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * What a node finds on its disk at the start, after it has compared its log with its PostgreSQL. A node that has lost the end of its log
@@ -92,12 +93,14 @@ public final class StoredReplication {
         }
     }
 
-    /** Whether this node could run the primary if it went on alone with all entries of its log. */
+    /** Whether this node could run the primary if it went on alone with all entries of its log. Its data may have to rejoin first. */
     public boolean canLeadAlone() throws IOException {
         LogPoint point = accepted();
         Copy copy = files.copy();
+        UUID creator = copy.creator();
+        boolean isOnTimelineOfLog = creator == null ? copy.equals(Copy.FOREIGN) : point.hasTimelineOf(creator);
         return copy.mayLead(point)
-                || (copy.equals(Copy.FOREIGN)
+                || (isOnTimelineOfLog
                         && point.covers(new WalFiles(DataFolder.at(files.postgresFolder())).end())
                                 == LogPoint.Coverage.DECIDED);
     }
