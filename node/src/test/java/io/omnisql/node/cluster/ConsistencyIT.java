@@ -104,13 +104,11 @@ class ConsistencyIT {
 
         checkDuring(WriteRetry.NEVER, () -> {
             TestNode full = cluster.leader();
-            DISKS.fill(full);
             try {
+                awaitUnreadyWithFullDisk(full);
                 cluster.awaitLeaderOtherThan(full.id());
                 awaitProgress();
-                assertThat(full.isReady())
-                        .as("the node with the full disk is ready")
-                        .isFalse();
+                awaitUnreadyWithFullDisk(full);
             } finally {
                 DISKS.free(full);
             }
@@ -133,6 +131,16 @@ class ConsistencyIT {
             administration.awaitState(4, "Retired");
             cluster.removeNode(4);
         });
+    }
+
+    /** A node frees space by itself, for example that of a segment that it could not complete. So the disk is filled again. */
+    private static void awaitUnreadyWithFullDisk(TestNode node) {
+        Awaitility.await("the node with the full disk is not ready")
+                .atMost(TIMEOUT)
+                .until(() -> {
+                    DISKS.fill(node);
+                    return !node.isReady();
+                });
     }
 
     private interface Faults {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,12 +43,13 @@ final class SmallDisks implements AutoCloseable {
     void fill(TestNode node) throws IOException {
         assertThat(mounted).as("only a mounted disk may be filled").contains(node.folder());
         byte[] block = new byte[1 << 20];
-        try (OutputStream filler = Files.newOutputStream(node.folder().resolve(FILLER))) {
+        try (OutputStream filler = Files.newOutputStream(
+                node.folder().resolve(FILLER), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             while (true) {
                 filler.write(block);
             }
         } catch (IOException full) {
-            assertThat(Files.getFileStore(node.folder()).getUsableSpace()).isLessThan(block.length);
+            assertThat(full).hasMessageContaining("No space left");
         }
     }
 
