@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- The size budget of docs/style.md. What a formatter decides is not here. -->
+<!-- The size budget of CONTRIBUTING.md#style. What a formatter decides is not here. -->
 <module name="Checker">
   <property name="severity" value="error"/>
   <module name="RegexpSingleline">

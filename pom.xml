@@ -281,7 +281,7 @@
                   <version>[3.8.1,)</version>
                 </requireMavenVersion>
                 <bannedDependencies>
-                  <message>These versions have known vulnerabilities that a client of a port can use: see docs/dependencies.md.</message>
+                  <message>These versions have known vulnerabilities that a client of a port can use: see CONTRIBUTING.md#dependencies.</message>
                   <excludes>
                     <exclude>io.netty:netty-codec*:(,4.1.138.Final)</exclude>
                     <exclude>io.netty:netty-handler:(,4.1.138.Final)</exclude>

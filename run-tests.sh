@@ -20,7 +20,7 @@ WHAT
   simulate     random runs of the simulators of the protocol and of replication
   cluster      tests with three real nodes
   random-sql   random SQL on three real nodes; results and databases must be equal to those of a plain PostgreSQL
-  tour         the commands in README.md, docs/retries.md and docs/operations.md
+  tour         the commands in README.md and in the manual
   applications [NAME...]
                real applications and libraries, such as Django and Hibernate, on a local cluster
   regression FOLDER [NAME...]
@@ -30,7 +30,7 @@ WHAT
   compose      checks of compose.yaml; needs Docker and the images (images/build.sh)
   vm           three machines without Kubernetes, simulated on this one; needs root, systemd-nspawn and debootstrap
   e2e          tests on a Kubernetes cluster: the one of KUBECONFIG, otherwise K3s in a container. Builds the images first.
-               docs/architecture/e2e.md describes its environment variables
+               docs/testing.md describes its environment variables
 
 OPTIONS
   -Dtest=NAME      run one test class; for classes whose name ends with IT use -Dit.test=NAME

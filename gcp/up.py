@@ -120,7 +120,7 @@ def up():
 
     step("The database is ready")
     print(f"Connect:\n  {' '.join(credentials)}\n  kubectl exec -it orders-0 --namespace omnisql -- psql")
-    print("Applications find the address and the password in the Secret orders-app: see Connect in docs/operations.md.")
+    print("Applications find the address and the password in the Secret orders-app: see docs/kubernetes.md#connect.")
     print(f"It costs money until you run: gcp/down.py {environment.name} {environment.project}")
 
 

@@ -14,7 +14,7 @@
   <properties>
     <!-- The tests share one API server. -->
     <forkCount>1</forkCount>
-    <!-- The operator SDK before the lost events of its 5.3 line was made for this one: docs/dependencies.md. -->
+    <!-- The operator SDK before the lost events of its 5.3 line was made for this one: CONTRIBUTING.md#dependencies. -->
     <quarkus.platform.version>3.30.7</quarkus.platform.version>
   </properties>
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the format and style of all shell, Python, Go and Java files. A linter that is not installed is skipped with a message.
+# Checks the links of the documents, and the format and style of all shell, Python, Go and Java files. A linter that is not installed is skipped with a message.
 # Usage: scripts/lint.sh
 set -euo pipefail
 
@@ -34,6 +34,9 @@ if has shellcheck 'Debian: shellcheck'; then
 fi
 if has ruff 'pip install ruff'; then
   sources '*.py' | xargs -d '\n' ruff check --quiet --no-cache || status=1
+fi
+if has python3 'Debian: python3'; then
+  scripts/check-links.py || status=1
 fi
 if has gofmt 'Debian: golang-go'; then
   differences=$(sources '*.go' | xargs -d '\n' gofmt -d) || status=1

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the commands in the documents: every code block marked as "sh", in order, in one shell and in a fresh copy of this folder. Fails at the
 # first command that fails. It uses other ports, so a running cluster is not affected.
-# Usage: scripts/tour.sh [FILE...]   (default: README.md docs/retries.md docs/operations.md)
+# Usage: scripts/tour.sh [FILE...]   (default: the README and all pages of the manual)
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -18,7 +18,7 @@ for program in psql curl git; do
 done
 
 documents=("$@")
-[ $# -gt 0 ] || documents=(README.md docs/retries.md docs/operations.md)
+[ $# -gt 0 ] || documents=(README.md docs/*.md)
 find_jdk25
 export PATH=$JAVA_HOME/bin:$PATH OMNISQL_PORT_OFFSET=${OMNISQL_PORT_OFFSET:-400}
 unset OMNISQL_DATA

@@ -1,4 +1,4 @@
-# The experiment of docs/multi-region.md: five machines in five regions, the fifth leads first.
+# The experiment of docs/performance.md#latency-across-regions: five machines in five regions, the fifth leads first.
 name           = "omnisql-world"
 zones          = ["us-west2-a", "us-south1-a", "us-east4-a", "europe-southwest1-a", "europe-west4-a"]
 machine_type   = "e2-standard-8"

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the commands for Kubernetes in docs/operations.md, from the installation to its removal, and checks their effects. */
+/** Runs the commands for Kubernetes in the manual, from the installation to its removal, and checks their effects. */
 @Tag("long")
 class OperationsGuideIT {
     @RegisterExtension

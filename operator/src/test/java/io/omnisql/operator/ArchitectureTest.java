@@ -9,7 +9,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Checks the dependencies between packages that docs/architecture/operator.md allows. */
+/** Checks the dependencies between packages that docs/operator.md allows. */
 @AnalyzeClasses(packages = "io.omnisql.operator", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String ROOT = "io.omnisql.operator.";

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 
-/** Runs the code blocks of docs/operations.md that are marked as {@code bash}, unchanged, in a namespace of their own. */
+/** Runs the code blocks of the manual that are marked as {@code bash}, unchanged, in a namespace of their own. */
 public final class Guide implements AutoCloseable {
     private static final Path ROOT = Path.of("..").toAbsolutePath();
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```bash\n(.*?)^```$");
@@ -26,9 +26,11 @@ public final class Guide implements AutoCloseable {
 
     private Guide(Kubernetes kubernetes) throws IOException {
         this.kubernetes = kubernetes;
-        BLOCK.matcher(Files.readString(ROOT.resolve("docs/operations.md")))
-                .results()
-                .forEach(block -> remaining.add(block.group(1)));
+        try (var pages = Files.newDirectoryStream(ROOT.resolve("docs"), "*.md")) {
+            for (Path page : pages) {
+                BLOCK.matcher(Files.readString(page)).results().forEach(block -> remaining.add(block.group(1)));
+            }
+        }
         Files.copy(kubernetes.kubeconfig(), folder.resolve("kubeconfig"));
         Files.createSymbolicLink(folder.resolve("manifests"), ROOT.resolve("manifests"));
     }

@@ -77,7 +77,7 @@ public final class OnKubernetes implements BeforeAllCallback, AfterTestExecution
         return Chart.install(kubernetes());
     }
 
-    /** Removes the operator, so that the commands of docs/operations.md can install it. The caller closes the guide. */
+    /** Removes the operator, so that the commands of the manual can install it. The caller closes the guide. */
     public Guide openGuide() throws IOException, InterruptedException {
         prepareAnotherOperator();
         return Guide.open(kubernetes());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * allows.
  */
 class ChoosableParametersTest {
-    private static final Path PAGE = Path.of("../docs/operations.md");
+    private static final Path PAGE = Path.of("../docs/reference.md");
 
     private static Set<String> names(String pattern, String text) {
         var names = new TreeSet<String>();
