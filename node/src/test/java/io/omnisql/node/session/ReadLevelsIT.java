@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.node.cluster.SharedCluster;
+import io.omnisql.node.cluster.TestCluster;
 import io.omnisql.node.cluster.TestNode;
 import java.io.IOException;
 import java.time.Duration;
@@ -149,6 +150,29 @@ class ReadLevelsIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"SET, false", "SET, true", "SET LOCAL, false", "SET LOCAL, true"})
+    void cursorInAReadOnlyBlockWaitsForEarlierWrites(String set, boolean isExtended) throws Exception {
+        String declare = "DECLARE c CURSOR FOR SELECT pg_is_in_recovery() FROM t WHERE id = 43";
+        try (WireClient writer = WireClient.open(CLUSTER, CLUSTER.leader());
+                WireClient reader = open(LOCAL)) {
+            writer.run("DELETE FROM t WHERE id = 43");
+            reader.run("BEGIN READ ONLY", set + " omnisql.read_level = linearizable", "SELECT count(*) FROM t");
+            try (var _ = CLUSTER.follower().pauseReplay()) {
+                writer.run("INSERT INTO t VALUES (43)");
+                if (isExtended) {
+                    reader.send(WireClient.extended(declare).toArray(ClientMessage[]::new));
+                    reader.send(WireClient.SYNC);
+                } else {
+                    reader.start(declare);
+                }
+                assertThat(reader.isSilentFor(MOMENT)).isTrue();
+            }
+            assertThat(reader.answer()).contains("C[DECLARE CURSOR]");
+            assertThat(reader.value("FETCH ALL FROM c")).isEqualTo("t");
+        }
+    }
+
     @Test
     void settingsFollowTheRulesOfPostgres() throws IOException {
         try (WireClient client = open("omnisql.timeout=3s")) {
@@ -216,6 +240,69 @@ class ReadLevelsIT {
                 assertThatThrownBy(ReadLevelsIT::open).hasMessageStartingWith("22023");
             } finally {
                 owner.run("ALTER ROLE CURRENT_USER RESET omnisql.read_level");
+            }
+        }
+    }
+
+    @Test
+    void ordinaryRoleSetsItsReadLevelForEveryNodeAndDatabase() throws IOException {
+        String role = CLUSTER.role() + "_plain";
+        try (WireClient owner = open()) {
+            owner.run("CREATE ROLE " + role + " LOGIN PASSWORD '" + CLUSTER.password() + "'");
+        }
+        try (WireClient plain = WireClient.open(CLUSTER.follower().sqlPort(), role, CLUSTER.database())) {
+            plain.run("ALTER ROLE CURRENT_USER SET omnisql.read_level = linearizable");
+            assertThat(plain.value("SHOW omnisql.read_level")).isEqualTo("leader");
+            assertLevelAtEveryNode(role, CLUSTER.database(), "linearizable");
+            assertLevelAtEveryNode(role, TestCluster.DATABASE, "linearizable");
+
+            plain.run("ALTER ROLE CURRENT_USER IN DATABASE " + CLUSTER.database() + " SET omnisql.read_level = local");
+            assertLevelAtEveryNode(role, CLUSTER.database(), "local");
+            assertLevelAtEveryNode(role, TestCluster.DATABASE, "linearizable");
+
+            plain.run("ALTER ROLE CURRENT_USER RESET omnisql.read_level");
+            assertLevelAtEveryNode(role, TestCluster.DATABASE, "leader");
+        }
+    }
+
+    @Test
+    void ownerSetsTheReadLevelOfItsDatabase() throws IOException {
+        String alter = "ALTER DATABASE " + CLUSTER.database();
+        try (WireClient owner = open()) {
+            owner.run(alter + " SET omnisql.read_level = linearizable");
+            try {
+                assertLevelAtEveryNode(CLUSTER.role(), CLUSTER.database(), "linearizable");
+                assertLevelAtEveryNode(TestCluster.ROLE, CLUSTER.database(), "linearizable");
+                assertLevelAtEveryNode(CLUSTER.role(), TestCluster.DATABASE, "leader");
+            } finally {
+                owner.run(alter + " RESET omnisql.read_level");
+            }
+        }
+        CLUSTER.cluster().awaitReady();
+    }
+
+    @Test
+    void readLevelOfARoleAppliesAtANodeThatHasNotReplayedIt() throws Exception {
+        try (WireClient owner = WireClient.open(CLUSTER, CLUSTER.leader());
+                var _ = CLUSTER.follower().pauseReplay()) {
+            owner.run("ALTER ROLE CURRENT_USER SET omnisql.read_level = linearizable");
+            try (WireClient client = open()) {
+                client.start(AT_STANDBY);
+                assertThat(client.isSilentFor(MOMENT)).isTrue();
+            } finally {
+                owner.run("ALTER ROLE CURRENT_USER RESET omnisql.read_level");
+            }
+        }
+    }
+
+    /** A new session shows the level, and reads where the level says. */
+    private static void assertLevelAtEveryNode(String role, String database, String level) throws IOException {
+        CLUSTER.cluster().awaitReady();
+        for (TestNode node : CLUSTER.cluster().running()) {
+            try (WireClient client = WireClient.open(node.sqlPort(), role, database)) {
+                boolean isAtStandby = !level.equals("leader") && !node.equals(CLUSTER.leader());
+                assertThat(client.value("SHOW omnisql.read_level")).isEqualTo(level);
+                assertThat(client.value(AT_STANDBY)).isEqualTo(isAtStandby ? "t" : "f");
             }
         }
     }
