@@ -39,12 +39,13 @@ public class NodeHealth {
     @Produces
     @Readiness
     HealthCheck readiness() {
-        return () -> view.get()
-                .map(this::report)
-                .orElseGet(() -> HealthCheckResponse.named("node")
-                        .down()
-                        .withData("started", false)
-                        .build());
+        return () -> view.get().map(this::report).orElseGet(this::notStarted);
+    }
+
+    private HealthCheckResponse notStarted() {
+        var response = HealthCheckResponse.named("node").down().withData("started", false);
+        view.startProblem().ifPresent(reason -> response.withData("problem", reason));
+        return response.build();
     }
 
     private HealthCheckResponse report(NodeView.Watched watched) {

@@ -14,6 +14,7 @@ public class NodeView {
     private final String version;
     private volatile @Nullable Watched watched;
     private volatile boolean draining;
+    private volatile @Nullable String startProblem;
 
     @Inject
     NodeView(MeterRegistry registry, @ConfigProperty(name = "quarkus.application.version") String version) {
@@ -50,6 +51,15 @@ public class NodeView {
     /** Whether clients should use other nodes. */
     public boolean isDraining() {
         return draining;
+    }
+
+    /** Says why the node has not started yet; null if nothing is known. */
+    public void startProblem(@Nullable String problem) {
+        startProblem = problem;
+    }
+
+    Optional<String> startProblem() {
+        return Optional.ofNullable(startProblem);
     }
 
     /** The version of OmniSQL. */
