@@ -89,7 +89,8 @@ public record Target(
             return new URI(address);
         } catch (URISyntaxException error) {
             // The message of the cause would contain the whole address, including the password.
-            throw new IllegalArgumentException("not an address: " + error.getReason() + " at " + error.getIndex());
+            throw new IllegalArgumentException("not an address: " + error.getReason() + " at " + error.getIndex()
+                    + "; write special characters with percent signs, such as %20 for a space");
         }
     }
 

@@ -7,9 +7,8 @@ import io.omnisql.client.connection.SessionSettings.Reconnect;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import io.omnisql.client.connection.Target;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.io.StringReader;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a load profile from a properties file. config/client-1.properties describes every key. */
 public final class ProfileFile {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+    private static final Pattern TRAILING_SPACES = Pattern.compile("\\h+$", Pattern.MULTILINE);
     private static final int CONNECTIONS_MAX = 10_000;
     private static final int KEYS_MAX = 10_000_000;
     private static final int VALUE_BYTES_MAX = 1 << 20;
@@ -46,10 +46,11 @@ public final class ProfileFile {
      */
     public static LoadProfile read(Path file, Map<String, String> environment) throws IOException, ProfileException {
         Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file)) {
-            properties.load(reader);
-        } catch (NoSuchFileException error) {
-            throw new ProfileException("profile", "there is no such file");
+        try {
+            // A space after a backslash would keep it from continuing the line.
+            String text =
+                    TRAILING_SPACES.matcher(TextFile.read("profile", file)).replaceAll("");
+            properties.load(new StringReader(text));
         } catch (IllegalArgumentException error) {
             throw new ProfileException("profile", "not a properties file: " + error.getMessage());
         }
@@ -57,7 +58,7 @@ public final class ProfileFile {
         return new ProfileFile(fileName, new ProfileValues(properties, environment)).profile();
     }
 
-    private LoadProfile profile() throws IOException, ProfileException {
+    private LoadProfile profile() throws ProfileException {
         String name = values.text("name", fileName);
         if (!NAME.matcher(name).matches()) {
             throw ProfileValues.wrong("name", name, "letters, digits, dots, dashes and underscores");
@@ -73,13 +74,13 @@ public final class ProfileFile {
                 values.integer("value.bytes", 64, 1, VALUE_BYTES_MAX),
                 values.integer("seed", 1L, Long.MIN_VALUE, Long.MAX_VALUE),
                 values.duration("drain.timeout", Duration.ofSeconds(10)),
-                Path.of(values.text("output", "results/" + name)),
+                path("output", values.text("output", "results/" + name)),
                 values.effective());
         values.refuseUnknownKeys();
         return profile;
     }
 
-    private SessionSettings session() throws IOException, ProfileException {
+    private SessionSettings session() throws ProfileException {
         return new SessionSettings(
                 targets(),
                 values.choice("reconnect", Reconnect.NEXT),
@@ -91,7 +92,7 @@ public final class ProfileFile {
                 values.duration("write.retry.timeout", Duration.ofSeconds(60)));
     }
 
-    private List<Target> targets() throws IOException, ProfileException {
+    private List<Target> targets() throws ProfileException {
         String[] addresses = listed(secretlyRequired("targets"));
         String names = values.optional("targets.names");
         String[] labels = names == null ? new String[0] : listed(names);
@@ -125,17 +126,21 @@ public final class ProfileFile {
         }
     }
 
-    private @Nullable String password() throws IOException, ProfileException {
+    private @Nullable String password() throws ProfileException {
         String password = values.secret("password");
         String file = values.optional("password.file");
         if (password != null || file == null) {
             return password;
         }
-        Path path = Path.of(file);
-        if (!Files.isReadable(path)) {
-            throw new ProfileException("password.file", "cannot be read: " + path);
+        return TextFile.read("password.file", path("password.file", file)).strip();
+    }
+
+    private static Path path(String key, String text) throws ProfileException {
+        try {
+            return Path.of(text);
+        } catch (InvalidPathException error) {
+            throw ProfileValues.wrong(key, text, "a path in this process's locale; set LC_ALL=C.UTF-8");
         }
-        return Files.readString(path).strip();
     }
 
     private List<Phase> phases() throws ProfileException {

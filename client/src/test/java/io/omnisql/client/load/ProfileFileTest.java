@@ -8,6 +8,7 @@ import io.omnisql.client.connection.ReadLevel;
 import io.omnisql.client.connection.SessionSettings.Reconnect;
 import io.omnisql.client.connection.Target;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,6 +72,30 @@ class ProfileFileTest {
                 .hasSize(3)
                 .extracting(Target::name, Target::port)
                 .contains(tuple("node-1", 9));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "UTF-16LE, false", "ISO-8859-1, false"})
+    void everyEditorGivesTheSameProfileAndPassword(Charset encoding, boolean hasMark) throws Exception {
+        String mark = hasMark ? "\uFEFF" : "";
+        Path password = Files.writeString(folder.resolve("Jo's password, 100%"), mark + "pä ss \r\n", encoding);
+        String text = "location = Zürich\n" + SMALLEST + "targets = postgresql://a/d, \\\n  postgresql://b/d\n"
+                + "password.file = " + password + "\n";
+        Path file = Files.writeString(folder.resolve("saved.properties"), mark + text.replace("\n", " \r\n"), encoding);
+
+        LoadProfile profile = ProfileFile.read(file, Map.of());
+
+        assertThat(profile.location()).isEqualTo("Zürich");
+        assertThat(profile.session().targets())
+                .extracting(Target::host, Target::password)
+                .containsExactly(tuple("a", "pä ss"), tuple("b", "pä ss"));
+    }
+
+    @Test
+    void refusesAFileThatIsNotText() {
+        assertThatThrownBy(() -> read(SMALLEST + "\0", Map.of()))
+                .isInstanceOf(ProfileException.class)
+                .hasMessageContaining("small.properties is not text");
     }
 
     @Test
