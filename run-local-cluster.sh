@@ -13,6 +13,7 @@ readers=
 readers_max=4
 offset_given=${OMNISQL_PORT_OFFSET:-}
 data=${OMNISQL_DATA:-$root/data}
+[[ $data == /* ]] || data=$PWD/$data # The nodes start in another folder.
 fresh=no
 programs_given=
 ready_seconds=${OMNISQL_READY_SECONDS:-120}
@@ -57,13 +58,27 @@ fail() {
   exit 1
 }
 
+# read_text FILE: prints the text without white space around it. Like the node, it accepts UTF-8, UTF-16, Latin-1 and a byte order mark.
+read_text() {
+  local LC_ALL=C encoding=UTF-8 text
+  case "$(od -An -N2 -tx1 "$1")" in
+    " ff fe" | " "??" 00") encoding=UTF-16LE ;;
+    " fe ff" | " 00 "??) encoding=UTF-16BE ;;
+  esac
+  text=$(iconv -f "$encoding" -t UTF-8 "$1" 2>/dev/null) || text=$(iconv -f WINDOWS-1252 -t UTF-8 "$1") ||
+    fail "$1 cannot be read as text; save it as UTF-8"
+  text=${text#$'\xef\xbb\xbf'}
+  text=${text#"${text%%[![:space:]]*}"}
+  printf '%s' "${text%"${text##*[![:space:]]}"}"
+}
+
 # The offset is stored in the data folder, so that later calls find the nodes.
 choose_offset() {
   local whence="--port-offset or OMNISQL_PORT_OFFSET"
   offset=$offset_given
   if [ -z "$offset" ] && [ -f "$data/port-offset" ]; then
     whence=$data/port-offset
-    offset=$(cat "$whence")
+    offset=$(read_text "$whence")
   fi
   offset=${offset:-0}
   if ! [[ $offset =~ ^[0-9]{1,5}$ ]] || [ "$((10#$offset))" -gt "$offset_max" ]; then
@@ -129,7 +144,11 @@ node_pid() {
 port_is_open() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
 # The HTTP header with the token of node N's admin API. The node generates it.
-admin_header() { cat "$(node_folder "$1")/admin-header" 2>/dev/null || echo "Authorization: none"; }
+admin_header() {
+  local file
+  file=$(node_folder "$1")/admin-header
+  if [ -f "$file" ]; then read_text "$file"; else echo "Authorization: none"; fi
+}
 
 # http_get PORT PATH [HEADER]: prints the body of the response. It uses only bash, because curl may be missing.
 http_get() {
@@ -163,6 +182,9 @@ json_field() {
 
 build() {
   local jar=$root/node/target/quarkus-app/quarkus-run.jar
+  case "$(realpath "$root")/" in
+    *[+:]* | *'!/'*) fail "Java cannot start the node in $root. Move it to a path without '+', ':' and '!'" ;;
+  esac
   if [ -f "$jar" ] && [ -z "$(find "$root/pom.xml" "$root/omnipaxos/pom.xml" "$root/node/pom.xml" \
     "$root/omnipaxos/src/main" "$root/node/src/main" -newer "$jar" -print -quit)" ]; then
     return
@@ -194,7 +216,13 @@ build() {
 make_password() (
   umask 077
   [ -f "$data/password" ] || od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$data/password"
-  [ -f "$data/netrc" ] || echo "machine 127.0.0.1 login app password $(cat "$data/password")" >"$data/netrc"
+  local word
+  word=$(password)
+  if [[ $word == *[[:space:]\"\\]* ]]; then
+    word=${word//\\/\\\\}
+    word=\"${word//\"/\\\"}\"
+  fi
+  [ -f "$data/netrc" ] || echo "machine 127.0.0.1 login app password $word" >"$data/netrc"
 )
 
 # The nodes authenticate each other with this secret.
@@ -235,13 +263,14 @@ start_node() {
       environment+=("OMNISQL_CLUSTER_MEMBERS_$m=127.0.0.1:$(peer_port "$m")")
     done
   fi
-  [ ! -f "$data/postgres-programs" ] || environment+=("OMNISQL_POSTGRES_PROGRAMS_FOLDER=$(cat "$data/postgres-programs")")
+  [ ! -f "$data/postgres-programs" ] || environment+=("OMNISQL_POSTGRES_PROGRAMS_FOLDER=$(read_text "$data/postgres-programs")")
   ! is_reader "$n" || environment+=("OMNISQL_READER_MEMBERS=$(others_addresses "$n")")
   # The nodes share few cores. With less inlining the compiler ends sooner, and needs less memory.
   # The heap keeps its size after a collection, because giving memory back and faulting it in again costs processor time.
   local tuning=(-XX:FreqInlineSize=120 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7 -XX:MaxHeapFreeRatio=100)
+  # In the node's settings, a dollar sign needs a backslash.
   # shellcheck disable=SC2086 # Several options in one variable are several words.
-  (umask 077 && cd "$root" && exec env "${environment[@]}" setsid "$JAVA_HOME/bin/java" \
+  (umask 077 && cd "$root" && exec env "${environment[@]//\$/\\\$}" setsid "$JAVA_HOME/bin/java" \
     -XX:+UseSerialGC -Xms64m -Xmx256m -XX:MaxMetaspaceSize=128m -XX:+ExitOnOutOfMemoryError "${tuning[@]}" ${OMNISQL_JAVA_OPTS:-} \
     "-Dsmallrye.config.locations=$settings" \
     -jar "$root/node/target/quarkus-app/quarkus-run.jar" >>"$folder/node.log" 2>&1 </dev/null & echo $! >"$folder/node.pid")
@@ -260,8 +289,13 @@ is_ready() {
   port_is_open "$(sql_port "$1")" && [ "$(json_field "$(http_get "$(admin_port "$1")" /q/health/ready)" status)" = UP ]
 }
 
+# Prints why node N is not ready, if it says so.
+problem_of() {
+  { http_get "$(admin_port "$1")" /q/health/ready 2>/dev/null || true; } | sed -nE 's/.*"problem": *"(([^"\\]|\\.)*)".*/\1/p'
+}
+
 wait_for_leader() {
-  local deadline=$((SECONDS + ready_seconds)) n leader known open
+  local deadline=$((SECONDS + ready_seconds)) n leader known open problem
   while [ $SECONDS -lt $deadline ]; do
     open=0 leader=""
     for n in "$@"; do
@@ -277,12 +311,19 @@ wait_for_leader() {
             *) leader=null ;; # The nodes do not agree yet.
           esac
         fi
+      else
+        problem=$(problem_of "$n")
+        [[ $problem != "Upgrade refused: "* ]] || fail "node $n: $problem"
       fi
     done
     if [ "$open" = $# ] && [ -n "$leader" ] && [ "$leader" != null ]; then
       return
     fi
     sleep 0.3
+  done
+  for n in "$@"; do
+    problem=$(problem_of "$n")
+    [ -z "$problem" ] || echo "node $n: $problem" >&2
   done
   fail "no leader after $ready_seconds s; the logs are $data/node-*/node.log"
 }
@@ -306,13 +347,23 @@ address() { echo "postgresql://app@127.0.0.1:$(sql_port "$1")/omnisql"; }
 
 password() {
   [ -f "$data/password" ] || fail "there is no cluster in $data yet. Start one with ./run-local-cluster.sh"
-  cat "$data/password"
+  read_text "$data/password"
+}
+
+percent_encoded() {
+  local LC_ALL=C i
+  for ((i = 0; i < ${#1}; i++)); do
+    case "${1:i:1}" in
+      [A-Za-z0-9._~-]) printf '%s' "${1:i:1}" ;;
+      *) printf '%%%02X' "'${1:i:1}" ;;
+    esac
+  done
 }
 
 url() {
   local password
   password=$(password)
-  echo "postgresql://app:$password@127.0.0.1:$(sql_port "$1")/omnisql"
+  echo "postgresql://app:$(percent_encoded "$password")@127.0.0.1:$(sql_port "$1")/omnisql"
 }
 
 open_psql() {

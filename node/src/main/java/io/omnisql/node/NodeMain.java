@@ -52,7 +52,7 @@ public final class NodeMain implements QuarkusApplication {
     /** Starts the process. */
     public static void main(String... arguments) {
         if (List.of(arguments).contains("print-config")) {
-            System.out.print(EffectiveConfig.print(ConfigProvider.getConfig()));
+            printConfig();
             return;
         }
         if (System.getProperty(EVENT_LOOPS) == null && System.getenv(EVENT_LOOPS_VARIABLE) == null) {
@@ -62,6 +62,15 @@ public final class NodeMain implements QuarkusApplication {
         refuseWrongSettings();
         Posix.createPrivateFiles();
         Quarkus.run(NodeMain.class, arguments);
+    }
+
+    private static void printConfig() {
+        try {
+            System.out.print(EffectiveConfig.print(ConfigProvider.getConfig()));
+        } catch (ConfigurationException refused) {
+            System.err.println(refused.getMessage());
+            ApplicationLifecycleManager.getDefaultExitCodeHandler().accept(NodeLifecycle.REFUSED, refused);
+        }
     }
 
     /** Quarkus checks the settings before {@link #run}, and prints the error. This makes it exit with {@link NodeLifecycle#REFUSED} then. */

@@ -16,7 +16,7 @@ class ArchitectureTest {
 
     /** Each part may use only those before it. */
     private static final List<String> PARTS =
-            List.of("concurrent", "log", "postgres", "cluster", "replication", "session", "api", "runtime");
+            List.of("text", "concurrent", "log", "postgres", "cluster", "replication", "session", "api", "runtime");
 
     private static ArchRule usesOnlyEarlierParts(String part) {
         String[] later = PARTS.stream()
@@ -30,6 +30,9 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(later);
     }
+
+    @ArchTest
+    static final ArchRule TEXT = usesOnlyEarlierParts("text");
 
     @ArchTest
     static final ArchRule CONCURRENT = usesOnlyEarlierParts("concurrent");

@@ -30,6 +30,7 @@ import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.runtime.settings.Limits;
 import io.omnisql.node.runtime.settings.NodeConfig;
 import io.omnisql.node.session.PgServer;
+import io.omnisql.node.text.TextFile;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.ConfigurationState;
@@ -40,7 +41,6 @@ import io.omnisql.omnipaxos.Output.ReadOutcome;
 import io.omnisql.omnipaxos.Settings;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -187,7 +187,7 @@ final class NodeRuntime implements AutoCloseable {
                 .filter(present -> identity.beginning().initialMember());
         Optional<String> password = file.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Files.readString(file.get()).strip());
+                : Optional.of(TextFile.read(file.get()).strip());
         return new Bootstrap(
                 settings.firstRole(), password, config.bootstrap().sql().orElse(List.of()));
     }

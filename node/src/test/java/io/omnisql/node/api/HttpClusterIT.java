@@ -210,6 +210,22 @@ class HttpClusterIT {
     }
 
     @Test
+    void statusAndMetricsAlsoHaveTheirFormerNames() throws IOException {
+        TestNode node = CLUSTER.follower();
+
+        JsonNode waiting = JSON.readTree(node.get("/v1/status")).path("waiting");
+        String metrics = node.get("/q/metrics");
+
+        assertThat(waiting.required("letters")).isEqualTo(waiting.required("inputs"));
+        assertThat(waiting.required("lettersRefused")).isEqualTo(waiting.required("inputsRefused"));
+        assertThat(metrics)
+                .contains(
+                        "\nomnisql_mailbox_letters ",
+                        "\nomnisql_mailbox_refused_total ",
+                        "\nomnisql_freshness_rounds_total ");
+    }
+
+    @Test
     void countsTheWritesAndReadsOfItsClients() throws IOException, InterruptedException {
         TestNode node = CLUSTER.follower();
         String before = node.get("/q/metrics");

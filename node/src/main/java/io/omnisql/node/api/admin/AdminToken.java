@@ -1,5 +1,6 @@
 package io.omnisql.node.api.admin;
 
+import io.omnisql.node.text.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,7 +47,9 @@ record AdminToken(Path file) {
         if (authorization == null || !authorization.startsWith(SCHEME)) {
             return "a bearer token is needed";
         }
-        byte[] shown = authorization.substring(SCHEME.length()).strip().getBytes(StandardCharsets.UTF_8);
+        // A header arrives with one character for each byte.
+        byte[] sent = authorization.substring(SCHEME.length()).getBytes(StandardCharsets.ISO_8859_1);
+        byte[] shown = TextFile.decode(sent).strip().getBytes(StandardCharsets.UTF_8);
         try {
             byte[] token = token();
             boolean isRight = token.length > 0 && MessageDigest.isEqual(token, shown);
@@ -60,7 +63,7 @@ record AdminToken(Path file) {
         if (Files.size(file) > FILE_BYTES_MAX) {
             throw new IOException(file + " is too long for a token");
         }
-        String text = Files.readString(file).strip();
+        String text = TextFile.read(file).strip();
         String header = HEADER + SCHEME;
         return (text.startsWith(header) ? text.substring(header.length()) : text).getBytes(StandardCharsets.UTF_8);
     }

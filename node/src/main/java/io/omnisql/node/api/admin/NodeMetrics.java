@@ -42,6 +42,7 @@ final class NodeMetrics {
         metrics.requests();
         metrics.storage();
         metrics.unused();
+        metrics.formerNames();
         facts.sqlServer().setListener(new RequestMetrics(registry));
         facts.log().setListener(new LogMetrics(registry));
         return metrics;
@@ -231,6 +232,16 @@ final class NodeMetrics {
                 .baseUnit("seconds")
                 .description("Always 0: a slow write does not hold up the log")
                 .register(registry);
+    }
+
+    /** Dashboards and alerts of users may still use these names. */
+    private void formerNames() {
+        gauge("omnisql.mailbox.letters", "Former name of omnisql_inputs_waiting", loop::queuedInputs);
+        counter("omnisql.mailbox.refused", "Former name of omnisql_inputs_refused_total", loop::refusedInputs);
+        counter(
+                "omnisql.freshness.rounds",
+                "Former name of omnisql_staleness_checks_total",
+                replicator.reads()::stalenessChecks);
     }
 
     private void status(String name, String description, ToDoubleFunction<Status> value) {

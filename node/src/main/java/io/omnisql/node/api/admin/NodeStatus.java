@@ -1,5 +1,6 @@
 package io.omnisql.node.api.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
@@ -186,7 +187,21 @@ record NodeStatus(
             int inputs,
 
             @Schema(description = "Protocol inputs refused since the start because the queue was full.")
-            long inputsRefused) {}
+            long inputsRefused) {
+        /** The former name of {@code inputs}, for programs that still read it. */
+        @JsonProperty
+        @Schema(hidden = true)
+        int letters() {
+            return inputs;
+        }
+
+        /** The former name of {@code inputsRefused}. */
+        @JsonProperty
+        @Schema(hidden = true)
+        long lettersRefused() {
+            return inputsRefused;
+        }
+    }
 
     /** Software versions on this node. */
     @Schema(name = "Versions")

@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster.membership;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,12 @@ public record MembershipView(
         boolean bootstrapped,
         boolean configurationConfirmed,
         String version) {
+    /** The former name of {@code bootstrapped}, for programs that still read it. */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public boolean founded() {
+        return bootstrapped;
+    }
+
     /** The role of a node. */
     public enum State {
         /** The node has an empty folder and belongs to no cluster. */

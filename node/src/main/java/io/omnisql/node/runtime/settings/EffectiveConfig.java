@@ -45,8 +45,12 @@ public final class EffectiveConfig {
     }
 
     private static String shown(String name, String value) {
+        return isSecret(name) ? "********" : value;
+    }
+
+    /** Whether the value of this key is a secret itself, and not the name of a file with one. */
+    static boolean isSecret(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
-        boolean isSecret = !lower.endsWith("-file") && SECRET_WORDS.stream().anyMatch(lower::contains);
-        return isSecret ? "********" : value;
+        return !lower.endsWith("-file") && SECRET_WORDS.stream().anyMatch(lower::contains);
     }
 }

@@ -195,6 +195,9 @@ public interface NodeConfig {
         @WithDefault("embedded")
         Mode mode();
 
+        /** Has no effect: PostgreSQL has no TCP port. */
+        OptionalInt port();
+
         /** Folder of PostgreSQL's private socket; if missing, the node chooses one with a short path. */
         Optional<Path> socketFolder();
 

@@ -1,15 +1,22 @@
 package io.omnisql.node.runtime.settings;
 
 import io.omnisql.node.cluster.transport.ClusterSecret;
+import io.omnisql.node.text.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jboss.logging.Logger;
 
 /** The file with the secret that the nodes of a cluster use to authenticate each other. */
 public final class PeerSecretFile {
+    private static final Logger LOG = Logger.getLogger(PeerSecretFile.class);
+    private static final Set<Path> WARNED =
+            ConcurrentHashMap.newKeySet(); // The node reads its file again for each discovery.
     private static final String KEY = "omnisql.peer.secret-file";
     private static final long BYTES_MAX = 4L * ClusterSecret.CHARS_MAX; // In UTF-8, with white space around it.
 
@@ -25,10 +32,24 @@ public final class PeerSecretFile {
             if (Files.size(file) > BYTES_MAX) {
                 throw new IllegalArgumentException(KEY + ": " + file + " has more than " + BYTES_MAX + " bytes");
             }
-            return secret(new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip());
+            return secret(text(file));
         } catch (IOException e) {
             throw new IllegalArgumentException(KEY + ": " + file + " cannot be read: " + e, e);
         }
+    }
+
+    /** The bytes are always read as UTF-8, even with a byte order mark: running peers have derived their secret in this way. */
+    private static String text(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        String text = new String(bytes, StandardCharsets.UTF_8).strip();
+        boolean dependsOnEditor = !text.equals(TextFile.decode(bytes).strip()) || text.contains("\r");
+        if (dependsOnEditor && WARNED.add(file)) {
+            LOG.warnf(
+                    "%s: %s has a byte order mark or several lines with CRLF, or is not UTF-8. That counts as part of the secret, so"
+                            + " every node needs an exact copy of this file",
+                    KEY, file);
+        }
+        return text;
     }
 
     private static ClusterSecret secret(String text) {

@@ -22,6 +22,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -95,7 +97,7 @@ class AdminApiTest {
                 {"clusterUid":null,"memberId":null,"incarnation":"00000000-0000-0003-0000-000000000004","state":"Joining",
                  "address":"a.example:7000","configuration":null,"leader":null,"acceptedIndex":1,"decidedIndex":2,
                  "appliedIndex":3,"trimmedIndex":4,"caughtUp":false,"lagEntries":5,"draining":false,"bootstrapped":false,
-                 "configurationConfirmed":false,
+                 "configurationConfirmed":false,"founded":false,
                  "version":"0"}"""));
     }
 
@@ -218,6 +220,20 @@ class AdminApiTest {
         Files.delete(token);
         assertThat(get("membership", "Authorization", "Bearer second").statusCode())
                 .isEqualTo(401);
+    }
+
+    @Test
+    void tokenFileMayComeFromAnyEditor() throws IOException, InterruptedException {
+        Path token = folder.resolve("token");
+        api.open(requests, Optional.of(token), folder);
+
+        for (Charset encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            Files.writeString(token, "\uFEFFAuthorization: Bearer first \r\n", encoding);
+            assertThat(get("membership", "Authorization", "Bearer first").statusCode())
+                    .isEqualTo(200);
+        }
+        Files.writeString(token, "\uFEFF\r\n");
+        assertThat(get("membership", "Authorization", "Bearer x").statusCode()).isEqualTo(401);
     }
 
     @Test

@@ -1,0 +1,54 @@
+package io.omnisql.node.runtime.settings;
+
+import io.omnisql.node.text.TextFile;
+import io.smallrye.config.ConfigSourceInterceptor;
+import io.smallrye.config.ConfigSourceInterceptorContext;
+import io.smallrye.config.ConfigValue;
+import java.io.File;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Removes white space around the values of files and environment variables. Secrets and formats of log lines keep theirs. */
+public final class Spaces implements ConfigSourceInterceptor {
+    private static final long serialVersionUID = 1;
+    private static final String DATA_FOLDER = "omnisql.node.data-folder";
+    private static final Pattern AROUND = Pattern.compile("^[\\h\\v]+|[\\h\\v]+\\z");
+    private static final Pattern LOG_FORMAT = Pattern.compile(".*\\.(log.line.prefix|format|record.delimiter)");
+
+    @Override
+    public @Nullable ConfigValue getValue(ConfigSourceInterceptorContext context, String name) {
+        ConfigValue setting = context.proceed(name);
+        if (setting == null || setting.getValue() == null || !isStripped(name)) {
+            return setting;
+        }
+        String value = setting.getValue();
+        return setting.withValue(name.equals(DATA_FOLDER) ? dataFolder(value) : strip(value));
+    }
+
+    private static boolean isStripped(String name) {
+        return (name.startsWith("omnisql.") || name.startsWith("quarkus."))
+                && !EffectiveConfig.isSecret(name)
+                && !LOG_FORMAT.matcher(name).matches();
+    }
+
+    /** Also removes no-break spaces, which come with text that was copied from a web page. */
+    static String strip(String value) {
+        return AROUND.matcher(value).replaceAll("");
+    }
+
+    /** Earlier releases kept the spaces and read Latin-1 as UTF-8. A node must still find the folder that it has created then. */
+    private static String dataFolder(String value) {
+        String misread = new String(value.getBytes(TextFile.LATIN_1), StandardCharsets.UTF_8);
+        return Stream.of(value, strip(value), misread)
+                .filter(Spaces::hasFiles)
+                .findFirst()
+                .orElse(strip(value));
+    }
+
+    private static boolean hasFiles(String folder) {
+        String[] names = new File(folder).list();
+        return names != null && names.length > 0;
+    }
+}
