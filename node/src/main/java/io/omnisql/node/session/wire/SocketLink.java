@@ -11,6 +11,7 @@ public final class SocketLink implements Link {
     private static final Logger LOG = Logger.getLogger(SocketLink.class);
 
     private final NetSocket socket;
+    private final BusyPoll poll;
     private @Nullable Listener listener;
     private boolean isPaused;
     private boolean isClosed;
@@ -18,6 +19,8 @@ public final class SocketLink implements Link {
     /** Takes over the handlers of the socket. */
     public SocketLink(NetSocket socket) {
         this.socket = socket;
+        this.poll = new BusyPoll(
+                ((NetSocketInternal) socket).channelHandlerContext().channel().eventLoop());
         socket.handler(this::received);
         socket.drainHandler(ignored -> drained());
         socket.exceptionHandler(failure -> {
@@ -41,6 +44,7 @@ public final class SocketLink implements Link {
     public void write(Buffer bytes) {
         if (!isClosed) {
             socket.write(bytes, null);
+            poll.sent(System.nanoTime());
         }
     }
 
@@ -70,6 +74,7 @@ public final class SocketLink implements Link {
     }
 
     private void received(Buffer bytes) {
+        poll.received(System.nanoTime());
         if (listener != null) {
             listener.received(bytes);
         }
