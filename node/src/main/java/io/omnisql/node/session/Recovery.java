@@ -28,7 +28,7 @@ final class Recovery {
     /** The request runs again. */
     record Repeat() implements Verdict {}
 
-    /** The write has committed at this index, and the log has its answer. */
+    /** The write has committed at this index, with this answer. */
     record Replay(Buffer answer, long index) implements Verdict {}
 
     /** The client gets this error. */
@@ -79,7 +79,7 @@ final class Recovery {
         Effects sent = lost.effects();
         boolean isInDoubt = lost.target().site() == Site.LEADER && !loss.hadNoEffect() && !lost.isWithinOnlyCopy();
         if (isInDoubt && sent.mayCommit()) {
-            return watch == null || loss.isStalled() ? fail(Errors.UNKNOWN_OUTCOME) : askLog(watch, lost);
+            return watch == null || loss.isStalled() ? fail(Errors.UNKNOWN_OUTCOME) : askLog(watch, lost, loss);
         }
         boolean mayHaveWritten = isInDoubt && sent.readsOutsideBlock();
         if (lost.canBeRepeated() && !loss.isStalled()) {
@@ -121,21 +121,23 @@ final class Recovery {
         return mayHaveCommitted ? Errors.UNKNOWN_OUTCOME : reason;
     }
 
-    private Future<Verdict> askLog(WatchedWrite write, Exchange lost) {
+    private Future<Verdict> askLog(WatchedWrite write, Exchange lost, Loss loss) {
         Future<Outcome> logged = Stages.onLoop(session.loop(), write.outcome());
         return Stages.within(session.loop(), watchTimeout, logged, new Outcome.Unknown())
                 .map(outcome -> switch (outcome) {
-                    case Outcome.Committed(ByteBuffer result, long index) -> committed(lost, result, index);
+                    case Outcome.Committed(ByteBuffer result, long index) ->
+                        committed(
+                                lost,
+                                result.hasRemaining() ? Buffer.buffer().setBytes(0, result.slice()) : loss.answer(),
+                                index);
                     case Outcome.RolledBack() -> lost.canBeRepeated() ? new Repeat() : new Fail(Errors.ROLLED_BACK);
                     case Outcome.Unknown() -> new Fail(Errors.UNKNOWN_OUTCOME);
                 });
     }
 
-    private Verdict committed(Exchange lost, ByteBuffer result, long index) {
+    private Verdict committed(Exchange lost, @Nullable Buffer answer, long index) {
         session.state().saw(index, true);
-        return result.hasRemaining() && lost.canBeRepeated()
-                ? new Replay(Buffer.buffer().setBytes(0, result.slice()), index)
-                : new Fail(Errors.RESULT_LOST);
+        return answer != null && lost.canBeRepeated() ? new Replay(answer, index) : new Fail(Errors.RESULT_LOST);
     }
 
     private static Future<Verdict> fail(SqlError error) {

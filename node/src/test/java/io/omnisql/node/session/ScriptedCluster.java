@@ -115,6 +115,12 @@ final class ScriptedCluster implements AutoCloseable {
         listeners.forEach(Runnable::run);
     }
 
+    /** Ends the term. Both nodes still name it. */
+    void endTermUnnoticed() {
+        primary = null;
+        listeners.forEach(Runnable::run);
+    }
+
     /** Ends the term, and begins another one that both nodes know. */
     void beginTerm() {
         beginTermUnnoticed();

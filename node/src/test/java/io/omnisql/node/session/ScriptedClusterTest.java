@@ -17,6 +17,7 @@ import io.omnisql.node.session.ClientMessage.CopyData;
 import io.omnisql.node.session.ClientMessage.CopyDone;
 import io.omnisql.node.session.ClientMessage.Parse;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -110,6 +111,17 @@ class ScriptedClusterTest {
     private static void startBlocked(WireClient client, String sql) throws SQLException {
         direct("SELECT pg_advisory_lock(1)");
         client.start(sql);
+        awaitBlocked();
+    }
+
+    /** The same in the extended protocol. */
+    private static void startBlockedInPipeline(WireClient client, String sql) throws SQLException {
+        direct("SELECT pg_advisory_lock(1)");
+        client.send(new Parse("", sql, List.of()), bind(""), EXECUTE, SYNC);
+        awaitBlocked();
+    }
+
+    private static void awaitBlocked() {
         await().pollInterval(Duration.ofMillis(5))
                 .until(() ->
                         !direct("SELECT pid FROM pg_locks WHERE NOT granted").isEmpty());
@@ -426,6 +438,34 @@ class ScriptedClusterTest {
 
             assertThat(client.answer()).startsWith("E[40003");
             assertThat(direct("TABLE gated")).isEmpty();
+        }
+
+        /** The term ends before the statement has an answer. Such a write logs no answer, so the node must still read it. */
+        @Test
+        void committedWriteOfTheLeadersOwnClientGetsItsAnswer() throws Exception {
+            WireClient client = open(LEADER);
+            cluster.outcome =
+                    CompletableFuture.completedFuture(new WatchedWrite.Outcome.Committed(ByteBuffer.allocate(0), 1));
+            startBlockedInPipeline(client, "INSERT INTO t TABLE slow RETURNING id");
+
+            cluster.endTermUnnoticed();
+            assertThat(client.isSilentFor(MOMENT)).isTrue();
+            direct("SELECT pg_advisory_unlock_all()");
+
+            assertThat(client.answer()).isEqualTo("1 2 D[1] C[INSERT 0 1] Z[I]");
+            await().until(() -> direct("TABLE t").equals("1"));
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"INSERT INTO t TABLE slow RETURNING id", "INSERT INTO gated VALUES (1) RETURNING id"})
+        void rolledBackWriteOfTheLeadersOwnClientIsRepeated(String sql) throws Exception {
+            WireClient client = open(LEADER);
+            startBlockedInPipeline(client, sql);
+
+            failOver();
+
+            assertThat(client.answer()).isEqualTo("1 2 D[1] C[INSERT 0 1] Z[I]");
+            assertThat(direct("TABLE t UNION ALL TABLE gated")).isEqualTo("1");
         }
 
         @Test

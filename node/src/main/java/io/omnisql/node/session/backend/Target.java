@@ -46,13 +46,15 @@ public final class Target {
      * @param hadNoEffect whether a request without an answer has certainly committed nothing
      * @param isStalled whether it has waited too long
      * @param fatal PostgreSQL's ErrorResponse, if PostgreSQL has ended the session
+     * @param answer the answer of a watched write that does not log it, in case it has committed
      */
     public record Loss(
             boolean hadNoEffect,
             boolean isStalled,
-            @Nullable Buffer fatal) {
-        public static final Loss UNEXPLAINED = new Loss(false, false, null);
-        public static final Loss STALLED = new Loss(false, true, null);
+            @Nullable Buffer fatal,
+            @Nullable Buffer answer) {
+        public static final Loss UNEXPLAINED = new Loss(false, false, null, null);
+        public static final Loss STALLED = new Loss(false, true, null, null);
     }
 
     private static final class Call {
@@ -233,7 +235,7 @@ public final class Target {
         } else if (BackendMessage.isFatal(answers)) {
             Buffer fatal =
                     answers.isLast() ? answers.bytes() : BackendMessage.fatal(BackendMessage.toError(answers.bytes()));
-            lose(new Loss(false, false, fatal));
+            lose(new Loss(false, false, fatal, null));
         } else if (type == 'N' && answers.isFirst() && announcesShutdown(BackendMessage.sqlState(answers.bytes()))) {
             lose(Loss.UNEXPLAINED);
         } else if (call != null && type != 'A') {
@@ -252,8 +254,8 @@ public final class Target {
     private void control(Control message) {
         if (message instanceof Control.Applied(long index)) {
             appliedIndex = index;
-        } else if (message instanceof Control.Lost(boolean hadNoEffect, boolean isStalled)) {
-            lose(new Loss(hadNoEffect, isStalled, null));
+        } else if (message instanceof Control.Lost(boolean hadNoEffect, boolean isStalled, Buffer answer)) {
+            lose(new Loss(hadNoEffect, isStalled, null, answer.length() == 0 ? null : answer));
         }
     }
 

@@ -45,8 +45,9 @@ public sealed interface Control {
      *
      * @param hadNoEffect whether a request that has no answer yet has certainly committed nothing
      * @param isStalled whether the reason is that the request has waited too long for a majority
+     * @param answer the answer of a watched write that does not log it, in case it has committed; otherwise empty
      */
-    record Lost(boolean hadNoEffect, boolean isStalled) implements Control {}
+    record Lost(boolean hadNoEffect, boolean isStalled, Buffer answer) implements Control {}
 
     /** The message as bytes. */
     default Buffer encode() {
@@ -64,8 +65,10 @@ public sealed interface Control {
                                 .appendLong(start.timeout.toMillis())
                                 .appendString(start.watchId);
                     case Applied(long index) -> out.appendByte((byte) 'a').appendLong(index);
-                    case Lost(boolean hadNoEffect, boolean isStalled) ->
-                        out.appendByte((byte) 'l').appendByte(bits(hadNoEffect, isStalled, false));
+                    case Lost(boolean hadNoEffect, boolean isStalled, Buffer answer) ->
+                        out.appendByte((byte) 'l')
+                                .appendByte(bits(hadNoEffect, isStalled, false))
+                                .appendBuffer(answer);
                 });
     }
 
@@ -88,7 +91,7 @@ public sealed interface Control {
                         Duration.ofMillis(in.getLong(at + 1)),
                         Messages.text(in, at + 1 + Long.BYTES));
             case 'a' -> new Applied(in.getLong(at));
-            case 'l' -> new Lost(bit(in, 0), bit(in, 1));
+            case 'l' -> new Lost(bit(in, 0), bit(in, 1), in.getBuffer(at + 1, in.length()));
             default -> throw new ProtocolViolation("unknown control message from the other node");
         };
     }

@@ -27,6 +27,7 @@ final class PrimaryLink implements Link {
     private final PrimarySessions.Tenure tenure;
     private final Primary primary;
     private final Link postgres;
+    private final boolean isRelayed;
     private final StallWatch stall;
     private final Frames requests = new Frames();
     private final Frames answers = new Frames();
@@ -46,6 +47,10 @@ final class PrimaryLink implements Link {
     private boolean isTerminated;
     private boolean isPostgresGone;
     private boolean isWithinAnswer;
+
+    /** The link is lost, and only reads the answer of a write that may commit. */
+    private boolean isClosing;
+
     private boolean isClosed;
 
     private static final class Running {
@@ -57,8 +62,9 @@ final class PrimaryLink implements Link {
         private char status;
     }
 
-    PrimaryLink(Context loop, PrimarySessions.Tenure tenure, Link postgres) {
+    PrimaryLink(Context loop, PrimarySessions.Tenure tenure, Link postgres, boolean isRelayed) {
         this.loop = loop;
+        this.isRelayed = isRelayed;
         this.tenure = tenure;
         this.primary = tenure.primary();
         this.postgres = postgres;
@@ -147,7 +153,7 @@ final class PrimaryLink implements Link {
         running.timeout = start.timeout();
         running.needsBarrier |= start.needsBarrier();
         if (!start.watchId().isEmpty()) {
-            running.watched = new WatchedCommit(start.watchId(), toPostgres, toClient);
+            running.watched = new WatchedCommit(start.watchId(), isRelayed, toPostgres, toClient);
         }
         if (start.needsMajority()) {
             stall.start(start.timeout());
@@ -198,6 +204,10 @@ final class PrimaryLink implements Link {
 
     /** Lets the answers leave that have been read so far, at once or after a barrier. */
     private void release() {
+        if (isClosing) {
+            lose(false);
+            return;
+        }
         if (isClosed || !barrier.isComplete()) {
             return;
         }
@@ -257,13 +267,19 @@ final class PrimaryLink implements Link {
         if (isClosed) {
             return;
         }
+        WatchedCommit watched = running == null ? null : running.watched;
+        if (watched != null && watched.awaitsAnswer() && !isStalled && !isPostgresGone) {
+            isClosing = true; // The session closes the link if that takes long.
+            postgres.setPaused(false);
+            return;
+        }
         Listener last = Objects.requireNonNull(listener);
-        boolean hadNoEffect = running == null
-                || !running.hasReachedPostgres
-                || (running.watched != null && !running.watched.mayHaveCommitted());
+        boolean hadNoEffect =
+                running == null || !running.hasReachedPostgres || (watched != null && !watched.mayHaveCommitted());
+        Buffer answer = watched == null ? Buffer.buffer(0) : watched.unloggedAnswer();
         close();
         if (!isWithinAnswer) {
-            last.received(new Control.Lost(hadNoEffect, isStalled).encode());
+            last.received(new Control.Lost(hadNoEffect, isStalled, answer).encode());
         }
         last.closed();
     }

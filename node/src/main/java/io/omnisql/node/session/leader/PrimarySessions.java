@@ -37,12 +37,21 @@ public final class PrimarySessions implements ClientSessions {
 
     /** Opens a session with this StartupMessage, on the event loop. Fails if this node does not run the primary of that term. */
     public Future<Link> open(Context loop, long term, Buffer startup) {
+        return open(loop, term, startup, false);
+    }
+
+    /** The same for a client of another node. */
+    Future<Link> openRelayed(Context loop, long term, Buffer startup) {
+        return open(loop, term, startup, true);
+    }
+
+    private Future<Link> open(Context loop, long term, Buffer startup, boolean isRelayed) {
         Tenure current = tenure(term);
         if (current == null) {
             return Future.failedFuture("This node does not run the primary of that term");
         }
         return sockets.connect(current.primary().socketAddress()).map(postgres -> {
-            var link = new PrimaryLink(loop, current, postgres);
+            var link = new PrimaryLink(loop, current, postgres, isRelayed);
             current.links().add(link);
             if (!current.isCurrent()) {
                 link.termEnded();

@@ -53,7 +53,7 @@ public final class Relay implements Link.Listener {
         peer.setPaused(true);
         Future<?> _ = switch (first) {
             case Control.Open(long term, Buffer startup) ->
-                primary.open(loop, term, startup).onComplete(this::opened);
+                primary.openRelayed(loop, term, startup).onComplete(this::opened);
             case Control.CancelBackend(long term, CancelKey key) ->
                 primary.cancel(term, key).onComplete(done -> peer.close());
             case Control.CancelSession(CancelKey key) ->

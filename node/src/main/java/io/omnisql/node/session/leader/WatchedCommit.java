@@ -7,6 +7,7 @@ import io.omnisql.node.postgres.protocol.Outbox;
 import io.omnisql.node.replication.WatchedWrite;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The transaction stays open until the answer is known: a Flush takes the place of the Sync, and a Query runs inside a block. A
  * FunctionCall then logs the message. It needs no plan and no prepared statement, so a client can neither see nor replace it. Outside a
- * block it also commits, like the Sync that it replaces.
+ *  block it also commits, like the Sync that it replaces.
+ *
+ * <p>A client of this node is lost with this node, so its answer can stay in memory. The FunctionCall then logs only the id, and follows
+ * the Flush at once, which saves a round trip. PostgreSQL still sends the answer before it commits.
  */
 final class WatchedCommit {
     /** The fixed object id of pg_logical_emit_message(boolean, text, bytea, boolean). */
@@ -39,6 +43,7 @@ final class WatchedCommit {
     private static final Buffer END_MARK =
             FrontendMessage.close('P', "omnisql:none").appendBuffer(FrontendMessage.FLUSH);
 
+    private static final Buffer NONE = Buffer.buffer(0);
     private static final Buffer COMMIT = FrontendMessage.query("COMMIT");
     private static final Buffer ROLLBACK = FrontendMessage.query("ROLLBACK");
 
@@ -54,6 +59,7 @@ final class WatchedCommit {
     }
 
     private final String id;
+    private final boolean isRelayed;
     private final Outbox toPostgres;
     private final Outbox toClient;
     private final Outbox result = new Outbox();
@@ -69,14 +75,33 @@ final class WatchedCommit {
     /** PostgreSQL completes the last statement of a Query only after the commit has succeeded. */
     private @Nullable Buffer lastCompletion;
 
-    WatchedCommit(String id, Outbox toPostgres, Outbox toClient) {
+    /** The answer before the commit; empty until it is complete, and if it is too large. */
+    private Buffer answer = NONE;
+
+    /** @param isRelayed whether the client is connected to another node */
+    WatchedCommit(String id, boolean isRelayed, Outbox toPostgres, Outbox toClient) {
         this.id = id;
+        this.isRelayed = isRelayed;
         this.toPostgres = toPostgres;
         this.toClient = toClient;
     }
 
     /** Whether PostgreSQL has been asked to commit. */
     boolean mayHaveCommitted() {
+        return isCommitting() || awaitsAnswer();
+    }
+
+    /** Whether PostgreSQL has been asked to commit, but its answer to the client's statements is still incomplete. */
+    boolean awaitsAnswer() {
+        return phase == Phase.RUNNING && hasSync && !isRelayed;
+    }
+
+    /** The answer for the client if the write turns out to be committed and the log does not have the answer; may be empty. */
+    Buffer unloggedAnswer() {
+        return hasSync && !isRelayed ? answer : NONE;
+    }
+
+    private boolean isCommitting() {
         return phase == Phase.LOGGING || phase == Phase.COMMITTING;
     }
 
@@ -86,6 +111,9 @@ final class WatchedCommit {
             hasSync = true;
             closes++;
             toPostgres.add(END_MARK);
+            if (!isRelayed) {
+                log(NONE);
+            }
             return;
         }
         if (frame.isFirst() && frame.type() == 'Q') {
@@ -127,7 +155,10 @@ final class WatchedCommit {
     private void running(Frames frame) {
         char type = frame.type();
         if (type == '3' && --closes == 0 && hasSync) {
-            log();
+            completeAnswer();
+            if (isRelayed) {
+                log(answer);
+            }
             phase = Phase.COMMITTING;
             return;
         }
@@ -141,7 +172,7 @@ final class WatchedCommit {
     }
 
     private void failed() {
-        if (mayHaveCommitted()) {
+        if (isCommitting()) {
             lastCompletion = null;
         } else if (phase == Phase.BEGINNING || (phase == Phase.RUNNING && !isQuery)) {
             if (hasSync || isQuery) {
@@ -155,7 +186,8 @@ final class WatchedCommit {
         if (phase == Phase.LOGGING) {
             phase = Phase.COMMITTING;
         } else if (status == 'T') {
-            log();
+            completeAnswer();
+            log(answer);
             toPostgres.add(COMMIT);
             phase = Phase.LOGGING;
         } else if (status == 'E') {
@@ -170,19 +202,21 @@ final class WatchedCommit {
         return false;
     }
 
-    /** An answer that is too large is left out. */
-    private void log() {
-        Buffer content =
-                Buffer.buffer(WatchedWrite.ID_CHARS + result.size() + 32).appendString(id);
+    private void completeAnswer() {
         if (!isStreaming) {
             Buffer kept = result.take();
+            answer = kept.copy();
             result.add(kept);
-            content.appendBuffer(kept);
             if (lastCompletion != null) {
-                content.appendBuffer(lastCompletion);
+                answer.appendBuffer(lastCompletion);
             }
         }
-        toPostgres.add(FrontendMessage.functionCall(EMIT_MESSAGE, TRANSACTIONAL, PREFIX, content.getBytes(), NO_FLUSH));
+    }
+
+    private void log(Buffer logged) {
+        byte[] content = Arrays.copyOf(id.getBytes(StandardCharsets.US_ASCII), id.length() + logged.length());
+        logged.getBytes(content, id.length());
+        toPostgres.add(FrontendMessage.functionCall(EMIT_MESSAGE, TRANSACTIONAL, PREFIX, content, NO_FLUSH));
     }
 
     private void keep(Frames frame) {
