@@ -1,6 +1,7 @@
 package io.omnisql.node.postgres;
 
 import io.omnisql.node.log.replica.DurableFile;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
@@ -30,6 +31,7 @@ final class EmbeddedPrograms implements Programs {
     private final ProcessUser user;
     private final Path socketFolder;
     private @Nullable Process postgres;
+    private @Nullable Closeable postmasterPipe;
 
     EmbeddedPrograms(PostgresBinaries binaries, DataFolder files, ProcessUser user, Path socketFolder)
             throws IOException {
@@ -83,6 +85,20 @@ final class EmbeddedPrograms implements Programs {
         postgres = onData(List.of(binaries.program("postgres"), "-D", DATA))
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(logPipe().toFile()))
                 .start();
+        releasePostmasterPipe();
+        try {
+            postmasterPipe = PostmasterPipe.hold(postgres);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted while PostgreSQL started", e);
+        }
+    }
+
+    private void releasePostmasterPipe() throws IOException {
+        if (postmasterPipe != null) {
+            postmasterPipe.close();
+            postmasterPipe = null;
+        }
     }
 
     @Override
@@ -118,6 +134,7 @@ final class EmbeddedPrograms implements Programs {
             throw new IOException("Interrupted while PostgreSQL stopped", e);
         }
         OrphanedProcesses.kill(files.data());
+        releasePostmasterPipe();
         postgres = null;
     }
 
@@ -168,6 +185,7 @@ final class EmbeddedPrograms implements Programs {
 
     @Override
     public void close() throws IOException {
+        releasePostmasterPipe();
         Files.deleteIfExists(logPipe());
         try {
             Files.deleteIfExists(socketFolder);

@@ -71,6 +71,14 @@ class EmbeddedPostgresTest {
     }
 
     @Test
+    void waitingCommitStaysInvisibleWhenOnlyTheMainProcessIsKilled() throws Exception {
+        try (var postgres = TestPostgres.start()) {
+            assertThat(TestPostgres.killPostmasterDuringCommit(postgres.server(), postgres.folder()))
+                    .containsPattern("\\binvisible");
+        }
+    }
+
+    @Test
     void killEndsTheProcessesOfAnEarlierRunOfTheNode() throws IOException {
         try (var postgres = TestPostgres.start()) {
             ProcessHandle main = TestPostgres.postmaster(postgres.folder());

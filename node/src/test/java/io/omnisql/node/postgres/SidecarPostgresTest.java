@@ -106,6 +106,15 @@ class SidecarPostgresTest {
     }
 
     @Test
+    void waitingCommitStaysInvisibleWhenOnlyTheMainProcessIsKilled() throws Exception {
+        server.initialise();
+        startPrimary();
+
+        assertThat(TestPostgres.killPostmasterDuringCommit(server, sidecar.dataFolder()))
+                .doesNotContainPattern("\\bvisible");
+    }
+
+    @Test
     void standbyIsPromotedAndShutDown() throws Exception {
         server.initialise();
         server.startStandby();

@@ -1,5 +1,8 @@
 package io.omnisql.node.postgres;
 
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.omnisql.node.postgres.client.PostgresSession;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,12 +13,29 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A real PostgreSQL for a test, in its own folder. It starts in less than a second from a template that is created once per JVM. */
 public final class TestPostgres implements AutoCloseable {
     private static final Duration START_MAX = Duration.ofSeconds(60);
+    /** A session that sleeps would notice the death of the main process itself. */
+    private static final String LOOK_AFTER_DEATH = """
+            DO $$ DECLARE alive timestamptz := clock_timestamp(); BEGIN
+              WHILE clock_timestamp() < alive + '0.5 s' LOOP
+                IF EXISTS (TABLE public.undecided) THEN RAISE 'visible'; END IF;
+                IF pg_stat_file('/proc/%d/cwd', true) IS DISTINCT FROM NULL THEN alive := clock_timestamp(); END IF;
+              END LOOP;
+              RAISE 'invisible';
+            END $$""";
+
+    private static final String COUNT_WAITING =
+            "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep' OR query LIKE 'DO%'";
+
     private static @Nullable Path template;
 
     private final Path folder;
@@ -75,6 +95,33 @@ public final class TestPostgres implements AutoCloseable {
     static ProcessHandle postmaster(Path folder) throws IOException {
         String pid = Files.readAllLines(folder.resolve("pgdata/postmaster.pid")).getFirst();
         return ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+    }
+
+    /**
+     * Kills only the main process while a commit waits for the node and another session looks for its row. Returns how that session
+     * ends: with "visible", with "invisible" after half a second, or with the loss of its connection.
+     */
+    static String killPostmasterDuringCommit(PostgresServer server, Path folder) throws Exception {
+        try (PostgresSession writer = server.session(START_MAX);
+                PostgresSession reader = server.session(START_MAX);
+                PostgresSession observer = server.session(START_MAX);
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            writer.execute("CREATE TABLE public.undecided ()");
+            writer.execute("SET synchronous_commit = on");
+            reader.deadline(START_MAX);
+            var _ = threads.submit(() -> writer.rows("INSERT INTO public.undecided DEFAULT VALUES"));
+            Future<?> looking = threads.submit(() ->
+                    reader.rows(LOOK_AFTER_DEATH.formatted(postmaster(folder).pid())));
+            try {
+                await().atMost(START_MAX).until(() -> "2".equals(observer.single(COUNT_WAITING)));
+                postmaster(folder).destroyForcibly();
+                return assertThrows(ExecutionException.class, looking::get)
+                        .getCause()
+                        .toString();
+            } finally {
+                server.kill();
+            }
+        }
     }
 
     @Override
