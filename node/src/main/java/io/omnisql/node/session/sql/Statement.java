@@ -65,7 +65,7 @@ public record Statement(
         ADVISORY_LOCK,
         /** It may take a lock that outlasts its transaction. */
         SESSION_LOCK,
-        /** It names nextval or setval, whose WAL PostgreSQL does not wait for. */
+        /** It names nextval, setval or a function of replication slots. Their results can depend on undecided WAL. */
         SEQUENCE,
         /** It names synchronous_commit, so the commit of its transaction may not wait. */
         COMMIT_MODE,
