@@ -115,7 +115,7 @@ final class ProfileValues {
         TreeSet<String> words = new TreeSet<>();
         for (E constant : constants) {
             words.add(word(constant));
-            if (word(constant).equals(text)) {
+            if (word(constant).equalsIgnoreCase(text)) {
                 return constant;
             }
         }
@@ -126,10 +126,10 @@ final class ProfileValues {
         return find(key) != null;
     }
 
-    /** Refuses keys that were never read. Otherwise a misspelt key would silently get its default. */
+    /** Refuses keys that were never read. Otherwise a misspelt key would silently get its default. An empty value counts as missing. */
     void refuseUnknownKeys() throws ProfileException {
         for (String key : new TreeSet<>(file.stringPropertyNames())) {
-            if (!effective.containsKey(key)) {
+            if (!effective.containsKey(key) && !file.getProperty(key).isBlank()) {
                 throw new ProfileException(key, "no such key, or it does not belong to the other settings");
             }
         }

@@ -92,6 +92,13 @@ class ProfileFileTest {
     }
 
     @Test
+    void acceptsEmptyValuesAndChoicesInCapitals() throws Exception {
+        LoadProfile profile = read(SMALLEST + "targets.names =\nreconnect = SAME\n", Map.of());
+
+        assertThat(profile.session().reconnect()).isEqualTo(Reconnect.SAME);
+    }
+
+    @Test
     void refusesAFileThatIsNotText() {
         assertThatThrownBy(() -> read(SMALLEST + "\0", Map.of()))
                 .isInstanceOf(ProfileException.class)
