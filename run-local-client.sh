@@ -32,7 +32,7 @@ fail() {
 }
 
 build() {
-  [[ $root != *:* ]] || fail "Java cannot start the client in $root. Move it to a path without ':'"
+  check_checkout "$root"
   if [ -f "$jar" ] && [ -z "$(find "$root/pom.xml" "$root/client/pom.xml" "$root/client/src/main" -newer "$jar" -print -quit)" ]; then
     return
   fi

@@ -182,9 +182,7 @@ json_field() {
 
 build() {
   local jar=$root/node/target/quarkus-app/quarkus-run.jar
-  case "$(realpath "$root")/" in
-    *[+:]* | *'!/'*) fail "Java cannot start the node in $root. Move it to a path without '+', ':' and '!'" ;;
-  esac
+  check_checkout "$root"
   if [ -f "$jar" ] && [ -z "$(find "$root/pom.xml" "$root/omnipaxos/pom.xml" "$root/node/pom.xml" \
     "$root/omnipaxos/src/main" "$root/node/src/main" -newer "$jar" -print -quit)" ]; then
     return
@@ -215,7 +213,7 @@ build() {
 # Writes the password of the first role to two files: alone, and in the format of curl. Arguments of commands are visible to all users.
 make_password() (
   umask 077
-  [ -f "$data/password" ] || od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$data/password"
+  [ -s "$data/password" ] || od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$data/password"
   local word
   word=$(password)
   if [[ $word == *[[:space:]\"\\]* ]]; then

@@ -40,3 +40,13 @@ find_jdk25() {
   } >&2
   exit 1
 }
+
+# Ends the script if Java, Quarkus or Maven would misread the path of the checkout $1.
+check_checkout() {
+  case "$(realpath "$1")/" in
+    *[+:]* | *!/* | *\$[\$\{]*)
+      echo "Java's tools cannot work in $1. Move it to a path without '+', ':', '!' and '\$'." >&2
+      exit 1
+      ;;
+  esac
+}

@@ -11,6 +11,7 @@ import io.omnisql.node.runtime.settings.PeerSecretFile;
 import io.omnisql.node.runtime.tls.Certificates;
 import io.omnisql.omnipaxos.Settings;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -38,12 +39,22 @@ record ComponentSettings(
     /** Throws {@link IllegalArgumentException} with the key's name if a setting is invalid. */
     static ComponentSettings of(NodeConfig config) {
         NodePostgres.check(config.postgres());
+        config.postgres().socketFolder().ifPresent(ComponentSettings::checkSocketFolder);
         return new ComponentSettings(
                 firstRole(config.bootstrap().role()),
                 PostgresParameters.checked(config.postgres().parameters()),
                 trimPolicy(config.log()),
                 SnapshotSource.checkedRate(config.snapshot().rateKib()),
                 checked(config.timing()));
+    }
+
+    /** A standby gets the folder in a connection string, where no quoting keeps a comma from separating two hosts. */
+    private static void checkSocketFolder(Path folder) {
+        Path absolute = folder.toAbsolutePath();
+        require(
+                !absolute.toString().contains(","),
+                "omnisql.postgres.socket-folder",
+                "PostgreSQL cannot connect to a path with a comma; choose another folder than " + absolute);
     }
 
     private static TrimPolicy trimPolicy(NodeConfig.Log log) {

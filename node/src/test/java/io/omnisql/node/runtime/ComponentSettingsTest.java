@@ -20,6 +20,7 @@ class ComponentSettingsTest {
         "omnisql.timing.election-timeout-ticks, 0",
         "omnisql.timing.resend-ticks, -1",
         "omnisql.timing.tick, 0ms",
+        "omnisql.postgres.socket-folder, '/run/a,b'",
         "omnisql.postgres.programs-folder, /nowhere"
     })
     void refusesInvalidValuesWithTheirKey(String key, String value) {

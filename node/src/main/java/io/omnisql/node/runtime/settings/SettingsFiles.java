@@ -110,7 +110,7 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
 
     @Override
     protected String[] getFileExtensions() {
-        return new String[] {"properties"};
+        return new String[] {"properties", "PROPERTIES"};
     }
 
     @Override
@@ -118,8 +118,9 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
         String name = url.toString();
         var values = new ConfigValueProperties(name, ordinal);
         try (InputStream in = url.openStream()) {
-            values.load(new StringReader(
-                    AFTER_CONTINUATION.matcher(TextFile.read(in, name)).replaceAll("")));
+            // The parser loses lines that end with a carriage return alone.
+            String text = TextFile.read(in, name).replaceAll("\r\n?", "\n");
+            values.load(new StringReader(AFTER_CONTINUATION.matcher(text).replaceAll("")));
         } catch (IllegalArgumentException malformed) {
             throw new IOException(name + ": " + malformed.getMessage() + " Write a backslash as \\\\", malformed);
         }

@@ -83,6 +83,7 @@ class SettingsFilesTest {
                 Arguments.of("\uFEFF" + CLEAN, UTF_8),
                 Arguments.of("\uFEFF" + CLEAN.replace("\n", "\r\n"), UTF_16LE),
                 Arguments.of(CLEAN, UTF_16),
+                Arguments.of(CLEAN.replace("\n", "\r"), UTF_8),
                 Arguments.of(CLEAN, ISO_8859_1),
                 Arguments.of(CLEAN.replace("\n", " \t\r\n"), UTF_8),
                 Arguments.of(CLEAN.replace("\n", "\u00A0\n"), UTF_8));
