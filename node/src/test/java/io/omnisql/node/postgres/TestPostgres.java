@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class TestPostgres implements AutoCloseable {
     private static final Duration START_MAX = Duration.ofSeconds(60);
     /** A session that sleeps would notice the death of the main process itself. */
+    @SuppressWarnings("InlineFormatString")
     private static final String LOOK_AFTER_DEATH = """
             DO $$ DECLARE alive timestamptz := clock_timestamp(); BEGIN
               WHILE clock_timestamp() < alive + '0.5 s' LOOP
@@ -115,9 +116,8 @@ public final class TestPostgres implements AutoCloseable {
             try {
                 await().atMost(START_MAX).until(() -> "2".equals(observer.single(COUNT_WAITING)));
                 postmaster(folder).destroyForcibly();
-                return assertThrows(ExecutionException.class, looking::get)
-                        .getCause()
-                        .toString();
+                return String.valueOf(
+                        assertThrows(ExecutionException.class, looking::get).getCause());
             } finally {
                 server.kill();
             }
