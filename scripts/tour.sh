@@ -55,4 +55,4 @@ export PATH=$fresh/.bin:$PATH
 awk '/^```sh$/ { inside = 1; next } /^```$/ { inside = 0 } inside' "${documents[@]}" >"$fresh/.tour"
 [ -s "$fresh/.tour" ] || { echo "tour.sh: no block fenced as sh in ${documents[*]}" >&2; exit 1; }
 (cd "$fresh" && bash -euo pipefail -v .tour)
-echo "The commands of ${documents[*]} work."
+echo "The commands of the documents work."
