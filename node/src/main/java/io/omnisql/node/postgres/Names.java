@@ -5,6 +5,9 @@ public final class Names {
     /** The node's own role. It has no password, so no client can log in as this role. */
     public static final String SUPERUSER = "omnisql_system";
 
+    /** The superuser for clients, which exists only on request. */
+    public static final String CLIENT_SUPERUSER = "postgres";
+
     /** The database that a new cluster creates for its first role. */
     public static final String DATABASE = "omnisql";
 
@@ -12,4 +15,9 @@ public final class Names {
     public static final String MAINTENANCE_DATABASE = "postgres";
 
     private Names() {}
+
+    /** The name as an SQL identifier. */
+    public static String quoted(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
 }

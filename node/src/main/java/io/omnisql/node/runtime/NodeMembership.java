@@ -1,9 +1,10 @@
 package io.omnisql.node.runtime;
 
 import io.omnisql.node.api.admin.NodeView;
-import io.omnisql.node.api.roles.RoleChanges;
+import io.omnisql.node.api.roles.CatalogChanges;
 import io.omnisql.node.cluster.membership.Change;
 import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.node.cluster.membership.DatabaseRequest;
 import io.omnisql.node.cluster.membership.DiscoveryMessage;
 import io.omnisql.node.cluster.membership.HandOver;
 import io.omnisql.node.cluster.membership.IdentityFile;
@@ -18,8 +19,8 @@ import io.omnisql.node.cluster.membership.Reconfiguration;
 import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.membership.RoleRequest;
 import io.omnisql.node.cluster.membership.SchemaRequest;
+import io.omnisql.node.cluster.membership.SuperuserRequest;
 import io.omnisql.node.cluster.membership.SurvivorCheck;
-import io.omnisql.node.postgres.Names;
 import io.omnisql.node.replication.snapshot.Snapshots;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.omnipaxos.NodeId;
@@ -286,12 +287,22 @@ record NodeMembership(
 
     @Override
     public Reply changeRole(RoleRequest wanted) {
-        return asMember(running -> new RoleChanges(running.sqlServer(), firstRole).apply(wanted));
+        return asMember(running -> new CatalogChanges(running.sqlServer(), firstRole).apply(wanted));
     }
 
     @Override
     public Reply changeSchema(SchemaRequest wanted) {
-        return asMember(running -> new RoleChanges(running.sqlServer(), firstRole).apply(wanted, Names.DATABASE));
+        return asMember(running -> new CatalogChanges(running.sqlServer(), firstRole).apply(wanted));
+    }
+
+    @Override
+    public Reply changeDatabase(DatabaseRequest wanted) {
+        return asMember(running -> new CatalogChanges(running.sqlServer(), firstRole).apply(wanted));
+    }
+
+    @Override
+    public Reply changeSuperuser(SuperuserRequest wanted) {
+        return asMember(running -> new CatalogChanges(running.sqlServer(), firstRole).apply(wanted));
     }
 
     private Reply asMember(Order order) {

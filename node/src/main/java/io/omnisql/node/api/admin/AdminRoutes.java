@@ -9,11 +9,13 @@ import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import io.omnisql.node.api.http.JsonProblem;
 import io.omnisql.node.cluster.membership.Change;
 import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.node.cluster.membership.DatabaseRequest;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.membership.MembershipAdmin;
 import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.membership.RoleRequest;
 import io.omnisql.node.cluster.membership.SchemaRequest;
+import io.omnisql.node.cluster.membership.SuperuserRequest;
 import io.omnisql.node.session.admission.HttpConnections;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.vertx.core.Context;
@@ -99,6 +101,8 @@ public class AdminRoutes {
         post(router, "reconfigure", Change.Request.class, MembershipAdmin::reconfigure);
         post(router, "roles", RoleRequest.class, MembershipAdmin::changeRole);
         post(router, "schemas", SchemaRequest.class, MembershipAdmin::changeSchema);
+        post(router, "databases", DatabaseRequest.class, MembershipAdmin::changeDatabase);
+        post(router, "superuser", SuperuserRequest.class, MembershipAdmin::changeSuperuser);
         post(router, "leadership", LeadershipBody.class, (admin, body) -> admin.handOver(body.memberId));
         post(router, "drain", DrainBody.class, (admin, body) -> admin.drain(requireNonNull(body.drain, "drain")));
         post(
@@ -112,12 +116,12 @@ public class AdminRoutes {
                 "recover-from-quorum-loss",
                 RecoveryBody.class,
                 (admin, body) -> admin.recoverFromQuorumLoss(requireNonNull(body.clusterUid, "clusterUid")));
-        post(
-                router,
-                "cancel-write",
-                CancelWriteBody.class,
-                (admin, body) ->
-                        admin.cancelWrite(requireNonNull(body.slot, "slot"), Boolean.TRUE.equals(body.anyway)));
+        post(router, "cancel-write", CancelWriteBody.class, AdminRoutes::cancelWrite);
+        post(router, "give-up", CancelWriteBody.class, AdminRoutes::cancelWrite); // Its former name.
+    }
+
+    private static Reply cancelWrite(MembershipAdmin admin, CancelWriteBody body) {
+        return admin.cancelWrite(requireNonNull(body.slot, "slot"), Boolean.TRUE.equals(body.anyway));
     }
 
     private <T> void post(Router router, String path, Class<T> bodyType, BiFunction<MembershipAdmin, T, Reply> order) {

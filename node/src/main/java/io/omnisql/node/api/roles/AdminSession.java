@@ -4,11 +4,14 @@ import io.omnisql.node.api.client.Answer;
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Result;
 import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.Superuser;
 import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.session.PgServer;
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -16,45 +19,42 @@ import org.jspecify.annotations.Nullable;
 
 /** A session for one request of the admin API. Its reads see every earlier change, and its names resolve only in pg_catalog. */
 record AdminSession(LocalClient client, long deadlineNanos) implements AutoCloseable {
+    private static final Map<String, String> ORDINARY_SETTINGS =
+            Map.of("role", "none", "search_path", "pg_catalog", "default_transaction_read_only", "off");
 
     /** Opens a session whose statements must end by the deadline. Its settings take precedence over those of the role and the database. */
     static AdminSession open(PgServer sessions, String role, String database, long deadlineNanos) throws PostgresError {
         long timeoutMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
-        var startup = Map.of(
-                "user",
-                role,
-                "database",
-                database,
-                "application_name",
-                "omnisql-admin",
-                "search_path",
-                "pg_catalog",
-                "default_transaction_read_only",
-                "off",
-                "omnisql.read_level",
-                ReadLevel.LINEARIZABLE.text(),
-                "omnisql.timeout",
-                timeoutMillis + "ms");
+        var startup = new HashMap<>(role.equals(Names.SUPERUSER) ? Superuser.SETTINGS : ORDINARY_SETTINGS);
+        startup.put("user", role);
+        startup.put("database", database);
+        startup.put("application_name", "omnisql-admin");
+        startup.put("omnisql.read_level", ReadLevel.LINEARIZABLE.text());
+        startup.put("omnisql.timeout", timeoutMillis + "ms");
         return new AdminSession(LocalClient.open(sessions, startup, deadlineNanos), deadlineNanos);
     }
 
     /** Returns the rows of a query. Throws {@link PostgresError} if it fails. */
-    List<List<@Nullable String>> rows(String sql, String... parameters) throws IOException {
-        Answer answer = client.execute(List.of(Statement.of(sql, parameters)), deadlineNanos);
-        if (answer instanceof Answer.Failed failed) {
-            throw new PostgresError(failed.error().toError());
-        }
-        if (!(answer instanceof Answer.Committed(List<Result> results))) {
-            throw new IOException("the cluster did not answer in time");
-        }
+    List<List<@Nullable String>> rows(String sql, String... parameters) throws PostgresError {
         List<List<@Nullable String>> rows = new ArrayList<>();
-        results.getFirst().rows().forEach(rows::add);
+        run(List.of(Statement.of(sql, parameters))).getFirst().rows().forEach(rows::add);
         return rows;
     }
 
-    /** Executes statements as one transaction. */
-    Answer execute(List<String> statements) {
-        return client.execute(statements.stream().map(Statement::of).toList(), deadlineNanos);
+    /** Executes statements as one transaction, and returns whether there were any. Throws {@link PostgresError} if it fails. */
+    boolean execute(List<String> statements) throws PostgresError {
+        return !statements.isEmpty()
+                && !run(statements.stream().map(Statement::of).toList()).isEmpty();
+    }
+
+    /** The same for statements with parameters; returns their results. */
+    List<Result> run(List<Statement> statements) throws PostgresError {
+        return switch (client.execute(statements, deadlineNanos)) {
+            case Answer.Committed(List<Result> results) -> results;
+            case Answer.Failed failed -> throw new PostgresError(failed.error().toError());
+            case Answer.TooLarge _ -> throw new PostgresError(SqlState.OUT_OF_MEMORY, "the answer is too large");
+            case Answer.Unknown(String reason) -> throw new PostgresError(SqlState.CANNOT_CONNECT_NOW, reason);
+        };
     }
 
     @Override

@@ -1,3 +1,3 @@
-/** Creates, changes and drops database roles and schemas for the admin API. */
+/** Gives roles, databases, schemas and extensions the state that the admin API requests. */
 @org.jspecify.annotations.NullMarked
 package io.omnisql.node.api.roles;

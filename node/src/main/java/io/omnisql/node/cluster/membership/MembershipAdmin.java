@@ -40,11 +40,17 @@ public interface MembershipAdmin {
     /** Always refuses, because no write holds up the log. Kept for programs that call it; pg_cancel_backend cancels a statement. */
     Reply cancelWrite(long slot, boolean anyway);
 
-    /** Creates, changes or drops a database role, with the rights of the cluster's first role. */
+    /** Creates, changes or drops a database role. */
     Reply changeRole(RoleRequest wanted);
 
     /** Creates a schema, changes its owner or drops it if it is empty, with the rights of the cluster's first role. */
     Reply changeSchema(SchemaRequest wanted);
+
+    /** Creates a database, changes its owner and its extensions, or drops it. */
+    Reply changeDatabase(DatabaseRequest wanted);
+
+    /** Lets clients log in as a superuser, or ends that. */
+    Reply changeSuperuser(SuperuserRequest wanted);
 
     /** The cluster to join, an id that was never used before, and addresses of its nodes, of which one must answer. */
     record Join(UUID clusterUid, long memberId, List<String> members) {

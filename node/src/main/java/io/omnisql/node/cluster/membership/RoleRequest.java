@@ -12,14 +12,18 @@ import org.jspecify.annotations.Nullable;
  * @param present false if the role must not exist; null means true
  * @param password in plain text
  * @param login whether clients can log in as the role
+ * @param createdb whether it can create databases
+ * @param replication whether it can use logical replication slots, and so read all changes of all databases
  * @param connectionLimit maximum number of its sessions on each node; -1 for no limit
- * @param memberOf all roles of which it is a member, except memberships that another role than the first one has granted
+ * @param memberOf all roles of which it is a member, also predefined ones, except memberships that other roles have granted
  */
 public record RoleRequest(
         String name,
         @Nullable Boolean present,
         @Nullable String password,
         @Nullable Boolean login,
+        @Nullable Boolean createdb,
+        @Nullable Boolean replication,
         @Nullable Integer connectionLimit,
         @Nullable List<String> memberOf) {
     private static final int NAME_BYTES_MAX = 63;
@@ -34,13 +38,20 @@ public record RoleRequest(
             memberOf.forEach(group -> checkName("memberOf", group));
             check(memberOf.size() <= GROUPS_MAX, "memberOf: more than " + GROUPS_MAX + " roles");
         }
-        check(
-                password == null || (!password.isEmpty() && password.length() <= PASSWORD_LENGTH_MAX),
-                "password: it must have 1 to " + PASSWORD_LENGTH_MAX + " characters");
+        checkPassword(password);
         check(connectionLimit == null || connectionLimit >= -1, "connectionLimit: it must be at least -1");
     }
 
-    static void checkName(String field, String name) {
+    static void checkPassword(@Nullable String password) {
+        check(
+                password == null || (!password.isEmpty() && password.length() <= PASSWORD_LENGTH_MAX),
+                "password: it must have 1 to " + PASSWORD_LENGTH_MAX + " characters");
+    }
+
+    static void checkName(String field, @Nullable String name) {
+        if (name == null) {
+            return;
+        }
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         boolean isPlain = name.chars().noneMatch(Character::isISOControl);
         check(
@@ -48,7 +59,7 @@ public record RoleRequest(
                 field + ": a name has 1 to " + NAME_BYTES_MAX + " bytes and no control characters");
     }
 
-    private static void check(boolean holds, String message) {
+    static void check(boolean holds, String message) {
         if (!holds) {
             throw new IllegalArgumentException(message);
         }

@@ -3,15 +3,20 @@ package io.omnisql.node.cluster.membership;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The wanted state of a schema, whose name has no quotes. Null means that it is present, and that the first role owns it. */
+/**
+ * The wanted state of a schema. Names have no quotes. Null means that it is present, that the first role owns it, and that it is in the
+ * cluster's first database.
+ */
 public record SchemaRequest(
-        String name, @Nullable Boolean present, @Nullable String owner) {
+        String name,
+        @Nullable Boolean present,
+        @Nullable String owner,
+        @Nullable String database) {
     /** Throws {@link IllegalArgumentException} if a name cannot be used. */
     public SchemaRequest {
         RoleRequest.checkName("name", Objects.requireNonNull(name, "name"));
-        if (owner != null) {
-            RoleRequest.checkName("owner", owner);
-        }
+        RoleRequest.checkName("owner", owner);
+        RoleRequest.checkName("database", database);
     }
 
     /** Whether the schema must not exist. */

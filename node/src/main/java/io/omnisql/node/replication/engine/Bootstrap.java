@@ -33,7 +33,7 @@ public record Bootstrap(String role, Optional<String> password, List<String> sql
         server.initialise();
         server.startPrimary();
         server.awaitSessions(STEP_MAX);
-        String name = '"' + role.replace("\"", "\"\"") + '"';
+        String name = Names.quoted(role);
         try (PostgresSession session = server.session(STEP_MAX)) {
             session.deadline(STEP_MAX);
             String verifier = password.map(text -> " PASSWORD '" + ScramVerifier.textOf(text) + "'")

@@ -7,12 +7,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.node.api.http.StartingNodeProfile;
 import io.omnisql.node.cluster.membership.Change;
 import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.node.cluster.membership.DatabaseRequest;
 import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.MembershipAdmin;
 import io.omnisql.node.cluster.membership.MembershipView;
 import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.membership.RoleRequest;
 import io.omnisql.node.cluster.membership.SchemaRequest;
+import io.omnisql.node.cluster.membership.SuperuserRequest;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -124,8 +126,11 @@ class AdminApiTest {
         assertThat(requests.last).isEqualTo("cancel write 17 false");
         post("cancel-write", "{\"slot\":17,\"anyway\":true}");
         assertThat(requests.last).isEqualTo("cancel write 17 true");
+        post("give-up", "{\"slot\":18}");
+        assertThat(requests.last).isEqualTo("cancel write 18 false");
         post("roles", "{\"name\":\"shop\",\"login\":true,\"connectionLimit\":5,\"memberOf\":[\"readers\"]}");
-        assertThat(requests.last).isEqualTo(new RoleRequest("shop", null, null, true, 5, List.of("readers")));
+        assertThat(requests.last)
+                .isEqualTo(new RoleRequest("shop", null, null, true, null, null, 5, List.of("readers")));
         post("drain", "{\"drain\":true}");
         assertThat(requests.last).isEqualTo("drain true");
         for (String order : List.of("snapshot", "trim", "retire")) {
@@ -332,6 +337,16 @@ class AdminApiTest {
 
         @Override
         public Reply changeRole(RoleRequest wanted) {
+            return record(wanted);
+        }
+
+        @Override
+        public Reply changeDatabase(DatabaseRequest wanted) {
+            return record(wanted);
+        }
+
+        @Override
+        public Reply changeSuperuser(SuperuserRequest wanted) {
             return record(wanted);
         }
 
