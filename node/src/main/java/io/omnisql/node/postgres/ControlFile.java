@@ -3,6 +3,7 @@ package io.omnisql.node.postgres;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Map;
 
 /**
  * The fields of PostgreSQL 17's file {@code global/pg_control} that the node needs. PostgreSQL has no other way to tell them while it
@@ -12,6 +13,7 @@ import java.nio.ByteOrder;
  * @param isInProduction whether PostgreSQL has ended its recovery and was not shut down since
  * @param checkpoint position of the last checkpoint record
  * @param recoveryPoint position up to which a standby must replay before its data are consistent; 0 on a primary
+ * @param limits the primary's values, as far as these data know them, of the settings that must not be lower on a standby
  */
 public record ControlFile(
         long systemId,
@@ -19,8 +21,9 @@ public record ControlFile(
         long checkpoint,
         int checkpointTimeline,
         long recoveryPoint,
-        int recoveryTimeline) {
-    static final int BYTES = 148;
+        int recoveryTimeline,
+        Map<String, Integer> limits) {
+    static final int BYTES = 200;
 
     private static final int VERSION = 1700;
     private static final int IN_PRODUCTION = 6;
@@ -36,6 +39,12 @@ public record ControlFile(
                 bytes.getLong(32),
                 bytes.getInt(48),
                 bytes.getLong(136),
-                bytes.getInt(144));
+                bytes.getInt(144),
+                Map.of(
+                        "max_connections", bytes.getInt(180),
+                        "max_worker_processes", bytes.getInt(184),
+                        "max_wal_senders", bytes.getInt(188),
+                        "max_prepared_transactions", bytes.getInt(192),
+                        "max_locks_per_transaction", bytes.getInt(196)));
     }
 }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
@@ -26,7 +27,13 @@ public final class PostgresServer implements AutoCloseable {
     /** The port of the socket through which pg_rewind reaches the primary. */
     public static final int REWIND_PORT = 5434;
 
+    /** So many of {@code max_wal_senders} are for the node: for its stream, the previous one, a snapshot and a short command. */
+    public static final int OWN_WAL_SENDERS = 4;
+
     static final int PORT = 5432;
+
+    /** A standby must reconnect to the node at once. On a primary the same setting is the pause of a subscription that has failed. */
+    private static final Map<String, String> AS_PRIMARY = Map.of("wal_retrieve_retry_interval", "2s");
 
     private static final int SOCKET_PATH_BYTES_MAX = 107;
     private static final Duration RECOVERY_MAX = Duration.ofHours(1);
@@ -37,6 +44,7 @@ public final class PostgresServer implements AutoCloseable {
     private final ProcessUser user;
     private final ServerSettings settings;
     private final ServerLog log;
+    private final StandbyLimits standbyLimits;
 
     /**
      * The settings of both kinds of PostgreSQL.
@@ -59,6 +67,7 @@ public final class PostgresServer implements AutoCloseable {
                 chosen.clientConnectionsMax,
                 programs instanceof SidecarPrograms,
                 Map.copyOf(chosen.parameters));
+        this.standbyLimits = new StandbyLimits(settings.values());
         if (socket(PORT).toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
             throw new IOException("The path of PostgreSQL's socket is longer than 107 bytes: " + socket(PORT));
         }
@@ -90,7 +99,8 @@ public final class PostgresServer implements AutoCloseable {
      */
     public static Path defaultSocketFolder(Path folder) throws IOException {
         String parent = ProcessUser.current() == ProcessUser.DEDICATED ? "/run" : System.getProperty("java.io.tmpdir");
-        return Path.of(parent, "omnisql-" + Integer.toHexString(folder.hashCode()));
+        // In a connection string, a comma separates two hosts.
+        return Path.of(parent.contains(",") ? "/tmp" : parent, "omnisql-" + Integer.toHexString(folder.hashCode()));
     }
 
     private Path socket(int port) {
@@ -116,6 +126,16 @@ public final class PostgresServer implements AutoCloseable {
     public PostgresSession session(Duration timeout) throws IOException {
         var options = Map.of("application_name", "omnisql", "search_path", "pg_catalog", "synchronous_commit", "local");
         return PostgresSession.open(socketAddress(), Names.SUPERUSER, Names.MAINTENANCE_DATABASE, options, timeout);
+    }
+
+    /** The same in a client's database, with {@link Superuser#SETTINGS}. Its commits wait for the log. */
+    public PostgresSession session(String database, Duration timeout) throws IOException {
+        return PostgresSession.open(socketAddress(), Names.SUPERUSER, database, Superuser.SETTINGS, timeout);
+    }
+
+    /** The bytes of WAL that the administrator lets a client's replication slot keep. */
+    public long slotBytesMax() {
+        return PostgresParameters.slotBytesMax(settings.chosen());
     }
 
     /** Opens a session for the commands of physical replication. */
@@ -147,18 +167,24 @@ public final class PostgresServer implements AutoCloseable {
     /** Starts PostgreSQL on its current timeline; returns before it accepts sessions. */
     public void startPrimary() throws IOException {
         files.delete("standby.signal");
-        start();
+        standbyLimits.release();
+        start(AS_PRIMARY);
     }
 
     /** Starts PostgreSQL as a standby of {@link #SOURCE_PORT}; returns before it accepts sessions. */
     public void startStandby() throws IOException {
         files.deleteSlots();
         files.write("standby.signal", "");
-        start();
+        start(standbyLimits.raiseTo(files.control()));
     }
 
-    private void start() throws IOException {
-        settings.write(Map.of());
+    /** Throws {@link IOException} if the standby has stopped replaying because the primary has raised a limit. A restart mends that. */
+    public void checkStandbyLimits() throws IOException {
+        standbyLimits.check(files);
+    }
+
+    private void start(Map<String, String> overrides) throws IOException {
+        settings.write(overrides);
         files.delete("postmaster.pid");
         programs.start();
     }
@@ -191,6 +217,9 @@ public final class PostgresServer implements AutoCloseable {
 
     /** Requests the promotion of the standby, as pg_ctl does. It works even if the standby refuses sessions. */
     public void promote() throws IOException {
+        var overrides = new HashMap<>(standbyLimits.raised());
+        overrides.putAll(AS_PRIMARY);
+        settings.write(overrides); // PostgreSQL reads them when it is told to.
         files.write("promote", "");
         programs.signalPromotion();
     }

@@ -18,8 +18,13 @@ import org.jboss.logging.Logger;
  * count is unchanged. Thread-safe.
  *
  * <p>Other warnings and errors are dropped: clients get those of their statements, and here they would only expose clients' data.
+ * Those of subscriptions stay, because they have no client.
  */
 public final class ServerLog implements AutoCloseable {
+    /** The start of log_line_prefix. It names the type of the process, and is removed here. */
+    static final String PREFIX = "<%b>";
+
+    private static final Pattern PROCESS_TYPE = Pattern.compile("^<[^>]*>");
     private static final Logger LOG = Logger.getLogger(ServerLog.class);
     private static final Duration POLL = Duration.ofMillis(20);
     private static final int READ_BYTES = 64 << 10;
@@ -114,7 +119,8 @@ public final class ServerLog implements AutoCloseable {
         text.substring(0, complete)
                 .lines()
                 .filter(this::isKept)
-                .forEach(line -> kept.append(line).append('\n'));
+                .forEach(line ->
+                        kept.append(PROCESS_TYPE.matcher(line).replaceFirst("")).append('\n'));
         try {
             if (!kept.isEmpty()) {
                 sink.write(kept.toString().getBytes(StandardCharsets.ISO_8859_1));
@@ -129,7 +135,9 @@ public final class ServerLog implements AutoCloseable {
         Matcher severity = SEVERITY.matcher(line);
         if (!line.startsWith("\t") && severity.find()) {
             String name = severity.group(1);
-            isDropping = (name.equals("WARNING") || name.equals("ERROR")) && !line.contains(CUT_SHORT);
+            isDropping = (name.equals("WARNING") || name.equals("ERROR"))
+                    && !line.contains(CUT_SHORT)
+                    && !line.startsWith("<logical replication ");
             if (name.equals("FATAL") || name.equals("PANIC")) {
                 lastFailure = line.substring(severity.start());
             }

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Writes PostgreSQL's configuration files. They are replaced at every start, because the data may come from another node. They are the
- * same for a primary and a standby, so a promotion needs no change.
+ * Writes PostgreSQL's configuration files. They are replaced at every start, because the data may come from another node. A promotion
+ * needs no change that takes a restart.
  *
  * @param isSmall whether PostgreSQL must fit into a container with little memory and a small volume
  * @param chosen the administrator's settings; they override the node's values
@@ -27,13 +27,21 @@ record ServerSettings(
                 + Names.MAINTENANCE_DATABASE;
     }
 
-    /** Writes the files. {@code overrides} take precedence over all other settings. */
-    void write(Map<String, String> overrides) throws IOException {
+    /** The node's and the administrator's settings. */
+    Map<String, String> values() {
         var values = new LinkedHashMap<String, String>();
         putGeneral(values);
         putReplication(values);
         putLogging(values);
         values.putAll(chosen);
+        values.remove(PostgresParameters.SLOT_SIZE);
+        values.put("log_line_prefix", ServerLog.PREFIX + values.getOrDefault("log_line_prefix", "%m [%p] "));
+        return values;
+    }
+
+    /** Writes the files. {@code overrides} take precedence over all other settings. */
+    void write(Map<String, String> overrides) throws IOException {
+        var values = new LinkedHashMap<>(values());
         values.putAll(overrides);
         files.write("postgresql.conf", lines(values));
         files.write("postgresql.auto.conf", "");
@@ -49,9 +57,12 @@ record ServerSettings(
         values.put("port", Integer.toString(PostgresServer.PORT));
         values.put("unix_socket_directories", '"' + socketFolder.toString().replace("\"", "\"\"") + '"');
         values.put("unix_socket_permissions", "0700");
-        // A standby refuses to run with lower values of these two than its primary has.
+        // A standby refuses to run with lower values of these five than its primary has.
         values.put("max_connections", Integer.toString(clientConnectionsMax + INTERNAL_SESSIONS));
         values.put("max_prepared_transactions", Integer.toString(PREPARED_TRANSACTIONS_MAX));
+        values.put("max_worker_processes", "8");
+        values.put("max_wal_senders", "10");
+        values.put("max_locks_per_transaction", "64");
         values.put("superuser_reserved_connections", "16");
         if (isSmall) {
             values.put("shared_buffers", "64MB");

@@ -4,16 +4,19 @@ import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.client.PostgresError;
 import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.guard.LibraryCheck;
 import io.omnisql.node.replication.decided.WalProgress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
-/** Finds out whether this node can do its job: whether its disk has space, and PostgreSQL answers and replays. */
+/** Finds out whether this node can do its job: whether its disk has space, and PostgreSQL answers, replays and has its libraries. */
 final class HealthCheck {
     private static final Logger LOG = Logger.getLogger(HealthCheck.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
+    private static final Duration LIBRARY_PERIOD = Duration.ofSeconds(5);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
 
     /** One missed answer is normal on a busy machine. */
@@ -28,6 +31,7 @@ final class HealthCheck {
     private final PostgresServer server;
     private final LocalDatabase database;
     private final WalProgress progress;
+    private final LibraryCheck libraries;
     private volatile Optional<String> problem = Optional.empty();
 
     // Only the check's own thread uses these.
@@ -39,15 +43,27 @@ final class HealthCheck {
         this.server = server;
         this.database = database;
         this.progress = progress;
+        this.libraries = new LibraryCheck(server);
     }
 
     void start(Periodic periodic) {
         periodic.start("health-check", PERIOD, this::run);
+        periodic.start("library-check", LIBRARY_PERIOD, this::checkLibraries);
     }
 
-    /** The result of the last check. */
-    Optional<String> problem() {
-        return problem;
+    /** Blocks for a few seconds at most. Any thread. */
+    void checkLibraries() {
+        if (database.hasAcceptedSessions()) {
+            libraries.run();
+        }
+    }
+
+    /** The result of the last check, unless PostgreSQL is stopped because of this failure. */
+    Optional<String> problem(@Nullable String failure) {
+        return failure == null
+                ? problem.or(libraries::problem)
+                : LibraryCheck.problemIn(failure)
+                        .or(() -> Optional.of("PostgreSQL has failed; the node's log has the cause"));
     }
 
     private void run() {

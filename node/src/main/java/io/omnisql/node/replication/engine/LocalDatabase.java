@@ -169,6 +169,7 @@ final class LocalDatabase implements Database {
         if (isHung) {
             throw new IOException("PostgreSQL has not answered for too long");
         }
+        server.checkStandbyLimits();
         if (standby != null && server.files().control().isInProduction()) {
             record(Copy.MISSING);
             throw new IOException("The standby was promoted by hand, so its data no longer follow the log");

@@ -75,6 +75,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final LocalDatabase database;
     private final RoleMachine machine;
     private final HealthCheck health;
+    private final LogicalReplicationGuards guards;
     private final Leadership leadership;
     private final Reads reads;
     private final NetClient rewindClient;
@@ -123,6 +124,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                 step -> LOG.infof("Replication step: step=%s", step.text()),
                 System.nanoTime());
         this.health = new HealthCheck(parts.server, database, progress);
+        this.guards = new LogicalReplicationGuards(parts.server, database);
         this.leadership = new Leadership(parts, log, database, machine, reports);
         this.reads = new Reads(parts.replica, appliedIndex, parts.peers, parts.askedMembers, WAITERS_MAX);
         this.rewindClient = parts.loop.owner().createNetClient();
@@ -138,6 +140,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         periodic.start("leadership", Leadership.TICK, this::tick);
         reads.start(periodic);
         health.start(healthChecks);
+        guards.start(healthChecks);
         thread.start();
     }
 
@@ -265,11 +268,15 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         @Override
         public void offerChanged() {
             changed();
+            if (database.standby() != null) {
+                health.checkLibraries(); // Before the node becomes ready.
+            }
         }
 
         @Override
         public void streamStarted() {
             releaseDecided();
+            guards.streamStarted();
         }
 
         @Override
@@ -435,9 +442,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     /** Why this node cannot do its job, for example a full disk or a standby that has stopped replaying; empty if it can. */
     public Optional<String> problem() {
-        return machine.failure() == null
-                ? health.problem()
-                : Optional.of("PostgreSQL has failed; the node's log has the cause");
+        return health.problem(machine.failure());
     }
 
     /** Whether this node's data allow it to run the primary. */

@@ -1,0 +1,105 @@
+package io.omnisql.node.postgres.guard;
+
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.client.PostgresSession;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Finds libraries that functions in the databases need and that this node's PostgreSQL cannot load. Thread-safe. */
+public final class LibraryCheck {
+    private static final Logger LOG = Logger.getLogger(LibraryCheck.class);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+
+    /** The databases that remain after this time are checked in the next run. */
+    private static final Duration RUN_MAX = Duration.ofSeconds(1);
+
+    private static final Pattern LOAD_FAILURE =
+            Pattern.compile("(?:could not access file|could not load library|incompatible library) \"([^\"]+)\"");
+    private static final String LIBRARIES =
+            "SELECT DISTINCT probin, format('LOAD %L', probin) FROM pg_proc WHERE oid >= 16384 AND probin IS NOT NULL";
+
+    private final PostgresServer server;
+    private final Queue<String> unchecked = new ArrayDeque<>();
+    private final Set<String> loadable = new HashSet<>();
+    private final Map<String, String> problemsByDatabase = new TreeMap<>();
+    private volatile Optional<String> problem = Optional.empty();
+
+    /** Checks nothing yet. */
+    public LibraryCheck(PostgresServer server) {
+        this.server = server;
+    }
+
+    /** The library that an error of PostgreSQL misses, as a problem of the node; empty for any other error. */
+    public static Optional<String> problemIn(String error) {
+        return LOAD_FAILURE
+                .matcher(error)
+                .results()
+                .findFirst()
+                .map(failure -> "PostgreSQL lacks the library " + failure.group(1));
+    }
+
+    /** What the runs so far have found. Does not block. */
+    public Optional<String> problem() {
+        return problem;
+    }
+
+    /** Checks the next databases. One that cannot be checked keeps its last result. */
+    public synchronized void run() {
+        long deadline = System.nanoTime() + RUN_MAX.toNanos();
+        try {
+            if (unchecked.isEmpty()) {
+                listDatabases();
+            }
+            while (!unchecked.isEmpty() && System.nanoTime() - deadline < 0) {
+                check(unchecked.remove());
+            }
+        } catch (IOException e) {
+            LOG.debugf("The libraries could not be checked: cause=%s", e.getMessage());
+        }
+        Optional<String> found = problemsByDatabase.values().stream().findFirst();
+        if (!found.equals(problem)) {
+            found.ifPresentOrElse(
+                    cause -> LOG.warnf("This node does not lead until a library is installed: cause=%s", cause),
+                    () -> LOG.info("PostgreSQL has all its libraries again"));
+        }
+        problem = found;
+    }
+
+    private void listDatabases() throws IOException {
+        try (PostgresSession session = server.session(ANSWER_MAX)) {
+            session.deadline(ANSWER_MAX);
+            session.execute("SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")
+                    .forEach(row -> unchecked.add(Objects.requireNonNull(row[0])));
+        }
+        problemsByDatabase.keySet().retainAll(Set.copyOf(unchecked));
+    }
+
+    private void check(String database) throws IOException {
+        try (PostgresSession session = server.session(database, ANSWER_MAX)) {
+            session.deadline(ANSWER_MAX);
+            for (@Nullable String[] row : session.execute(LIBRARIES)) {
+                String library = Objects.requireNonNull(row[0]);
+                if (!loadable.contains(library)) {
+                    session.execute(Objects.requireNonNull(row[1]));
+                    loadable.add(library);
+                }
+            }
+            problemsByDatabase.remove(database);
+        } catch (PostgresError e) {
+            problemIn(e.error().message())
+                    .ifPresent(cause -> problemsByDatabase.put(database, cause + " for the database " + database));
+        }
+    }
+}

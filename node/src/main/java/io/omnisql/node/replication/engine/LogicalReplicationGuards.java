@@ -1,0 +1,87 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.guard.SlotGuard;
+import io.omnisql.node.postgres.guard.SubscriptionGuard;
+import io.omnisql.node.replication.primary.RunningPrimary;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the guards of clients' subscriptions and replication slots as the role of this node's PostgreSQL requires. */
+final class LogicalReplicationGuards {
+    private static final Logger LOG = Logger.getLogger(LogicalReplicationGuards.class);
+
+    /** Short, because a failover disables a subscription that is younger. */
+    private static final Duration PERIOD = Duration.ofMillis(200);
+
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+
+    /** The periodic queries must not appear among those of clients. */
+    private static final String UNTRACKED = "SET pg_stat_statements.track = none";
+
+    private final PostgresServer server;
+    private final LocalDatabase database;
+
+    /** Only the periodic thread uses it. */
+    private @Nullable PostgresSession session;
+
+    /** Only the thread that controls PostgreSQL uses it. */
+    private @Nullable RunningPrimary checked;
+
+    LogicalReplicationGuards(PostgresServer server, LocalDatabase database) {
+        this.server = server;
+        this.database = database;
+    }
+
+    void start(Periodic periodic) {
+        periodic.start("logical-replication-guards", PERIOD, this::run);
+    }
+
+    /** The primary streams its WAL. If it is a new one, it has admitted no client yet. */
+    void streamStarted() {
+        RunningPrimary primary = database.running();
+        if (Objects.equals(primary, checked)) {
+            return;
+        }
+        checked = primary;
+        try (PostgresSession first = server.session(ANSWER_MAX)) {
+            first.deadline(ANSWER_MAX);
+            first.execute("SELECT pg_reload_conf()"); // A promotion has changed the pause of failed subscriptions.
+            new SubscriptionGuard(server).disableUnsecured(first);
+        } catch (IOException e) {
+            LOG.warnf("The new primary's subscriptions could not be checked: cause=%s", e.getMessage());
+        }
+    }
+
+    private void run() {
+        if (!database.hasAcceptedSessions()) {
+            return;
+        }
+        PostgresSession current = session;
+        try {
+            if (current == null) {
+                current = server.session(ANSWER_MAX);
+                session = current;
+                current.deadline(ANSWER_MAX);
+                current.execute(UNTRACKED);
+            }
+            current.deadline(ANSWER_MAX);
+            if (database.primary() != null) {
+                new SubscriptionGuard(server).secure(current);
+            }
+            current.deadline(ANSWER_MAX);
+            new SlotGuard(server).run(current);
+        } catch (IOException e) {
+            LOG.debugf("Subscriptions and slots could not be checked: cause=%s", e.getMessage());
+            session = null;
+            if (current != null) {
+                current.close();
+            }
+        }
+    }
+}

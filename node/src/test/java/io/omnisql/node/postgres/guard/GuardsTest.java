@@ -1,0 +1,74 @@
+package io.omnisql.node.postgres.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.omnisql.node.postgres.TestPostgres;
+import io.omnisql.node.postgres.client.PostgresSession;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class GuardsTest {
+    private static final String SLOTS =
+            "SELECT string_agg(slot_name, ',' ORDER BY slot_name) FROM pg_replication_slots";
+
+    @Test
+    void slotOfAClientIsDroppedWhenItKeepsTooMuchAndThatOfTheNodeStays() throws IOException {
+        try (var postgres = TestPostgres.start(Map.of("max_slot_wal_keep_size", "1MB"));
+                PostgresSession session = postgres.session()) {
+            var guard = new SlotGuard(postgres.server());
+            session.execute("CHECKPOINT");
+            session.execute(
+                    "SELECT pg_create_physical_replication_slot(name, true) FROM unnest('{forgotten,omnisql_log}'::name[]) name");
+            guard.run(session);
+            assertThat(session.single(SLOTS)).isEqualTo("forgotten,omnisql_log");
+
+            session.execute("SELECT pg_logical_emit_message(false, 'test', repeat('x', 2000000))");
+            session.execute("CHECKPOINT");
+            guard.run(session);
+
+            assertThat(session.single(SLOTS)).isEqualTo("omnisql_log");
+            assertThat(session.single("SHOW max_slot_wal_keep_size")).isEqualTo("-1");
+        }
+    }
+
+    @Test
+    void newPrimaryDisablesOnlyTheSubscriptionsWhoseCommitsDidNotWait() throws IOException {
+        try (var postgres = TestPostgres.start();
+                PostgresSession session = postgres.session()) {
+            subscribe(postgres, session, "careful", "on");
+            subscribe(postgres, session, "hasty", "local");
+
+            new SubscriptionGuard(postgres.server()).disableUnsecured(session);
+
+            assertThat(session.single("SELECT subname FROM pg_subscription WHERE subenabled"))
+                    .isEqualTo("careful");
+        }
+    }
+
+    @Test
+    void errorsOfASubscriptionReachTheLog() throws IOException {
+        try (var postgres = TestPostgres.start();
+                PostgresSession session = postgres.session()) {
+            subscribe(postgres, session, "broken", "on");
+
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(
+                            () -> assertThat(Files.readString(postgres.folder().resolve("log/postgresql.log")))
+                                    .contains("ERROR:  could not connect to the publisher")
+                                    .doesNotContain("<logical"));
+        }
+    }
+
+    /** The publisher is a folder of the test without a socket. */
+    private static void subscribe(TestPostgres postgres, PostgresSession session, String name, String commit)
+            throws IOException {
+        session.execute(
+                "CREATE SUBSCRIPTION %s CONNECTION 'host=%s' PUBLICATION p WITH (connect = false, synchronous_commit = %s)"
+                        .formatted(name, postgres.folder(), commit));
+        session.execute("ALTER SUBSCRIPTION " + name + " ENABLE");
+    }
+}
