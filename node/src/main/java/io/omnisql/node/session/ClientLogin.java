@@ -18,6 +18,7 @@ import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.login.LoginVerifiers;
 import io.omnisql.node.session.login.ScramExchange;
 import io.omnisql.node.session.login.Startup;
+import io.omnisql.node.session.stream.ReplicationSession;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Sockets;
@@ -220,14 +221,24 @@ final class ClientLogin implements Link.Listener {
             case ScramExchange.Verdict.Proven(Buffer answer) -> {
                 guards.attempts.succeeded(network, role);
                 client.write(answer);
-                var session = new Session(shared, loop, client, exchange.startup, false);
-                if (!shared.registry().add(session)) {
-                    throw new SqlFailure(Errors.TOO_MANY_CLIENTS);
-                }
-                finish();
-                session.open(input.takeUnread());
+                open(exchange.startup);
             }
         }
+    }
+
+    private void open(Startup startup) {
+        if (startup.isReplication()) {
+            var stream = new ReplicationSession(loop, client, shared.servers(), startup);
+            finish();
+            stream.open(input.takeUnread());
+            return;
+        }
+        var session = new Session(shared, loop, client, startup, false);
+        if (!shared.registry().add(session)) {
+            throw new SqlFailure(Errors.TOO_MANY_CLIENTS);
+        }
+        finish();
+        session.open(input.takeUnread());
     }
 
     private void proceedTo(Step next) {

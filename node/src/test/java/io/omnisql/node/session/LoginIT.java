@@ -77,7 +77,7 @@ class LoginIT {
 
     @ParameterizedTest
     @CsvSource({
-        "replication=database,                    0A000",
+        "replication=database,                    42501",
         "replication=true,                        0A000",
         "options=-c omnisql.read_level=fresh,     22023",
         "options=--omnisql.max-staleness=soon,    22023",

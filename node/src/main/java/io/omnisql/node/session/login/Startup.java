@@ -24,6 +24,7 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
 
     private static final int NAME_BYTES_MAX = 63;
     private static final Set<String> FALSE = Set.of("false", "off", "no", "0");
+    private static final String LOGICAL = "database";
 
     /** PostgreSQL splits options at white space, where a backslash escapes the next character. */
     private static final Pattern WORD = Pattern.compile("(?:\\\\.|[^\\s\\\\])++", Pattern.DOTALL);
@@ -39,11 +40,12 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
                     SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
                     "no PostgreSQL user name specified in startup packet");
         }
-        if (!FALSE.contains(given.getOrDefault("replication", "off"))) {
+        String replication = given.getOrDefault("replication", "off");
+        if (!FALSE.contains(replication) && !replication.equals(LOGICAL)) {
             throw new SqlFailure(SqlError.withHint(
                     SqlState.FEATURE_NOT_SUPPORTED,
-                    "replication connections are not supported",
-                    "The cluster replicates by its own log."));
+                    "physical replication connections are not supported",
+                    "The cluster replicates by its own log. Logical replication uses replication=database."));
         }
         var parameters = new LinkedHashMap<>(given);
         parameters.keySet().removeIf(name -> name.startsWith(PROTOCOL_OPTION));
@@ -57,6 +59,11 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
             settings = with(settings, parameter.getKey(), parameter.getValue(), defaults);
         }
         return new Startup(role, parameters, settings);
+    }
+
+    /** Whether the client asks for a connection of logical replication. */
+    public boolean isReplication() {
+        return LOGICAL.equals(parameters.get("replication"));
     }
 
     /** The first answer to a client that requests more than protocol 3.0. Throws {@link SqlFailure} for another major version. */

@@ -1,0 +1,106 @@
+package io.omnisql.node.session.stream;
+
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.postgres.protocol.StartupPacket;
+import io.omnisql.node.session.backend.Server;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.wire.Link;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * The node's session on the primary that accompanies one replication connection. It waits until WAL is decided. It also holds one of the
+ * places for such connections, so that the clients of all nodes together leave the leader its own WAL senders. Event loop only.
+ */
+final class BarrierSession implements Link.Listener {
+    private static final Map<String, String> STARTUP = Map.of(
+            "user",
+            Names.SUPERUSER,
+            "database",
+            Names.MAINTENANCE_DATABASE,
+            "application_name",
+            "omnisql-replication",
+            "search_path",
+            "pg_catalog");
+
+    private static final String TAKE_PLACE = """
+            SELECT FROM generate_series(1, current_setting('max_wal_senders')::int - %d) AS place
+             WHERE pg_try_advisory_lock(hashtext('omnisql-replication'), place) LIMIT 1""".formatted(PostgresServer.OWN_WAL_SENDERS);
+
+    private static final SqlError NO_PLACE = SqlError.withHint(
+            SqlState.TOO_MANY_CONNECTIONS,
+            "too many replication connections",
+            "Raise max_wal_senders. OmniSQL needs " + PostgresServer.OWN_WAL_SENDERS + " of them itself.");
+
+    private final Link link;
+    private final Frames answers = new Frames();
+    private Promise<Void> ready = Promise.promise();
+
+    /** The number of ReadyForQuery messages until {@link #ready} completes; at first those of the startup and of the query. */
+    private int readiesDue = 2;
+
+    private boolean hasPlace;
+    private boolean isClosed;
+
+    private BarrierSession(Link link) {
+        this.link = link;
+    }
+
+    /** Opens the session. Fails with {@link SqlFailure} if all places are taken. */
+    static Future<BarrierSession> open(Context loop, Server leader) {
+        return leader.connect(loop, new StartupPacket.StartupMessage(StartupPacket.VERSION, STARTUP).encode())
+                .compose(link -> new BarrierSession(link).takePlace());
+    }
+
+    private Future<BarrierSession> takePlace() {
+        link.listen(this);
+        link.write(FrontendMessage.query(TAKE_PLACE));
+        return ready.future()
+                .compose(ignored ->
+                        hasPlace ? Future.succeededFuture(this) : Future.failedFuture(new SqlFailure(NO_PLACE)))
+                .onFailure(failure -> close());
+    }
+
+    /** Completes when all WAL that was written before the call is decided. Fails after the timeout, or with the term. One at a time. */
+    Future<Void> barrier(Duration timeout) {
+        if (isClosed) {
+            return Future.failedFuture("The session has ended");
+        }
+        ready = Promise.promise();
+        readiesDue = 1;
+        link.write(new Control.Start(false, true, true, timeout, "").encode().appendBuffer(FrontendMessage.SYNC));
+        return ready.future();
+    }
+
+    @Override
+    public void received(Buffer bytes) {
+        answers.add(bytes);
+        while (answers.next()) {
+            hasPlace |= answers.type() == 'D';
+            if (answers.type() == 'Z' && --readiesDue == 0) {
+                ready.complete();
+            }
+        }
+    }
+
+    @Override
+    public void closed() {
+        isClosed = true;
+        ready.tryFail("The session has ended");
+    }
+
+    void close() {
+        isClosed = true;
+        link.close();
+    }
+}

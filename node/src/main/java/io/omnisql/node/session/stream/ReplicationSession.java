@@ -1,0 +1,307 @@
+package io.omnisql.node.session.stream;
+
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.node.postgres.protocol.Outbox;
+import io.omnisql.node.postgres.protocol.ProtocolViolation;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.postgres.protocol.StartupPacket;
+import io.omnisql.node.replication.Term;
+import io.omnisql.node.session.backend.Server;
+import io.omnisql.node.session.backend.Servers;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.login.Startup;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.Stages;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An authenticated client's connection to a WAL sender of the primary. It ends with the term.
+ *
+ * <p>A WAL sender decodes WAL as soon as it is flushed, which is before it is decided. So its messages wait for a barrier that starts
+ * after they have arrived. Keepalives need none: they carry no changes, and the WAL of each barrier would cause the next one.
+ *
+ * <p>PostgreSQL takes any stream with the right application name for its synchronous standby, and SQL can change that name. So the
+ * session asks for the name right before a stream starts. Event loop only.
+ */
+public final class ReplicationSession {
+    private static final Duration OPENING_MAX = Duration.ofSeconds(10);
+    private static final int REQUEST_BYTES_MAX = 1 << 20;
+    private static final int HELD_BYTES_MAX = 1 << 20;
+
+    /** PostgreSQL's default. The server has none, because the node's own stream must wait for a majority. */
+    private static final String DEFAULT_OPTIONS = "-c wal_sender_timeout=60s ";
+
+    private static final SqlError NO_LEADER = SqlError.withHint(
+            SqlState.CANNOT_CONNECT_NOW,
+            "the replication connection has no leader with a majority",
+            "Connect again. Replication slots are lost when another node becomes the leader.");
+
+    private sealed interface State {}
+
+    /** The WAL sender and the barrier session are being opened. */
+    private record Opening() implements State {}
+
+    /** The WAL sender waits for a query. */
+    private record Idle() implements State {}
+
+    /** The WAL sender answers the node's query for the application name. This START_REPLICATION waits. */
+    private record CheckingName(Buffer start, boolean isAllowed) implements State {}
+
+    /** The WAL sender answers the client's query, or streams. */
+    private record Busy(boolean isStream) implements State {}
+
+    /** The WAL sender has ended; its last messages are still held. */
+    private record Ending() implements State {}
+
+    private record Closed() implements State {}
+
+    private final Context loop;
+    private final Link client;
+    private final Startup startup;
+    private final Server leader;
+    private final Frames requests = new Frames();
+    private final Frames answers = new Frames();
+    private final Outbox held = new Outbox();
+    private State state = new Opening();
+    private @Nullable Link sender;
+    private @Nullable BarrierSession barriers;
+    private Future<Void> barrier = Future.succeededFuture();
+    private boolean holdsChanges;
+    private boolean hasFatalError;
+    private boolean isClientWithinMessage;
+
+    /** Throws {@link SqlFailure} if the connection cannot be served. */
+    public ReplicationSession(Context loop, Link client, Servers servers, Startup startup) {
+        Term term = servers.replication().term();
+        if (servers.replication().isReadReplica()) {
+            throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "a read replica takes no replication connections");
+        }
+        if (Names.MAINTENANCE_DATABASE.equals(startup.parameters().getOrDefault("database", startup.role()))) {
+            // Barriers write their WAL there, so each would be a change that needs the next one.
+            throw new SqlFailure(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "database \"" + Names.MAINTENANCE_DATABASE + "\" takes no replication connections");
+        }
+        if (term == null) {
+            throw new SqlFailure(NO_LEADER);
+        }
+        this.loop = loop;
+        this.client = client;
+        this.startup = startup;
+        this.leader = new Server.OfTerm(servers, term);
+    }
+
+    /** Connects to the WAL sender. PostgreSQL checks that the role has the attribute REPLICATION. */
+    public void open(Buffer earlyInput) {
+        client.listen(new Events(requests::add, this::close));
+        requests.add(earlyInput);
+        long _ = Stages.schedule(loop, OPENING_MAX, () -> {
+            if (state instanceof Opening) {
+                end(NO_LEADER);
+            }
+        });
+        var parameters = new LinkedHashMap<>(startup.parameters());
+        parameters.put("options", DEFAULT_OPTIONS + parameters.getOrDefault("options", ""));
+        var _ = leader.connect(loop, new StartupPacket.StartupMessage(StartupPacket.VERSION, parameters).encode())
+                .onFailure(this::fail)
+                .onSuccess(link -> {
+                    sender = link;
+                    link.listen(new Events(this::takeAnswers, this::senderEnded));
+                    if (state instanceof Closed) {
+                        link.close();
+                    }
+                });
+    }
+
+    /** Passes the events of either link through {@link #handle}. */
+    private final class Events implements Link.Listener {
+        private final Consumer<Buffer> onBytes;
+        private final Runnable onClose;
+
+        Events(Consumer<Buffer> onBytes, Runnable onClose) {
+            this.onBytes = onBytes;
+            this.onClose = onClose;
+        }
+
+        @Override
+        public void received(Buffer bytes) {
+            handle(() -> onBytes.accept(bytes));
+        }
+
+        @Override
+        public void drained() {
+            handle(() -> {});
+        }
+
+        @Override
+        public void closed() {
+            handle(onClose);
+        }
+    }
+
+    /** Runs an event, moves what can move in both directions, and sets the back pressure. */
+    private void handle(Runnable event) {
+        try {
+            if (!(state instanceof Closed)) {
+                event.run();
+            }
+            Link link = sender;
+            if (link != null) {
+                passRequests(link);
+                release();
+                link.setPaused(client.isFull() || held.size() > HELD_BYTES_MAX);
+            }
+            client.setPaused((link != null && link.isFull()) || requests.unread() > REQUEST_BYTES_MAX);
+        } catch (SqlFailure e) {
+            end(e.error());
+        }
+    }
+
+    /** A query waits for the end of the previous one, so that each ReadyForQuery belongs to a known query. */
+    private void passRequests(Link link) {
+        while (requests.nextSize() > 0
+                && (state instanceof Idle || (state instanceof Busy && requests.nextType() != 'Q'))) {
+            if (requests.nextSize() > REQUEST_BYTES_MAX) {
+                throw new ProtocolViolation("message is too large for a replication connection");
+            }
+            if (!requests.next(REQUEST_BYTES_MAX)) {
+                return;
+            }
+            switch (requests.type()) {
+                case 'Q' -> {
+                    String query = Messages.text(requests.bytes(), Frames.HEADER_BYTES);
+                    boolean isStart = ReplicationCommand.of(query) == ReplicationCommand.START;
+                    state = isStart ? new CheckingName(requests.bytes(), false) : new Busy(false);
+                    link.write(isStart ? FrontendMessage.query("SHOW application_name") : requests.bytes());
+                }
+                case 'd', 'c', 'f' -> link.write(requests.bytes());
+                case 'X' -> close();
+                default -> throw new ProtocolViolation("a replication connection takes only simple queries");
+            }
+        }
+    }
+
+    private void takeAnswers(Buffer bytes) {
+        answers.add(bytes);
+        while (answers.next()) {
+            char type = answers.type();
+            if (type == Control.TYPE) {
+                // The leader's node reports the end of the session. Without an error of PostgreSQL, the term has ended.
+                if (!hasFatalError) {
+                    throw new SqlFailure(NO_LEADER);
+                }
+            } else if (state instanceof CheckingName checking && "TDCEZ".indexOf(type) >= 0) {
+                checkName(checking, type);
+            } else {
+                holdsChanges |= !(type == 'd' && answers.isFirst() && isKeepalive());
+                hasFatalError |= BackendMessage.isFatal(answers);
+                answers.passTo(held);
+                if (type == 'Z') {
+                    senderIsReady();
+                }
+            }
+        }
+    }
+
+    /** COPY also sends CopyData, whose first byte can be anything, but only a stream follows START_REPLICATION. */
+    private boolean isKeepalive() {
+        return state instanceof Busy busy && busy.isStream && answers.firstByte() == 'k';
+    }
+
+    private void checkName(CheckingName checking, char type) {
+        if (type == 'D') {
+            String name = BackendMessage.texts(answers.bytes()).getFirst();
+            state = new CheckingName(checking.start, !PostgresServer.SYNCHRONOUS_STANDBY.equalsIgnoreCase(name));
+        } else if (type == 'Z' && checking.isAllowed && sender != null) {
+            state = new Busy(true);
+            sender.write(checking.start);
+        } else if (type == 'Z') {
+            throw new SqlFailure(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "a stream cannot start in a failed transaction, or with the application name "
+                            + PostgresServer.SYNCHRONOUS_STANDBY);
+        }
+    }
+
+    private void senderIsReady() {
+        if (!(state instanceof Opening)) {
+            state = new Idle();
+            return;
+        }
+        var _ = BarrierSession.open(loop, leader).onFailure(this::fail).onSuccess(opened -> {
+            if (state instanceof Opening) {
+                barriers = opened;
+                handle(() -> state = new Idle());
+            } else {
+                opened.close();
+            }
+        });
+    }
+
+    /** The messages of a startup, also its refusal, contain no changes. */
+    private void senderEnded() {
+        holdsChanges &= !(state instanceof Opening);
+        state = new Ending();
+    }
+
+    private void release() {
+        if (state instanceof Opening || state instanceof Closed || !barrier.isComplete()) {
+            return;
+        }
+        boolean isCut = !answers.isLast();
+        if (holdsChanges && barriers != null) {
+            holdsChanges = false;
+            Buffer changes = held.take();
+            barrier = barriers.barrier(startup.settings().timeout());
+            var _ = barrier.onFailure(this::fail).onSuccess(decided -> handle(() -> deliver(changes, isCut)));
+            return;
+        }
+        held.flush(messages -> deliver(messages, isCut));
+        if (state instanceof Ending) {
+            close();
+        }
+    }
+
+    private void deliver(Buffer messages, boolean isCut) {
+        isClientWithinMessage = isCut;
+        client.write(messages);
+    }
+
+    private void fail(Throwable cause) {
+        end(cause instanceof SqlFailure failure ? failure.error() : NO_LEADER);
+    }
+
+    private void end(SqlError error) {
+        if (!isClientWithinMessage) {
+            client.write(BackendMessage.fatal(error));
+        }
+        close();
+    }
+
+    private void close() {
+        if (state instanceof Closed) {
+            return;
+        }
+        state = new Closed();
+        client.close();
+        if (sender != null) {
+            sender.close();
+        }
+        if (barriers != null) {
+            barriers.close();
+        }
+    }
+}

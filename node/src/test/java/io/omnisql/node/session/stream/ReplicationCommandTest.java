@@ -1,0 +1,60 @@
+package io.omnisql.node.session.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ReplicationCommandTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "START_REPLICATION SLOT \"shop\" LOGICAL 0/0 (proto_version '4')",
+                "\u000B\n START_REPLICATION SLOT shop LOGICAL 0/16B3748"
+            })
+    void recognisesTheStartOfAStream(String query) {
+        assertThat(ReplicationCommand.of(query)).isEqualTo(ReplicationCommand.START);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "IDENTIFY_SYSTEM",
+                "SELECT 'BASE_BACKUP'",
+                "CREATE_REPLICATION_SLOT \"pg_1_sync_2_3\" LOGICAL pgoutput (SNAPSHOT 'use')",
+                "CREATE_REPLICATION_SLOT shop TEMPORARY LOGICAL test_decoding",
+                "DROP_REPLICATION_SLOT \"shop\" WAIT",
+                "ALTER_REPLICATION_SLOT shop ( FAILOVER false );"
+            })
+    void passesOtherQueries(String query) {
+        assertThat(ReplicationCommand.of(query)).isEqualTo(ReplicationCommand.OTHER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "BASE_BACKUP(WAL true)",
+                "\fUPLOAD_MANIFEST",
+                "START_REPLICATION 0/0",
+                "START_REPLICATION SLOT shop PHYSICAL 0/0",
+                "START_REPLICATION SLOT \"shop LOGICAL \" 0/0",
+                "CREATE_REPLICATION_SLOT shop PHYSICAL",
+                "DROP_REPLICATION_SLOT\"omnisql_log\""
+            })
+    void refusesPhysicalReplication(String query) {
+        assertThatThrownBy(() -> ReplicationCommand.of(query)).hasMessageStartingWith("0A000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DROP_REPLICATION_SLOT OmniSQL_log WAIT",
+                "CREATE_REPLICATION_SLOT \"omnisql_log\" LOGICAL pgoutput",
+                "START_REPLICATION SLOT omnisql_log LOGICAL 0/0"
+            })
+    void refusesTheSlotOfTheNode(String query) {
+        assertThatThrownBy(() -> ReplicationCommand.of(query)).hasMessageStartingWith("42501");
+    }
+}
