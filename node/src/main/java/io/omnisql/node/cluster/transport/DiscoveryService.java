@@ -54,9 +54,18 @@ public final class DiscoveryService implements AutoCloseable {
         port = new PeerPort(
                 vertx,
                 settings,
-                new PeerPort.Handlers(
-                        () -> known, handler, (handshake, hello) -> handshake.postpone(), new OnceLog()::warn));
+                new PeerPort.Handlers(() -> known, handler, DiscoveryService::postpone, new OnceLog()::warn));
         Blocking.await(port.listen().toCompletionStage(), STOP_MAX, "The port for peers cannot be opened");
+    }
+
+    /** A node of another release learns why it need not try again. */
+    private static void postpone(AcceptedHandshake handshake, Buffer hello) {
+        try {
+            Handshake _ = Handshake.decode(hello);
+            handshake.postpone();
+        } catch (IOException mismatch) {
+            handshake.socket().refuse(String.valueOf(mismatch.getMessage()));
+        }
     }
 
     /** Sends a request to the node at {@code address} (host:port). Blocks: do not call it on an event loop. */

@@ -58,7 +58,10 @@ record Handshake(Identity self, long configurationId, Addressee to, Channel chan
         }
         short version = in.nextShort();
         if (version != VERSION) {
-            throw new IOException("protocol version " + version + " is not " + VERSION);
+            // Both nodes log this text.
+            throw new IOException("protocol version " + version + " is of "
+                    + (version > VERSION ? "a newer" : "an earlier") + " release than version " + VERSION
+                    + "; stop all nodes, and start all with the newer release");
         }
         String architecture = in.nextText();
         if (!architecture.equals(ARCHITECTURE)) {

@@ -153,7 +153,8 @@ final class MessageCodec {
         Cursor in = new Cursor(bytes);
         byte version = in.nextByte();
         if (version != VERSION) {
-            throw new IOException("unknown format version of a message: " + version);
+            throw new IOException("a message is of " + (version > VERSION ? "a newer" : "an earlier")
+                    + " release: version=" + version);
         }
         byte type = in.nextByte();
         Message message = switch (type) {

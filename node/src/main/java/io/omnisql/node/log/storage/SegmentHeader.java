@@ -38,12 +38,18 @@ record SegmentHeader(long logId, long configurationId, long number, int capacity
         return out.clear();
     }
 
+    /** Throws {@link IllegalArgumentException} for a newer format. So every format must keep magic number, checksum and version in place. */
     static SegmentHeader decode(Path file, ByteBuffer in) throws LogCorruptionException {
         require(in.limit() >= BYTES, file, "the file is too short for a segment's header");
         require(in.getLong(0) == MAGIC, file, "this is no segment of a log");
         require(in.getInt(Long.BYTES) == checksum(in), file, "the checksum of the segment's header is wrong");
         ByteBuffer fields = in.duplicate().position(CHECKED_FROM);
         int version = fields.getInt();
+        if (version > VERSION) {
+            throw new IllegalArgumentException(
+                    "omnisql.node.data-folder: " + file + " was written by a newer release (format " + version
+                            + "; this release reads format " + VERSION + "). Run it with that release");
+        }
         require(version == VERSION, file, "format version " + version + " is unknown, this program knows " + VERSION);
         return new SegmentHeader(
                 fields.getLong(),

@@ -91,7 +91,8 @@ final class SnapshotCodec {
             throw new IOException("The checksum does not fit");
         }
         if (bytes[0] != VERSION) {
-            throw new IOException("Version " + bytes[0] + " is not known here");
+            throw new IOException("A snapshot is of " + (bytes[0] > VERSION ? "a newer" : "an earlier")
+                    + " release: version=" + bytes[0]);
         }
         return ByteBuffer.wrap(bytes, 1, length - 1);
     }

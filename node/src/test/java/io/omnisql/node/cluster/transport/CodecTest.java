@@ -242,7 +242,8 @@ class CodecTest {
         Buffer hello = hello(4).encode();
 
         Buffer older = hello.copy().setShort(Long.BYTES, (short) 2);
-        assertThatThrownBy(() -> Handshake.decode(older)).hasMessage("protocol version 2 is not 3");
+        assertThatThrownBy(() -> Handshake.decode(older))
+                .hasMessageStartingWith("protocol version 2 is of an earlier release than version 3");
         Buffer invalidHello = hello.copy().setByte(0, (byte) 'X');
         assertThatThrownBy(() -> Handshake.decode(invalidHello)).isInstanceOf(Handshake.UnknownProtocolException.class);
         for (int cut = 0; cut < hello.length(); cut++) {

@@ -84,7 +84,7 @@ class RefusedPeerTest {
         assertThat(refusalOf(hello(TestNodes.identity(2), TWO))).isEqualTo("node 2 was meant, this is node 1");
         assertThat(refusalOf(hello(TestNodes.identity(1), ONE))).isEqualTo("node 1 is no peer of node 1");
         Buffer newer = hello(TestNodes.identity(2), ONE).setShort(Long.BYTES, (short) 7);
-        assertThat(refusalOf(newer)).isEqualTo("protocol version 7 is not 3");
+        assertThat(refusalOf(newer)).startsWith("protocol version 7 is of a newer release than version 3");
         assertThat(inbox.reconnections(TWO)).isZero();
     }
 

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -189,6 +190,21 @@ class RecoveryTest {
         assertThat(new RecordCodec(header.logId() + 1, 1).isRecord(bytes, first))
                 .isFalse();
         assertThat(new RecordCodec(header.logId(), 2).isRecord(bytes, first)).isFalse();
+    }
+
+    @Test
+    void segmentOfANewerReleaseIsRefusedAsNewerAndStaysAsItIs() throws IOException {
+        ByteBuffer newer = ByteBuffer.wrap(image).putInt(12, 99);
+        var checksum = new CRC32C();
+        checksum.update(image, 12, SegmentHeader.BYTES - 12);
+        newer.putInt(8, (int) checksum.getValue());
+        Files.write(file, image);
+
+        assertThatThrownBy(this::recover)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("a newer release (format 99")
+                .hasMessageNotContaining("Corrupt");
+        assertThat(file).hasBinaryContent(image);
     }
 
     @Test
