@@ -14,11 +14,12 @@ Usage: ./run-tests.sh [WHAT] [OPTION...] [-Dkey=value...]
 
 WHAT
   standard     lint, unit tests and cluster tests, without those that have the tag long (default)
-  all          everything except e2e, compose, vm and regression
+  all          everything except e2e, compose, vm, upgrade and regression
   fast         lint and unit tests, without those that have the tag long
   lint         format and style of the Java, shell, Python and Go files
   simulate     random runs of the simulators of the protocol and of replication
   cluster      tests with three real nodes
+  upgrade      upgrades from earlier releases, which it builds from the git history: with kills at every step, and rolling under load
   random-sql   random SQL on three real nodes; results and databases must be equal to those of a plain PostgreSQL
   tour         the commands in README.md and in the manual
   applications [NAME...]
@@ -53,7 +54,7 @@ TEXT
 what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
-  standard | all | fast | lint | simulate | cluster | random-sql | e2e | terraform | helm | compose | vm | tour | applications | regression) what=$1 && shift ;;
+  standard | all | fast | lint | simulate | cluster | upgrade | random-sql | e2e | terraform | helm | compose | vm | tour | applications | regression) what=$1 && shift ;;
   -D* | "") ;;
   *)
     usage >&2
@@ -184,6 +185,7 @@ case "$what" in
   lint) scripts/lint.sh ;;
   simulate) maven -pl node -am test -Dtest="$simulation" "$@" ;;
   cluster) select_postgresql && maven -pl node -am verify -DskipUnitTests=true "$@" ;;
+  upgrade) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=MigrationIT,UpgradeIT -Dtest.upgrade=true "$@" ;;
   random-sql) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=RandomSqlIT "$@" ;;
   e2e)
     # The program that scripts/check-helm.sh has built.

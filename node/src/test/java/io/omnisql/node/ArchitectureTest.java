@@ -15,8 +15,17 @@ class ArchitectureTest {
     private static final String ROOT = "io.omnisql.node";
 
     /** Each part may use only those before it. */
-    private static final List<String> PARTS =
-            List.of("text", "concurrent", "log", "postgres", "cluster", "replication", "session", "api", "runtime");
+    private static final List<String> PARTS = List.of(
+            "text",
+            "concurrent",
+            "log",
+            "postgres",
+            "cluster",
+            "replication",
+            "migration",
+            "session",
+            "api",
+            "runtime");
 
     private static ArchRule usesOnlyEarlierParts(String part) {
         String[] later = PARTS.stream()
@@ -48,6 +57,17 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule REPLICATION = usesOnlyEarlierParts("replication");
+
+    @ArchTest
+    static final ArchRule MIGRATION = usesOnlyEarlierParts("migration");
+
+    @ArchTest
+    static final ArchRule ONLY_THE_RUNTIME_KNOWS_THE_MIGRATION = noClasses()
+            .that()
+            .resideOutsideOfPackages(ROOT + ".migration", ROOT + ".runtime")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(ROOT + ".migration");
 
     @ArchTest
     static final ArchRule SESSION = usesOnlyEarlierParts("session");

@@ -7,6 +7,8 @@ import io.omnisql.node.cluster.membership.ReaderJoining;
 import io.omnisql.node.cluster.membership.ReaderWatch;
 import io.omnisql.node.cluster.transport.DiscoveryService;
 import io.omnisql.node.cluster.transport.TransportSettings;
+import io.omnisql.node.migration.Migration;
+import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.recovery.RecoveryOrder;
 import io.omnisql.node.runtime.settings.ClusterSettings;
@@ -14,6 +16,8 @@ import io.omnisql.omnipaxos.InvariantViolation;
 import io.quarkus.runtime.Quarkus;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -79,7 +83,7 @@ public final class NodeLifecycle implements AutoCloseable {
     }
 
     private void begin() throws IOException {
-        if (file.get().belongs()) {
+        if (file.get().belongs() && !file.needsMigration()) {
             startComponents();
         } else {
             Thread.ofPlatform().name("bootstrap").start(this::awaitCluster);
@@ -128,10 +132,14 @@ public final class NodeLifecycle implements AutoCloseable {
         return new DiscoveryService(parts.vertx(), ComponentSettings.transport(parts.config(), parts.certificates()));
     }
 
-    /** Blocks until this node has bootstrapped a cluster, was ordered to join one, or has found its cluster as a read replica. */
+    /** Blocks until this node has migrated, has bootstrapped a cluster, was ordered to join one, or has found its cluster as a read replica. */
     private void awaitCluster() {
         try {
-            bootstrapOrFindCluster();
+            if (file.needsMigration()) {
+                migrate();
+            } else {
+                bootstrapOrFindCluster();
+            }
             while (!file.get().belongs() && !closing.await(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.tracef(
                         "This node belongs to no cluster yet: incarnation=%s",
@@ -143,6 +151,20 @@ public final class NodeLifecycle implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void migrate() throws IOException, InterruptedException {
+        try (DiscoveryService discovery = discovery()) {
+            new Migration(parts.folder(), file, this::openPostgres, parts.view()::startProblem).run(discovery, closing);
+        }
+        parts.view().startProblem(null);
+    }
+
+    private PostgresServer openPostgres(Map<String, String> overrides) throws IOException {
+        var parameters = new HashMap<>(componentSettings.postgresParameters());
+        parameters.putAll(overrides);
+        return NodePostgres.open(
+                parts.config().postgres(), parameters, parts.folder().resolve("postgresql"));
     }
 
     private void bootstrapOrFindCluster() throws IOException, InterruptedException {
@@ -179,6 +201,9 @@ public final class NodeLifecycle implements AutoCloseable {
         synchronized (this) {
             if (closing.getCount() == 0) {
                 return;
+            }
+            if (file.needsMigration()) {
+                throw new IOException("the node has not migrated its data folder yet");
             }
             stop();
             file.retire();

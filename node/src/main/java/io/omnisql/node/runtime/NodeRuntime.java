@@ -20,6 +20,7 @@ import io.omnisql.node.log.replica.ReplicaListener;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;
+import io.omnisql.node.migration.Migration;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Term;
@@ -159,7 +160,7 @@ final class NodeRuntime implements AutoCloseable {
                 transport,
                 loops.sessions().getFirst(),
                 cluster.isReader() ? configuration::others : null,
-                config.cluster().initialLeader().map(NodeId::new),
+                initialLeader().map(NodeId::new),
                 bootstrap(),
                 settings.snapshotRateKib(),
                 new ProcessHalt());
@@ -184,7 +185,7 @@ final class NodeRuntime implements AutoCloseable {
     private Bootstrap bootstrap() throws IOException {
         Optional<Path> file = config.bootstrap()
                 .passwordFile()
-                .filter(present -> identity.beginning().initialMember());
+                .filter(present -> identity.beginning().initialMember() && !identityFile.isSealed());
         Optional<String> password = file.isEmpty()
                 ? Optional.empty()
                 : Optional.of(TextFile.read(file.get()).strip());
@@ -234,13 +235,18 @@ final class NodeRuntime implements AutoCloseable {
                 settings.timing().tick()));
         replicator.start(built.sqlServer);
         built.progress.start(closing(new Periodic()));
+        Migration.deleteOldFiles(
+                parts.folder(),
+                () -> replicator.primary() != null || replicator.standby() != null,
+                closing(new Periodic()));
         components = built;
         transport.start(
                 cluster.directory(built.configuration.current()),
                 new PeerTransport.Handlers(
                         built.loop,
                         built,
-                        request -> built.configuration.answerDiscovery(request, built.progress),
+                        Migration.answering(
+                                identityFile, request -> built.configuration.answerDiscovery(request, built.progress)),
                         built.sqlServer::acceptRelayed,
                         replicator::acceptRewind));
         if (!isInitialLeader(log.recovered())) {
@@ -297,9 +303,12 @@ final class NodeRuntime implements AutoCloseable {
     private boolean isInitialLeader(DurableState recovered) {
         return recovered.promise().isNone()
                 && identity.beginning().initialMember()
-                && config.cluster()
-                        .initialLeader()
-                        .equals(Optional.of(identity.self().value()));
+                && initialLeader().equals(Optional.of(identity.self().value()));
+    }
+
+    /** After a migration only the node with the data can lead. */
+    private Optional<Long> initialLeader() {
+        return config.cluster().initialLeader().filter(any -> !identityFile.isSealed());
     }
 
     private OmniPaxos core(DurableState recovered) {

@@ -24,6 +24,11 @@ final class NodeJvm {
 
     /** Returns a command to which the caller may add arguments of the program. */
     static List<String> command(String... options) {
+        return command(JAR, options);
+    }
+
+    /** The same for another build of the node. */
+    static List<String> command(Path jar, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
@@ -32,7 +37,7 @@ final class NodeJvm {
                 "-XX:MetaspaceSize=128m", // Avoids full collections during the start.
                 "-XX:TieredStopAtLevel=1")); // Most nodes end before the optimising compiler pays off.
         command.addAll(List.of(options));
-        command.addAll(List.of("-jar", JAR.toString()));
+        command.addAll(List.of("-jar", jar.toString()));
         return command;
     }
 

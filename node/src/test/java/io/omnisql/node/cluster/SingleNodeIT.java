@@ -115,11 +115,11 @@ class SingleNodeIT {
     }
 
     @Test
-    void folderOfTheEarlierEngineIsRefusedAndLeftUntouched() throws IOException {
+    void folderOfANewerReleaseIsRefusedAndLeftUntouched() throws IOException {
         node.kill();
         Path identity = node.folder().resolve("identity.json");
         String current = Files.readString(identity);
-        Files.writeString(identity, current.replaceAll("(\"walFormat\"\\s*:\\s*)\\d+", "$12"));
+        Files.writeString(identity, current.replaceAll("(\"walFormat\"\\s*:\\s*)\\d+", "$199"));
         Map<Path, Object> before = fileAttributes();
         try {
             Program.Result result = node.run();
@@ -128,7 +128,7 @@ class SingleNodeIT {
             assertThat(result.output().lines().filter(line -> line.contains("FATAL")))
                     .singleElement()
                     .asString()
-                    .contains(node.folder().toString());
+                    .contains(node.folder().toString(), "a newer release");
             assertThat(fileAttributes()).isEqualTo(before);
         } finally {
             Files.writeString(identity, current);

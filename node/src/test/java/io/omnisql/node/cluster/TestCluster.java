@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes 1 to n as processes, each with its own PostgreSQL and folder, connected by links that can be cut. */
 public final class TestCluster implements AutoCloseable {
@@ -48,6 +49,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<Integer, TestNode> nodes = new ConcurrentSkipListMap<>();
     private final List<Wire> wires = new CopyOnWriteArrayList<>();
     private boolean isBroken;
+    private @Nullable Path otherProgram;
 
     private TestCluster(Path folder, Map<String, String> commonSettings) {
         this.commonSettings = commonSettings;
@@ -88,6 +90,12 @@ public final class TestCluster implements AutoCloseable {
         return cluster;
     }
 
+    /** Sets the jar of another release for the next starts of all nodes, also of those that join later; null for this build. */
+    void useProgram(@Nullable Path jar) {
+        otherProgram = jar;
+        nodes.values().forEach(node -> node.useProgram(jar));
+    }
+
     /** Starts the nodes that do not run and waits until all answer. Closes the cluster if they do not. */
     public TestCluster startAll() throws IOException {
         try {
@@ -120,6 +128,7 @@ public final class TestCluster implements AutoCloseable {
         node.set("OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS", PATIENT_TICKS);
         commonSettings.forEach(node::set);
         nodes.put(number, node);
+        node.useProgram(otherProgram);
         node.start();
         return node;
     }
@@ -141,6 +150,7 @@ public final class TestCluster implements AutoCloseable {
         }
         reader.set("OMNISQL_READER_MEMBERS", String.join(",", asked));
         nodes.put(number, reader);
+        reader.useProgram(otherProgram);
         reader.start();
         return reader;
     }

@@ -57,6 +57,7 @@ public final class TestNode {
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
     private volatile @Nullable Process process;
     private volatile boolean isPaused;
+    private @Nullable Path otherProgram;
 
     public TestNode(int id, Path folder) {
         this.id = id;
@@ -90,6 +91,11 @@ public final class TestNode {
     /** Sets an environment variable for the next start of the process. */
     public void set(String variable, String value) {
         settings.put(variable, value);
+    }
+
+    /** Sets the jar of another release for the next starts of the process; null for this build. */
+    void useProgram(@Nullable Path jar) {
+        otherProgram = jar;
     }
 
     public int peerPort() {
@@ -163,7 +169,7 @@ public final class TestNode {
     }
 
     public void start() {
-        start(NodeJvm.cacheOption());
+        start(otherProgram == null ? NodeJvm.cacheOption() : "-Xshare:auto");
     }
 
     /** Starts the node with this option for the JDK's ahead-of-time cache. */
@@ -171,7 +177,9 @@ public final class TestNode {
         try {
             Path temporary = Files.createDirectories(
                     folder.resolve("tmp")); // Removed together with the files of a killed process.
-            var builder = new ProcessBuilder(NodeJvm.command(cacheOption, "-Djava.io.tmpdir=" + temporary));
+            String[] options = {cacheOption, "-Djava.io.tmpdir=" + temporary};
+            var builder = new ProcessBuilder(
+                    otherProgram == null ? NodeJvm.command(options) : NodeJvm.command(otherProgram, options));
             builder.environment().putAll(settings);
             STARTED.add(this);
             process = builder.directory(folder.toFile())

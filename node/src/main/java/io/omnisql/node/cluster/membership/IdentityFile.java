@@ -2,6 +2,7 @@ package io.omnisql.node.cluster.membership;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.omnisql.node.log.replica.DurableFile;
 import io.omnisql.node.postgres.Folders;
 import java.io.IOException;
@@ -18,56 +19,62 @@ public final class IdentityFile {
     private static final Logger LOG = Logger.getLogger(IdentityFile.class);
     private static final String NAME = "identity.json";
     private static final String ARCHIVE = "retired-";
-    private static final List<String> STATE = List.of("log", "postgresql", "snapshots", "base.json", NAME);
+    private static final List<String> STATE = List.of("log", "postgresql", "snapshots", "migration", "base.json", NAME);
+
+    /** The releases of the earlier format do not check the format, but they refuse a field that they do not know, and print its name. */
+    private static final String SEAL = "this data folder was upgraded, so only a newer release can open it";
 
     private final Path folder;
     private NodeIdentity identity;
+    private boolean isSealed;
 
-    private IdentityFile(Path folder, NodeIdentity identity) {
+    private IdentityFile(Path folder, NodeIdentity identity, boolean isSealed) {
         this.folder = folder;
         this.identity = identity;
+        this.isSealed = isSealed;
     }
 
     /**
      * Reads the identity, or formats a new folder.
-     * @throws IllegalArgumentException if the folder is of another release; nothing in it was changed
+     * @throws IllegalArgumentException if this release can neither read nor migrate the folder; nothing in it was changed
      * @throws IOException if the disk fails or the identity cannot be read; the node must not start with a wrong identity
      */
     public static IdentityFile open(Path folder) throws IOException {
         checkFormat(folder);
         Files.createDirectories(folder);
-        Path file = folder.resolve(NAME);
-        if (Files.exists(file)) {
-            var opened = new IdentityFile(folder, read(file));
-            if (opened.identity.logBegun() && !hasLog(folder)) {
+        if (Files.exists(folder.resolve(NAME))) {
+            IdentityFile opened = read(folder);
+            if (opened.identity.logBegun() && !opened.isMigrating() && !hasLog(folder)) {
                 LOG.errorf(
                         "The log of member %s is missing, so the node has lost its promises: the folder is formatted"
                                 + " again, and the node waits to join as a new member",
                         opened.identity.memberId());
                 opened.retire();
+            } else if (opened.needsMigration() && !opened.isMigrating() && !hasLog(folder)) {
+                opened.retire(); // It has neither data nor promises.
             }
             return opened;
         }
         NodeIdentity first = NodeIdentity.fresh();
-        var formatted = new IdentityFile(folder, first);
+        var formatted = new IdentityFile(folder, first, false);
         formatted.write(first);
         LOG.infof("The data folder is formatted: incarnation=%s member=%s", first.incarnation(), first.memberId());
         return formatted;
     }
 
-    /** Throws {@link IllegalArgumentException} if the folder has data of another release. Changes nothing. */
+    /** Throws {@link IllegalArgumentException} if this release can neither read nor migrate the folder. Changes nothing. */
     public static void checkFormat(Path folder) throws IOException {
         Path file = folder.resolve(NAME);
         int format = Files.exists(file) ? format(file) : hasLog(folder) ? 1 : NodeIdentity.WAL_FORMAT;
-        if (format != NodeIdentity.WAL_FORMAT) {
-            String release = format > NodeIdentity.WAL_FORMAT
-                    ? "a newer release"
-                    : "an earlier release, whose log carries SQL text";
-            throw new IllegalArgumentException(
-                    "omnisql.node.data-folder: " + folder + " was written by " + release + " (format " + format
-                            + "; this release reads format " + NodeIdentity.WAL_FORMAT
-                            + "). Nothing in it was changed. Run it with that release;"
-                            + " pg_dump can copy its data into a new cluster");
+        if (format > NodeIdentity.WAL_FORMAT || format < NodeIdentity.MIGRATED_FORMAT) {
+            boolean isNewer = format > NodeIdentity.WAL_FORMAT;
+            throw new IllegalArgumentException("omnisql.node.data-folder: " + folder + " was written by "
+                    + (isNewer ? "a newer" : "an earlier") + " release (format " + format
+                    + "; this release reads the formats "
+                    + NodeIdentity.MIGRATED_FORMAT + " to " + NodeIdentity.WAL_FORMAT + "). Nothing in it was changed. "
+                    + (isNewer
+                            ? "Run it with that release"
+                            : "First start it with a release of format " + NodeIdentity.MIGRATED_FORMAT));
         }
     }
 
@@ -92,9 +99,12 @@ public final class IdentityFile {
         }
     }
 
-    private static NodeIdentity read(Path file) throws IOException {
+    private static IdentityFile read(Path folder) throws IOException {
+        Path file = folder.resolve(NAME);
         try {
-            return Json.read(Files.readAllBytes(file), NodeIdentity.class);
+            ObjectNode fields = Json.read(Files.readAllBytes(file), ObjectNode.class);
+            boolean isSealed = fields.remove(SEAL) != null;
+            return new IdentityFile(folder, Json.read(Json.write(fields), NodeIdentity.class), isSealed);
         } catch (JsonProcessingException damaged) {
             throw new IOException(file + " cannot be read: " + damaged.getOriginalMessage(), damaged);
         }
@@ -103,6 +113,31 @@ public final class IdentityFile {
     /** The identity that is on the disk. */
     public synchronized NodeIdentity get() {
         return identity;
+    }
+
+    /** Whether the folder has the earlier format. No component may use it then. */
+    public synchronized boolean needsMigration() {
+        return identity.walFormat() < NodeIdentity.WAL_FORMAT;
+    }
+
+    /** Whether the migration of this folder has begun or is done. */
+    public synchronized boolean isSealed() {
+        return isSealed;
+    }
+
+    /** The old log may have been moved away already. */
+    private boolean isMigrating() {
+        return isSealed() && needsMigration();
+    }
+
+    /** Keeps the releases of the earlier format from opening this folder. */
+    public synchronized void seal() throws IOException {
+        write(identity, true);
+    }
+
+    /** Records that the folder has today's format, and that its empty log begins in this configuration. */
+    public synchronized void migrated(ClusterMembership first) throws IOException {
+        write(identity.migrated(first));
     }
 
     /** Records that this folder belongs to a cluster. */
@@ -151,7 +186,7 @@ public final class IdentityFile {
         }
         DurableFile.force(archive);
         DurableFile.force(folder);
-        write(NodeIdentity.fresh());
+        write(NodeIdentity.fresh(), false);
         deleteArchivesBut(archive);
         LOG.infof("The data folder is retired: archive=%s incarnation=%s", archive, identity.incarnation());
     }
@@ -167,7 +202,13 @@ public final class IdentityFile {
     }
 
     private void write(NodeIdentity next) throws IOException {
-        DurableFile.write(folder.resolve(NAME), Json.write(next));
+        write(next, isSealed);
+    }
+
+    private void write(NodeIdentity next, boolean seals) throws IOException {
+        ObjectNode fields = Json.read(Json.write(next), ObjectNode.class);
+        DurableFile.write(folder.resolve(NAME), Json.write(seals ? fields.put(SEAL, true) : fields));
         identity = next;
+        isSealed = seals;
     }
 }

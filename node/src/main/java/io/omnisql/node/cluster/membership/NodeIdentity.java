@@ -25,8 +25,11 @@ public record NodeIdentity(
         int walFormat,
         boolean logBegun,
         @Nullable Beginning beginning) {
-    /** The log carries PostgreSQL's WAL. In the formats up to 2 it carries SQL text and row changes. */
+    /** The log carries PostgreSQL's WAL. */
     static final int WAL_FORMAT = 3;
+
+    /** The log carries SQL text and row changes. The node migrates such a folder. */
+    static final int MIGRATED_FORMAT = 2;
 
     /** The first configuration that a node knew, and whether it is an initial member. Stored files call that {@code founded}. */
     public record Beginning(@JsonProperty("founded") boolean initialMember, ClusterMembership configuration) {}
@@ -38,6 +41,11 @@ public record NodeIdentity(
 
     NodeIdentity belonging(UUID cluster, long member, Beginning how) {
         return new NodeIdentity(cluster, member, incarnation, how.configuration.id(), walFormat, logBegun, how);
+    }
+
+    NodeIdentity migrated(ClusterMembership first) {
+        var how = new Beginning(first.names(belonging().self().value(), incarnation), first);
+        return new NodeIdentity(clusterUid, memberId, incarnation, first.id(), WAL_FORMAT, false, how);
     }
 
     NodeIdentity inCluster(UUID other) {

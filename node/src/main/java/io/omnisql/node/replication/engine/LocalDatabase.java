@@ -133,7 +133,7 @@ final class LocalDatabase implements Database {
     @Override
     public void record(Copy next) throws IOException {
         files.write(next);
-        copy = next;
+        copy = files.meaning(next);
         walEnd = null;
     }
 

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The two small files of replication: what PostgreSQL's data are, and the point from which the node keeps its log. */
+/** The small files of replication: what PostgreSQL's data are, and the point from which the node keeps its log. */
 record StateFiles(Path dataFolder) {
 
     /**
@@ -29,12 +29,27 @@ record StateFiles(Path dataFolder) {
         return postgresFolder().resolve("copy.json");
     }
 
+    private Path noInitdbFile() {
+        return postgresFolder().resolve("no-initdb");
+    }
+
     private Path baseFile() {
         return dataFolder.resolve("base.json");
     }
 
     Copy copy() throws IOException {
-        return DataFolder.at(postgresFolder()).exists() ? read(copyFile(), Copy.class, Copy.MISSING) : Copy.MISSING;
+        boolean exists = DataFolder.at(postgresFolder()).exists();
+        return meaning(exists ? read(copyFile(), Copy.class, Copy.MISSING) : Copy.MISSING);
+    }
+
+    /** What a recorded copy means in this folder. */
+    Copy meaning(Copy recorded) {
+        return recorded.equals(Copy.MISSING) && Files.exists(noInitdbFile()) ? Copy.AWAITED : recorded;
+    }
+
+    void forbidInitdb() throws IOException {
+        Files.createDirectories(postgresFolder());
+        DurableFile.write(noInitdbFile(), new byte[0]);
     }
 
     void write(Copy copy) throws IOException {

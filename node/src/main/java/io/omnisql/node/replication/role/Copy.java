@@ -16,6 +16,9 @@ public record Copy(
     /** No usable data. */
     public static final Copy MISSING = new Copy(Kind.MISSING, null, null);
 
+    /** No usable data, in a cluster that begins with the data of another node. */
+    public static final Copy AWAITED = new Copy(Kind.AWAITED, null, null);
+
     /** Data with decided WAL only. */
     public static final Copy STANDBY = new Copy(Kind.STANDBY, null, null);
 
@@ -26,6 +29,8 @@ public record Copy(
     public enum Kind {
         /** There are no data, or they are damaged or have diverged. */
         MISSING,
+        /** The same, but the cluster had data before its log began, so initdb must not create them. */
+        AWAITED,
         /** All WAL of the data is decided, and durable in this node's log. */
         STANDBY,
         /** The data come from another node, perhaps from the primary. They count once all their WAL is decided. */
@@ -35,7 +40,7 @@ public record Copy(
     }
 
     /** The copy of a node that is about to promote its standby at this point, or that has run initdb. */
-    static Copy own(UUID creator, LogPoint point) {
+    public static Copy own(UUID creator, LogPoint point) {
         return new Copy(Kind.OWN, creator, new WalEnd(point.timeline(), point.end()));
     }
 
@@ -52,6 +57,6 @@ public record Copy(
 
     /** Whether a node with these data may run the primary. Any node may create the data of a new cluster. */
     public boolean mayLead(LogPoint point) {
-        return kind == Kind.STANDBY || mayContinue(point) || point.timelines().isEmpty();
+        return kind == Kind.STANDBY || mayContinue(point) || (point.timelines().isEmpty() && kind != Kind.AWAITED);
     }
 }

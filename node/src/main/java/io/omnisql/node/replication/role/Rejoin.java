@@ -45,7 +45,7 @@ final class Rejoin {
         Copy copy = database.copy();
         LogPoint point = log.progress().durable().point();
         switch (copy.kind()) {
-            case MISSING -> {
+            case MISSING, AWAITED -> {
                 if (!point.timelines().isEmpty()) {
                     boolean _ = replaceBySnapshot();
                 }

@@ -101,6 +101,11 @@ public record QuorumLossRecovery(ClusterSettings settings, Path folder) {
     /** @param checksData false if the running node has checked them before it stored its order */
     private Outcome recover(IdentityFile file, boolean checksData, Function<Configuration, RecoveryOrder> orders)
             throws IOException {
+        if (file.needsMigration()) {
+            throw new IllegalArgumentException(
+                    "omnisql.node.data-folder: " + folder + " was written by an earlier release."
+                            + " Nothing in it was changed. Recover from the quorum loss with that release, and upgrade then");
+        }
         var disk = new Disk();
         try (WriteAheadLog log =
                 WriteAheadLog.open(folder.resolve("log"), FIRST_CONFIGURATION_ID, WalSettings.defaults(), disk)) {

@@ -61,7 +61,7 @@ class IdentityFileTest {
         Path identity = folder.resolve("identity.json");
         assertThat(identity).doesNotExist();
 
-        Files.writeString(identity, "{\"walFormat\":2}");
+        Files.writeString(identity, "{\"walFormat\":1}");
         assertThatThrownBy(() -> IdentityFile.open(folder))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("an earlier release");

@@ -1,0 +1,50 @@
+package io.omnisql.node.cluster;
+
+import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.testing.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+
+/** Steps that the tests of upgrades share. */
+final class Upgrades {
+    private Upgrades() {}
+
+    /** Starts a new cluster of an earlier release. */
+    static TestCluster startOld(Release release, Path folder, int count) throws IOException {
+        Path jar = release.jar();
+        TestCluster cluster = TestCluster.configure(folder, count, Map.of());
+        cluster.useProgram(jar);
+        if (release == Release.STATEMENTS) {
+            for (int id : cluster.ids()) {
+                cluster.node(id).set("OMNISQL_POSTGRES_PORT", Integer.toString(FreePorts.next()));
+            }
+        }
+        return cluster.startAll();
+    }
+
+    /** Waits until these nodes have applied all that one of them has accepted. */
+    static void awaitApplied(List<TestNode> nodes) {
+        Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> {
+            long accepted = nodes.getFirst().statusNumber("acceptedIndex");
+            assertThat(accepted).isPositive();
+            for (TestNode node : nodes) {
+                assertThat(List.of(node.statusNumber("acceptedIndex"), node.statusNumber("appliedIndex")))
+                        .containsOnly(accepted);
+            }
+        });
+    }
+
+    /** Waits until the node is unready with a problem that contains these texts. */
+    static void awaitProblem(TestNode node, String... texts) {
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(node.get("/q/health/ready"))
+                        .as(node::logTail)
+                        .contains(texts));
+    }
+}
