@@ -182,6 +182,25 @@ class UpgradeIT {
         }
     }
 
+    /** The embedded PostgreSQL has a much older ICU than a system's. */
+    @Test
+    void nodeWithAnotherIcuIsReadyOnlyWhileNoDatabaseUsesIt() throws IOException, SQLException {
+        Rewind.assumeAvailable();
+        try (TestCluster cluster = TestCluster.start(folder, 3, Rewind.settings())) {
+            TestNode other = cluster.followers().getFirst();
+            other.stop();
+            Rewind.settings().keySet().forEach(setting -> other.set(setting, ""));
+            cluster.startAll();
+
+            cluster.execute("CREATE TABLE word (text text COLLATE unicode PRIMARY KEY)");
+            awaitProblem(other, "other collation versions than the primary");
+            assertThat(cluster.running()).filteredOn(TestNode::isReady).hasSize(2);
+
+            cluster.execute("DROP TABLE word");
+            cluster.awaitReady();
+        }
+    }
+
     @Test
     void rollingUpgradeUnderLoadLosesNothing() throws IOException, SQLException {
         try (TestCluster cluster = Upgrades.startOld(Release.PREVIOUS_FORMAT, folder, 3);

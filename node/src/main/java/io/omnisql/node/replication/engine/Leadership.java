@@ -33,6 +33,7 @@ final class Leadership {
     private final LocalDatabase database;
     private final RoleMachine machine;
     private final StandbyReports reports;
+    private final CollationCheck collations;
     private final long startNanos = System.nanoTime();
     private volatile boolean isLeaving;
 
@@ -41,12 +42,18 @@ final class Leadership {
     private long transferNanos = startNanos;
 
     Leadership(
-            Replicator.Parts parts, NodeLog log, LocalDatabase database, RoleMachine machine, StandbyReports reports) {
+            Replicator.Parts parts,
+            NodeLog log,
+            LocalDatabase database,
+            RoleMachine machine,
+            StandbyReports reports,
+            CollationCheck collations) {
         this.parts = parts;
         this.log = log;
         this.database = database;
         this.machine = machine;
         this.reports = reports;
+        this.collations = collations;
     }
 
     /** This node is about to stop, so it must not be chosen as a successor. */
@@ -95,11 +102,8 @@ final class Leadership {
             long position = database.copy().mayContinue(point) ? point.end() : database.replayed();
             var report = new StandbyReports.Report(canLead, isHealthy, position, source == null ? 0 : source.xmin());
             var _ = parts.peers()
-                    .call(
-                            leader,
-                            PeerCalls.Kind.STANDBY_REPORT,
-                            report.encode(),
-                            REPORT_MAX); // The next one follows soon.
+                    .call(leader, PeerCalls.Kind.STANDBY_REPORT, report.encode(), REPORT_MAX)
+                    .thenAccept(collations::received); // After a failure the next report follows soon.
         }
     }
 }

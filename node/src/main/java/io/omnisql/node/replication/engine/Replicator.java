@@ -76,6 +76,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final RoleMachine machine;
     private final HealthCheck health;
     private final LogicalReplicationGuards guards;
+    private final CollationCheck collations;
     private final Leadership leadership;
     private final Reads reads;
     private final NetClient rewindClient;
@@ -125,7 +126,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                 System.nanoTime());
         this.health = new HealthCheck(parts.server, database, progress);
         this.guards = new LogicalReplicationGuards(parts.server, database);
-        this.leadership = new Leadership(parts, log, database, machine, reports);
+        this.collations = new CollationCheck(parts.server, database);
+        this.leadership = new Leadership(parts, log, database, machine, reports, collations);
         this.reads = new Reads(parts.replica, appliedIndex, parts.peers, parts.askedMembers, WAITERS_MAX);
         this.rewindClient = parts.loop.owner().createNetClient();
         stored.replay(progress);
@@ -140,6 +142,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         periodic.start("leadership", Leadership.TICK, this::tick);
         reads.start(periodic);
         health.start(healthChecks);
+        collations.start(healthChecks);
         guards.start(healthChecks);
         thread.start();
     }
@@ -300,7 +303,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             case READ_INDEX -> reads.answerReadReplica();
             case STANDBY_REPORT -> {
                 reports.received(from, StandbyReports.Report.decode(payload), System.nanoTime());
-                yield CompletableFuture.completedFuture(new byte[0]);
+                yield CompletableFuture.completedFuture(collations.answer());
             }
             case HAND_OVER, PROGRESS ->
                 CompletableFuture.failedFuture(new IllegalArgumentException("Not a request of replication: " + kind));
@@ -442,7 +445,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     /** Why this node cannot do its job, for example a full disk or a standby that has stopped replaying; empty if it can. */
     public Optional<String> problem() {
-        return health.problem(machine.failure());
+        return health.problem(machine.failure()).or(collations::problem);
     }
 
     /** Whether this node's data allow it to run the primary. */
