@@ -72,7 +72,9 @@ BEGIN
     END IF;
 
     IF installed.oid IS NULL THEN
-        EXECUTE format('CREATE EXTENSION %I SCHEMA %I', extension, coalesce(staging, target))
+        -- PostgreSQL creates the schema that an extension names, but only if the statement does not name it too.
+        EXECUTE format('CREATE EXTENSION %I', extension)
+                || coalesce(' SCHEMA ' || quote_ident(nullif(coalesce(staging, target), control.schema)), '')
                 || coalesce(' VERSION ' || quote_literal(version), '');
     ELSIF NOT control.trusted AND NOT (SELECT rolsuper FROM pg_authid WHERE oid = installed.extowner) THEN
         RAISE insufficient_privilege USING MESSAGE = format('extension "%s" belongs to an ordinary role, which must update it', extension);
