@@ -14,6 +14,7 @@ COPY psql /usr/local/bin/psql
 COPY runtime /opt/java
 COPY app /opt/omnisql
 ENV JAVA_HOME=/opt/java \
+    LANG=C.UTF-8 \
     OMNISQL_NODE_DATA_FOLDER=/var/lib/omnisql/data \
     OMNISQL_SQL_PORT=5432 \
     OMNISQL_HTTP_PORT=8080 \
