@@ -10,13 +10,15 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 usage() {
   cat <<'TEXT'
-Usage: images/build.sh [--tag TAG] [--prefix PREFIX] [IMAGE...]
+Usage: images/build.sh [--tag TAG] [--prefix PREFIX] [--package NAME]... [IMAGE...]
 
 Builds container images with Docker. IMAGE is node, postgres or operator (default: all three). The image postgres gets the version of
 PostgreSQL as a second tag, for spec.postgresql.version.
 
   --tag TAG          tag of the images (default: dev)
   --prefix PREFIX    first part of their names (default: omnisql), for example registry.example/team/omnisql
+  --package NAME     add Debian's package of an extension to the image postgres, for example postgresql-17-postgis-3.
+                     Contrib and pgvector are always there
   --contexts FOLDER  only write the build contexts for Docker to FOLDER
 
 You need Docker, the image debian:trixie-slim, JDK 25 and Maven. An image has the architecture of this machine. For several architectures, build on
@@ -28,11 +30,16 @@ tag=dev
 prefix=omnisql
 images=()
 contexts=""
+packages=""
 while [ $# -gt 0 ]; do
   case "$1" in
     --tag) tag=${2:?--tag needs a value} && shift ;;
     --contexts) contexts=${2:?--contexts needs a folder} && shift ;;
     --prefix) prefix=${2:?--prefix needs a value} && shift ;;
+    --package)
+      [[ ${2:-} =~ ^[a-z0-9][a-z0-9.+-]+$ ]] || { echo "images/build.sh: --package needs the name of one of Debian's packages" >&2 && exit 2; }
+      packages+=" $2" && shift
+      ;;
     -h | --help) usage && exit 0 ;;
     node | postgres | operator) images+=("$1") ;;
     *) usage >&2 && exit 2 ;;
@@ -80,7 +87,11 @@ for image in "${images[@]}"; do
       application operator "$context"
       runtime "$context"
       ;;
-    postgres) cp "$root"/images/postgres/omnisql-* "$context/" ;;
+    postgres)
+      cp "$root"/images/postgres/omnisql-* "$context/"
+      # Not a --build-arg, so that a context of --contexts is complete.
+      sed "s/^ARG PACKAGES=.*/ARG PACKAGES=\"${packages# }\"/" "$root/images/postgres/Dockerfile" >"$context/Dockerfile"
+      ;;
   esac
   # Readable for every user, whatever this one's umask.
   chmod -R a+rX "$context"
