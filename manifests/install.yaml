@@ -84,6 +84,124 @@ spec:
                     - message: "electionTimeoutMs must be a multiple of 50"
                       rule: "self % 50 == 0"
                 type: "object"
+              databases:
+                default: []
+                description: "Databases with their owners and extensions. List omnisql\
+                  \ to give it extensions. Databases that are not in this list stay\
+                  \ as they are."
+                items:
+                  properties:
+                    ensure:
+                      default: "present"
+                      description: "present: the database is created if necessary.\
+                        \ absent: it is dropped with all its data, once it has no\
+                        \ sessions."
+                      enum:
+                      - "absent"
+                      - "present"
+                      type: "string"
+                    extensions:
+                      default: []
+                      description: "Extensions, each after those that it requires.\
+                        \ Extensions that are not in this list stay as they are."
+                      items:
+                        properties:
+                          ensure:
+                            default: "present"
+                            description: "present: the extension is created if necessary.\
+                              \ absent: it is dropped if nothing depends on it."
+                            enum:
+                            - "absent"
+                            - "present"
+                            type: "string"
+                          name:
+                            maxLength: 63
+                            pattern: "^[a-zA-Z0-9_][a-zA-Z0-9_-]*$"
+                            type: "string"
+                          schema:
+                            description: "Schema of the extension's objects. It must\
+                              \ exist. If missing: public."
+                            maxLength: 63
+                            pattern: "^[a-z_][a-z0-9_]*$"
+                            type: "string"
+                          version:
+                            description: "Version to create or update to. If missing:\
+                              \ the image's default at creation, and no updates."
+                            maxLength: 63
+                            pattern: "^[a-zA-Z0-9][a-zA-Z0-9._-]*$"
+                            type: "string"
+                        required:
+                        - "name"
+                        type: "object"
+                      maxItems: 50
+                      type: "array"
+                      x-kubernetes-list-map-keys:
+                      - "name"
+                      x-kubernetes-list-type: "map"
+                    name:
+                      maxLength: 63
+                      pattern: "^[a-z_][a-z0-9_]*$"
+                      type: "string"
+                      x-kubernetes-validations:
+                      - message: "the name of a database must not be postgres, template0\
+                          \ or template1"
+                        rule: "!(self in ['postgres', 'template0', 'template1'])"
+                    owner:
+                      description: "Role that owns the database. If missing: a new\
+                        \ database belongs to the first role, and an existing one\
+                        \ keeps its owner."
+                      maxLength: 63
+                      pattern: "^[a-z_][a-z0-9_]*$"
+                      type: "string"
+                    schemas:
+                      default: []
+                      description: "Schemas and their owners. Schemas that are not\
+                        \ in this list stay as they are."
+                      items:
+                        properties:
+                          ensure:
+                            default: "present"
+                            description: "present: the schema is created if necessary.\
+                              \ absent: it is dropped if it is empty."
+                            enum:
+                            - "absent"
+                            - "present"
+                            type: "string"
+                          name:
+                            maxLength: 63
+                            pattern: "^[a-z_][a-z0-9_]*$"
+                            type: "string"
+                            x-kubernetes-validations:
+                            - message: "the name of a schema must not be information_schema\
+                                \ or begin with pg_ or omnisql"
+                              rule: "!self.startsWith('pg_') && !self.startsWith('omnisql')\
+                                \ && self != 'information_schema'"
+                          owner:
+                            description: "Role that owns the schema. If missing: the\
+                              \ owner in the entry of its database, else the first\
+                              \ role."
+                            maxLength: 63
+                            pattern: "^[a-z_][a-z0-9_]*$"
+                            type: "string"
+                        required:
+                        - "name"
+                        type: "object"
+                      maxItems: 50
+                      type: "array"
+                      x-kubernetes-list-map-keys:
+                      - "name"
+                      x-kubernetes-list-type: "map"
+                  required:
+                  - "name"
+                  type: "object"
+                  x-kubernetes-validations:
+                  - message: "the database omnisql cannot be dropped"
+                    rule: "self.name != 'omnisql' || self.ensure == 'present'"
+                maxItems: 50
+                type: "array"
+                x-kubernetes-list-map-keys:
+                - "name"
+                x-kubernetes-list-type: "map"
               fencedOrdinal:
                 description: "Stops node and PostgreSQL in the pod with this ordinal,\
                   \ so that you can inspect its files. Meanwhile the operator does\
@@ -245,6 +363,40 @@ spec:
                       type: "object"
                     maxItems: 32
                     type: "array"
+                  egress:
+                    default: []
+                    description: "Servers to which PostgreSQL may connect, such as\
+                      \ the publisher of a subscription. If empty: none."
+                    items:
+                      properties:
+                        cidr:
+                          description: "Addresses outside Kubernetes, such as 10.1.2.3/32."
+                          maxLength: 43
+                          pattern: "^[0-9a-fA-F:.]+/[0-9]{1,3}$"
+                          type: "string"
+                        namespaceLabels:
+                          additionalProperties:
+                            type: "string"
+                          description: "Labels of the namespaces. If missing: the\
+                            \ namespace of the cluster."
+                          type: "object"
+                        podLabels:
+                          additionalProperties:
+                            type: "string"
+                          description: "Labels of the pods. If missing: all pods."
+                          type: "object"
+                        port:
+                          default: 5432
+                          description: "TCP port of the server."
+                          maximum: 65535.0
+                          minimum: 1.0
+                          type: "integer"
+                      type: "object"
+                      x-kubernetes-validations:
+                      - message: "set either cidr, or podLabels and namespaceLabels"
+                        rule: "has(self.cidr) != (has(self.podLabels) || has(self.namespaceLabels))"
+                    maxItems: 32
+                    type: "array"
                   enabled:
                     default: true
                     description: "Whether NetworkPolicies admit only the cluster's\
@@ -286,7 +438,7 @@ spec:
                   poolSize:
                     default: 20
                     description: "Maximum number of sessions that PgBouncer opens\
-                      \ for one role on each node."
+                      \ for one role and database on each node."
                     maximum: 200.0
                     minimum: 1.0
                     type: "integer"
@@ -318,7 +470,8 @@ spec:
                     maxProperties: 64
                     type: "object"
                     x-kubernetes-validations:
-                    - message: "only these of PostgreSQL's parameters can be set:\
+                    - message: "only these of PostgreSQL's parameters can be set,\
+                        \ and those of pg_stat_statements and of preloaded libraries:\
                         \ ['autovacuum_analyze_scale_factor', 'autovacuum_analyze_threshold',\
                         \ 'autovacuum_max_workers', 'autovacuum_naptime', 'autovacuum_vacuum_cost_delay',\
                         \ 'autovacuum_vacuum_cost_limit', 'autovacuum_vacuum_scale_factor',\
@@ -327,11 +480,16 @@ spec:
                         \ 'checkpoint_timeout', 'effective_cache_size', 'effective_io_concurrency',\
                         \ 'huge_pages', 'log_autovacuum_min_duration', 'log_checkpoints',\
                         \ 'log_line_prefix', 'log_lock_waits', 'log_min_duration_statement',\
-                        \ 'log_temp_files', 'maintenance_work_mem', 'max_parallel_maintenance_workers',\
+                        \ 'log_temp_files', 'logical_decoding_work_mem', 'maintenance_work_mem',\
+                        \ 'max_locks_per_transaction', 'max_logical_replication_workers',\
+                        \ 'max_parallel_apply_workers_per_subscription', 'max_parallel_maintenance_workers',\
                         \ 'max_parallel_workers', 'max_parallel_workers_per_gather',\
-                        \ 'max_wal_size', 'min_wal_size', 'random_page_cost', 'seq_page_cost',\
-                        \ 'shared_buffers', 'temp_buffers', 'track_io_timing', 'wal_buffers',\
-                        \ 'wal_compression', 'work_mem']"
+                        \ 'max_prepared_transactions', 'max_replication_slots', 'max_slot_wal_keep_size',\
+                        \ 'max_sync_workers_per_subscription', 'max_wal_senders',\
+                        \ 'max_wal_size', 'max_worker_processes', 'min_wal_size',\
+                        \ 'random_page_cost', 'seq_page_cost', 'shared_buffers', 'shared_preload_libraries',\
+                        \ 'temp_buffers', 'track_io_timing', 'wal_buffers', 'wal_compression',\
+                        \ 'wal_level', 'work_mem']"
                       rule: "self.all(k, k in ['autovacuum_analyze_scale_factor',\
                         \ 'autovacuum_analyze_threshold', 'autovacuum_max_workers',\
                         \ 'autovacuum_naptime', 'autovacuum_vacuum_cost_delay', 'autovacuum_vacuum_cost_limit',\
@@ -340,11 +498,23 @@ spec:
                         \ 'checkpoint_completion_target', 'checkpoint_timeout', 'effective_cache_size',\
                         \ 'effective_io_concurrency', 'huge_pages', 'log_autovacuum_min_duration',\
                         \ 'log_checkpoints', 'log_line_prefix', 'log_lock_waits',\
-                        \ 'log_min_duration_statement', 'log_temp_files', 'maintenance_work_mem',\
-                        \ 'max_parallel_maintenance_workers', 'max_parallel_workers',\
-                        \ 'max_parallel_workers_per_gather', 'max_wal_size', 'min_wal_size',\
-                        \ 'random_page_cost', 'seq_page_cost', 'shared_buffers', 'temp_buffers',\
-                        \ 'track_io_timing', 'wal_buffers', 'wal_compression', 'work_mem'])"
+                        \ 'log_min_duration_statement', 'log_temp_files', 'logical_decoding_work_mem',\
+                        \ 'maintenance_work_mem', 'max_locks_per_transaction', 'max_logical_replication_workers',\
+                        \ 'max_parallel_apply_workers_per_subscription', 'max_parallel_maintenance_workers',\
+                        \ 'max_parallel_workers', 'max_parallel_workers_per_gather',\
+                        \ 'max_prepared_transactions', 'max_replication_slots', 'max_slot_wal_keep_size',\
+                        \ 'max_sync_workers_per_subscription', 'max_wal_senders',\
+                        \ 'max_wal_size', 'max_worker_processes', 'min_wal_size',\
+                        \ 'random_page_cost', 'seq_page_cost', 'shared_buffers', 'shared_preload_libraries',\
+                        \ 'temp_buffers', 'track_io_timing', 'wal_buffers', 'wal_compression',\
+                        \ 'wal_level', 'work_mem'] || (k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$')\
+                        \ && (k.startsWith('pg_stat_statements.') || ('shared_preload_libraries'\
+                        \ in self && self['shared_preload_libraries'].matches('(^|,)\
+                        \ *(pg_)?' + k.find('^[^.]+') + ' *(,|$)')))))"
+                    - message: "shared_preload_libraries must be names of libraries,\
+                        \ separated by commas"
+                      rule: "!('shared_preload_libraries' in self) || self['shared_preload_libraries'].matches('^([a-zA-Z0-9_-]+(\
+                        \ *, *[a-zA-Z0-9_-]+)*)?$')"
                     - message: "a parameter's value has at most 200 characters, without\
                         \ '$', backslashes and line ends"
                       rule: "self.all(k, self[k].matches(r'^[^$\\\\[:cntrl:]]{0,200}$'))"
@@ -489,6 +659,16 @@ spec:
                         \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB': 1024.0,\
                         \ 'TB': 1073741824.0, 'kB': 1.0}[self['log_temp_files'].find('[A-Za-z]+$')]\
                         \ <= 2147483647.0)"
+                    - message: "logical_decoding_work_mem must be a number from 64\
+                        \ to 2147483647 (kB), or with a unit: B, kB, MB, GB, TB"
+                      rule: "!('logical_decoding_work_mem' in self) || (self['logical_decoding_work_mem'].matches('^(-1|[0-9]{1,9}\
+                        \ ?(kB|MB|GB|TB)?)$') && double(self['logical_decoding_work_mem'].find('^[-0-9.]+'))\
+                        \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB': 1024.0,\
+                        \ 'TB': 1073741824.0, 'kB': 1.0}[self['logical_decoding_work_mem'].find('[A-Za-z]+$')]\
+                        \ >= 64.0 && double(self['logical_decoding_work_mem'].find('^[-0-9.]+'))\
+                        \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB': 1024.0,\
+                        \ 'TB': 1073741824.0, 'kB': 1.0}[self['logical_decoding_work_mem'].find('[A-Za-z]+$')]\
+                        \ <= 2147483647.0)"
                     - message: "maintenance_work_mem must be a number from 64 to 2147483647\
                         \ (kB), or with a unit: B, kB, MB, GB, TB"
                       rule: "!('maintenance_work_mem' in self) || (self['maintenance_work_mem'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
@@ -499,20 +679,66 @@ spec:
                         \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB': 1024.0,\
                         \ 'TB': 1073741824.0, 'kB': 1.0}[self['maintenance_work_mem'].find('[A-Za-z]+$')]\
                         \ <= 2147483647.0)"
+                    - message: "max_locks_per_transaction must be a number from 10\
+                        \ to 999999"
+                      rule: "!('max_locks_per_transaction' in self) || (self['max_locks_per_transaction'].matches('^(0|[1-9][0-9]{0,5})$')\
+                        \ && double(self['max_locks_per_transaction']) >= 10.0 &&\
+                        \ double(self['max_locks_per_transaction']) <= 999999.0)"
+                    - message: "max_logical_replication_workers must be a number from\
+                        \ 0 to 262143"
+                      rule: "!('max_logical_replication_workers' in self) || (self['max_logical_replication_workers'].matches('^(0|[1-9][0-9]{0,5})$')\
+                        \ && double(self['max_logical_replication_workers']) >= 0.0\
+                        \ && double(self['max_logical_replication_workers']) <= 262143.0)"
+                    - message: "max_parallel_apply_workers_per_subscription must be\
+                        \ a number from 0 to 1024"
+                      rule: "!('max_parallel_apply_workers_per_subscription' in self)\
+                        \ || (self['max_parallel_apply_workers_per_subscription'].matches('^(0|[1-9][0-9]{0,5})$')\
+                        \ && double(self['max_parallel_apply_workers_per_subscription'])\
+                        \ >= 0.0 && double(self['max_parallel_apply_workers_per_subscription'])\
+                        \ <= 1024.0)"
                     - message: "max_parallel_maintenance_workers must be a number\
                         \ from 0 to 1024"
                       rule: "!('max_parallel_maintenance_workers' in self) || (self['max_parallel_maintenance_workers'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
                         \ && double(self['max_parallel_maintenance_workers']) >= 0.0\
                         \ && double(self['max_parallel_maintenance_workers']) <= 1024.0)"
-                    - message: "max_parallel_workers must be a number from 0 to 1024"
-                      rule: "!('max_parallel_workers' in self) || (self['max_parallel_workers'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                        \ && double(self['max_parallel_workers']) >= 0.0 && double(self['max_parallel_workers'])\
-                        \ <= 1024.0)"
                     - message: "max_parallel_workers_per_gather must be a number from\
                         \ 0 to 1024"
                       rule: "!('max_parallel_workers_per_gather' in self) || (self['max_parallel_workers_per_gather'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
                         \ && double(self['max_parallel_workers_per_gather']) >= 0.0\
                         \ && double(self['max_parallel_workers_per_gather']) <= 1024.0)"
+                    - message: "max_parallel_workers must be a number from 0 to 1024"
+                      rule: "!('max_parallel_workers' in self) || (self['max_parallel_workers'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
+                        \ && double(self['max_parallel_workers']) >= 0.0 && double(self['max_parallel_workers'])\
+                        \ <= 1024.0)"
+                    - message: "max_prepared_transactions must be a number from 0\
+                        \ to 262143"
+                      rule: "!('max_prepared_transactions' in self) || (self['max_prepared_transactions'].matches('^(0|[1-9][0-9]{0,5})$')\
+                        \ && double(self['max_prepared_transactions']) >= 0.0 && double(self['max_prepared_transactions'])\
+                        \ <= 262143.0)"
+                    - message: "max_replication_slots must be a number from 1 to 262143"
+                      rule: "!('max_replication_slots' in self) || (self['max_replication_slots'].matches('^(0|[1-9][0-9]{0,5})$')\
+                        \ && double(self['max_replication_slots']) >= 1.0 && double(self['max_replication_slots'])\
+                        \ <= 262143.0)"
+                    - message: "max_slot_wal_keep_size must be a number from -1 to\
+                        \ 2147483647 (MB), or with a unit: B, kB, MB, GB, TB"
+                      rule: "!('max_slot_wal_keep_size' in self) || (self['max_slot_wal_keep_size'].matches('^(-1|[0-9]{1,9}\
+                        \ ?(kB|MB|GB|TB)?)$') && double(self['max_slot_wal_keep_size'].find('^[-0-9.]+'))\
+                        \ * {'': 1024.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
+                        \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['max_slot_wal_keep_size'].find('[A-Za-z]+$')]\
+                        \ >= -1024.0 && double(self['max_slot_wal_keep_size'].find('^[-0-9.]+'))\
+                        \ * {'': 1024.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
+                        \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['max_slot_wal_keep_size'].find('[A-Za-z]+$')]\
+                        \ <= 2199023254528.0)"
+                    - message: "max_sync_workers_per_subscription must be a number\
+                        \ from 0 to 262143"
+                      rule: "!('max_sync_workers_per_subscription' in self) || (self['max_sync_workers_per_subscription'].matches('^(0|[1-9][0-9]{0,5})$')\
+                        \ && double(self['max_sync_workers_per_subscription']) >=\
+                        \ 0.0 && double(self['max_sync_workers_per_subscription'])\
+                        \ <= 262143.0)"
+                    - message: "max_wal_senders must be a number from 4 to 262143"
+                      rule: "!('max_wal_senders' in self) || (self['max_wal_senders'].matches('^(0|[1-9][0-9]{0,5})$')\
+                        \ && double(self['max_wal_senders']) >= 4.0 && double(self['max_wal_senders'])\
+                        \ <= 262143.0)"
                     - message: "max_wal_size must be a number from 32 to 2147483647\
                         \ (MB), or with a unit: B, kB, MB, GB, TB"
                       rule: "!('max_wal_size' in self) || (self['max_wal_size'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
@@ -523,6 +749,10 @@ spec:
                         \ * {'': 1024.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
                         \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['max_wal_size'].find('[A-Za-z]+$')]\
                         \ <= 2199023254528.0)"
+                    - message: "max_worker_processes must be a number from 0 to 262143"
+                      rule: "!('max_worker_processes' in self) || (self['max_worker_processes'].matches('^(0|[1-9][0-9]{0,5})$')\
+                        \ && double(self['max_worker_processes']) >= 0.0 && double(self['max_worker_processes'])\
+                        \ <= 262143.0)"
                     - message: "min_wal_size must be a number from 32 to 2147483647\
                         \ (MB), or with a unit: B, kB, MB, GB, TB"
                       rule: "!('min_wal_size' in self) || (self['min_wal_size'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
@@ -574,6 +804,8 @@ spec:
                     - message: "wal_compression must be one of off, on, pglz, lz4,\
                         \ zstd"
                       rule: "!('wal_compression' in self) || self['wal_compression'].matches('^(off|on|pglz|lz4|zstd)$')"
+                    - message: "wal_level must be one of replica, logical"
+                      rule: "!('wal_level' in self) || self['wal_level'].matches('^(replica|logical)$')"
                     - message: "work_mem must be a number from 64 to 2147483647 (kB),\
                         \ or with a unit: B, kB, MB, GB, TB"
                       rule: "!('work_mem' in self) || (self['work_mem'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
@@ -761,8 +993,8 @@ spec:
                 type: "object"
               roles:
                 default: []
-                description: "Database roles in addition to the first one. Roles that\
-                  \ are not in this list stay as they are."
+                description: "Database roles. The first role may be listed, without\
+                  \ a password. Roles that are not in this list stay as they are."
                 items:
                   properties:
                     connectionLimit:
@@ -771,6 +1003,10 @@ spec:
                         \ node; -1: no limit."
                       minimum: -1.0
                       type: "integer"
+                    createdb:
+                      description: "Whether the role can create databases. If missing:\
+                        \ it stays as it is."
+                      type: "boolean"
                     ensure:
                       default: "present"
                       description: "present: the role is created if necessary. absent:\
@@ -785,14 +1021,19 @@ spec:
                       description: "Whether clients can log in as this role."
                       type: "boolean"
                     memberOf:
-                      description: "All roles that this role is a member of. They\
-                        \ must come earlier in the list. If missing: memberships stay\
-                        \ as they are."
+                      description: "All roles that this role is a member of: predefined\
+                        \ ones such as pg_monitor, or those earlier in the list. If\
+                        \ missing: memberships stay as they are."
                       items:
                         maxLength: 63
                         type: "string"
                       maxItems: 32
                       type: "array"
+                      x-kubernetes-validations:
+                      - message: "memberOf must not name pg_read_server_files, pg_write_server_files,\
+                          \ pg_execute_server_program or pg_database_owner"
+                        rule: "self.all(r, !(r in ['pg_read_server_files', 'pg_write_server_files',\
+                          \ 'pg_execute_server_program', 'pg_database_owner']))"
                     name:
                       maxLength: 63
                       pattern: "^[a-z_][a-z0-9_]*$"
@@ -808,6 +1049,10 @@ spec:
                         \ be the name of the role."
                       maxLength: 253
                       type: "string"
+                    replication:
+                      description: "Whether the role can open replication connections,\
+                        \ as subscribers do. If missing: it stays as it is."
+                      type: "boolean"
                   required:
                   - "name"
                   type: "object"
@@ -880,8 +1125,8 @@ spec:
                 type: "object"
               schemas:
                 default: []
-                description: "Schemas and their owners. Schemas that are not in this\
-                  \ list stay as they are."
+                description: "Schemas of the database omnisql and their owners. Schemas\
+                  \ that are not in this list stay as they are."
                 items:
                   properties:
                     ensure:
@@ -902,8 +1147,8 @@ spec:
                         rule: "!self.startsWith('pg_') && !self.startsWith('omnisql')\
                           \ && self != 'information_schema'"
                     owner:
-                      description: "Role that owns the schema. If missing: the first\
-                        \ role."
+                      description: "Role that owns the schema. If missing: the owner\
+                        \ in the entry of its database, else the first role."
                       maxLength: 63
                       pattern: "^[a-z_][a-z0-9_]*$"
                       type: "string"
@@ -991,6 +1236,21 @@ spec:
                 - message: "storage can only grow"
                   rule: "quantity(self.size).compareTo(quantity(oldSelf.size)) >=\
                     \ 0"
+              superuser:
+                default: {}
+                description: "The superuser postgres, which exists only on request."
+                properties:
+                  enabled:
+                    default: false
+                    description: "Whether clients can log in as the superuser postgres.\
+                      \ A superuser can read and destroy all data of the pod."
+                    type: "boolean"
+                  passwordSecretName:
+                    description: "Name of the Secret with its password in the key\
+                      \ password. If missing: the operator generates the Secret NAME-superuser."
+                    maxLength: 253
+                    type: "string"
+                type: "object"
               tls:
                 default: {}
                 description: "Encryption of all connections of a node."
@@ -1059,9 +1319,14 @@ spec:
               rule: "self.tls.clientAuth == 'None' || self.tls.mode != 'Insecure'"
             - message: "tls.authorityDays must be at least three times tls.certificateDays"
               rule: "self.tls.authorityDays >= 3 * self.tls.certificateDays"
-            - message: "roles must not name postgresql.owner: the Secret NAME-app\
-                \ has its password"
-              rule: "self.roles.all(r, r.name != self.postgresql.owner)"
+            - message: "roles must not drop postgresql.owner or set its password:\
+                \ the Secret NAME-app has it"
+              rule: "self.roles.all(r, r.name != self.postgresql.owner || (r.ensure\
+                \ == 'present' && !has(r.passwordSecretName)))"
+            - message: "the superuser is called postgres: postgresql.owner and roles\
+                \ must not use this name"
+              rule: "!self.superuser.enabled || (self.postgresql.owner != 'postgres'\
+                \ && self.roles.all(r, r.name != 'postgres'))"
             - message: "pooler and monitoring.queries cannot be used with tls.clientAuth\
                 \ Required: they have no client certificate"
               rule: "self.tls.clientAuth == 'None' || (!self.pooler.enabled && size(self.monitoring.queries)\

@@ -51,13 +51,19 @@ public record Condition(
     public static final String READERS_READY = "ReadersReady";
 
     /**
-     * The database roles are as the spec wants them. The condition is present only if the spec names roles or the password of the first
+     * The database roles are as the spec wants them. The condition is present only if the spec names roles or a superuser, or if the password of the first
      * role cannot be set.
      */
     public static final String ROLES_READY = "RolesReady";
 
     /** The schemas are as the spec wants them. The condition is present only if the spec names schemas. */
     public static final String SCHEMAS_READY = "SchemasReady";
+
+    /** The databases and their extensions are as the spec wants them. The condition is present only if the spec names databases. */
+    public static final String DATABASES_READY = "DatabasesReady";
+
+    /** The nodes have migrated the data of the old engine. The condition is present only as long as it is False. */
+    public static final String MIGRATED = "Migrated";
 
     /** The condition holds. */
     public static final String TRUE = "True";

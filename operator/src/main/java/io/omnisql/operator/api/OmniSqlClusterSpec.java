@@ -37,8 +37,13 @@ import org.jspecify.annotations.Nullable;
         value = "self.tls.authorityDays >= 3 * self.tls.certificateDays",
         message = "tls.authorityDays must be at least three times tls.certificateDays")
 @ValidationRule(
-        value = "self.roles.all(r, r.name != self.postgresql.owner)",
-        message = "roles must not name postgresql.owner: the Secret NAME-app has its password")
+        value =
+                "self.roles.all(r, r.name != self.postgresql.owner || (r.ensure == 'present' && !has(r.passwordSecretName)))",
+        message = "roles must not drop postgresql.owner or set its password: the Secret NAME-app has it")
+@ValidationRule(
+        value =
+                "!self.superuser.enabled || (self.postgresql.owner != 'postgres' && self.roles.all(r, r.name != 'postgres'))",
+        message = "the superuser is called postgres: postgresql.owner and roles must not use this name")
 @ValidationRule(
         value = "self.tls.clientAuth == 'None' || (!self.pooler.enabled && size(self.monitoring.queries) == 0)",
         message =
@@ -88,13 +93,23 @@ public record OmniSqlClusterSpec(
         @Default("[]")
         @Size(max = 50)
         @JsonPropertyDescription(
-                "Database roles in addition to the first one. Roles that are not in this list stay as they are.")
+                "Database roles. The first role may be listed, without a password. Roles that are not in this list stay as they are.")
         List<RoleSpec> roles,
 
         @Default("[]")
         @Size(max = 50)
-        @JsonPropertyDescription("Schemas and their owners. Schemas that are not in this list stay as they are.")
+        @JsonPropertyDescription(
+                "Schemas of the database omnisql and their owners. Schemas that are not in this list stay as they are.")
         List<SchemaSpec> schemas,
+
+        @Default("[]")
+        @Size(max = 50)
+        @JsonPropertyDescription(
+                "Databases with their owners and extensions. List omnisql to give it extensions. Databases that are not in this list stay as they are.")
+        List<DatabaseSpec> databases,
+
+        @Default("{}") @JsonPropertyDescription("The superuser postgres, which exists only on request.")
+        SuperuserSpec superuser,
 
         @Default("{}")
         @JsonPropertyDescription("Connection pooling. After a change the pods are replaced one at a time.")
@@ -190,8 +205,14 @@ public record OmniSqlClusterSpec(
 
             @Default("{}")
             @ValidationRule(
-                    value = "self.all(k, k in " + CHOOSABLE + ")",
-                    message = "only these of PostgreSQL's parameters can be set: " + CHOOSABLE)
+                    value = "self.all(k, k in " + CHOOSABLE + " || " + OF_A_LIBRARY + ")",
+                    message =
+                            "only these of PostgreSQL's parameters can be set, and those of pg_stat_statements and of preloaded libraries: "
+                                    + CHOOSABLE)
+            @ValidationRule(
+                    value =
+                            "!('shared_preload_libraries' in self) || self['shared_preload_libraries'].matches('^([a-zA-Z0-9_-]+( *, *[a-zA-Z0-9_-]+)*)?$')",
+                    message = "shared_preload_libraries must be names of libraries, separated by commas")
             @ValidationRule(
                     value = "self.all(k, self[k].matches(r'^[^$\\\\[:cntrl:]]{0,200}$'))",
                     message = "a parameter's value has at most 200 characters, without '$', backslashes and line ends")
@@ -206,13 +227,22 @@ public record OmniSqlClusterSpec(
                 ['autovacuum_analyze_scale_factor', 'autovacuum_analyze_threshold', 'autovacuum_max_workers', \
                 'autovacuum_naptime', 'autovacuum_vacuum_cost_delay', 'autovacuum_vacuum_cost_limit', \
                 'autovacuum_vacuum_scale_factor', 'autovacuum_vacuum_threshold', 'autovacuum_work_mem', \
-                'bgwriter_delay', 'bgwriter_lru_maxpages', 'checkpoint_completion_target', \
-                'checkpoint_timeout', 'effective_cache_size', 'effective_io_concurrency', 'huge_pages', \
-                'log_autovacuum_min_duration', 'log_checkpoints', 'log_line_prefix', 'log_lock_waits', \
-                'log_min_duration_statement', 'log_temp_files', 'maintenance_work_mem', \
+                'bgwriter_delay', 'bgwriter_lru_maxpages', 'checkpoint_completion_target', 'checkpoint_timeout', \
+                'effective_cache_size', 'effective_io_concurrency', 'huge_pages', 'log_autovacuum_min_duration', \
+                'log_checkpoints', 'log_line_prefix', 'log_lock_waits', 'log_min_duration_statement', \
+                'log_temp_files', 'logical_decoding_work_mem', 'maintenance_work_mem', 'max_locks_per_transaction', \
+                'max_logical_replication_workers', 'max_parallel_apply_workers_per_subscription', \
                 'max_parallel_maintenance_workers', 'max_parallel_workers', 'max_parallel_workers_per_gather', \
-                'max_wal_size', 'min_wal_size', 'random_page_cost', 'seq_page_cost', 'shared_buffers', \
-                'temp_buffers', 'track_io_timing', 'wal_buffers', 'wal_compression', 'work_mem']""";
+                'max_prepared_transactions', 'max_replication_slots', 'max_slot_wal_keep_size', \
+                'max_sync_workers_per_subscription', 'max_wal_senders', 'max_wal_size', 'max_worker_processes', \
+                'min_wal_size', 'random_page_cost', 'seq_page_cost', 'shared_buffers', 'shared_preload_libraries', \
+                'temp_buffers', 'track_io_timing', 'wal_buffers', 'wal_compression', 'wal_level', 'work_mem']""";
+
+        /** Whether the key {@code k} is LIBRARY.NAME for pg_stat_statements or a preloaded library. Some, such as pg_cron, omit their pg_. */
+        private static final String OF_A_LIBRARY = """
+                (k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$') && (k.startsWith('pg_stat_statements.') \
+                || ('shared_preload_libraries' in self \
+                && self['shared_preload_libraries'].matches('(^|,) *(pg_)?' + k.find('^[^.]+') + ' *(,|$)'))))""";
     }
 
     /** Settings of the replication protocol and of reads. */

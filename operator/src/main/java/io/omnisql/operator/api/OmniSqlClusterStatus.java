@@ -71,26 +71,32 @@ public record OmniSqlClusterStatus(
 
     /** A copy with other conditions. */
     public OmniSqlClusterStatus withConditions(List<Condition> others) {
-        return with(readers, recovery, others);
+        return with(phase, readers, recovery, others);
     }
 
     /** A copy with another record of the {@code forceNewCluster} order. */
     public OmniSqlClusterStatus withRecovery(@Nullable RecoveryStatus other) {
-        return with(readers, other, conditions);
+        return with(phase, readers, other, conditions);
     }
 
     /** A copy with another state of the read replicas. */
     public OmniSqlClusterStatus withReaders(@Nullable Readers others) {
-        return with(others, recovery, conditions);
+        return with(phase, others, recovery, conditions);
+    }
+
+    /** A copy with another phase. */
+    public OmniSqlClusterStatus withPhase(String other) {
+        return with(other, readers, recovery, conditions);
     }
 
     private OmniSqlClusterStatus with(
+            @Nullable String newPhase,
             @Nullable Readers newReaders,
             @Nullable RecoveryStatus newRecovery,
             @Nullable List<Condition> newConditions) {
         return new OmniSqlClusterStatus(
                 observedGeneration,
-                phase,
+                newPhase,
                 ready,
                 replicas,
                 readyReplicas,

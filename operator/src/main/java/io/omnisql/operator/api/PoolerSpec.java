@@ -15,7 +15,8 @@ public record PoolerSpec(
         @Default("20")
         @Min(1)
         @Max(200)
-        @JsonPropertyDescription("Maximum number of sessions that PgBouncer opens for one role on each node.")
+        @JsonPropertyDescription(
+                "Maximum number of sessions that PgBouncer opens for one role and database on each node.")
         int poolSize,
 
         @Default("1000")

@@ -42,12 +42,25 @@ public record RoleSpec(
         @JsonPropertyDescription("Maximum number of the role's sessions on each node; -1: no limit.")
         int connectionLimit,
 
-        @Size(max = 32)
+        @JsonPropertyDescription("Whether the role can create databases. If missing: it stays as it is.") @Nullable
+        Boolean createdb,
+
         @JsonPropertyDescription(
-                "All roles that this role is a member of. They must come earlier in the list. If missing: memberships stay as they are.")
+                "Whether the role can open replication connections, as subscribers do. If missing: it stays as it is.")
+        @Nullable
+        Boolean replication,
+
+        @Size(max = 32)
+        @ValidationRule(
+                value =
+                        "self.all(r, !(r in ['pg_read_server_files', 'pg_write_server_files', 'pg_execute_server_program', 'pg_database_owner']))",
+                message =
+                        "memberOf must not name pg_read_server_files, pg_write_server_files, pg_execute_server_program or pg_database_owner")
+        @JsonPropertyDescription(
+                "All roles that this role is a member of: predefined ones such as pg_monitor, or those earlier in the list. If missing: memberships stay as they are.")
         @Nullable
         List<String> memberOf) {
-    /** Whether a role or schema must exist; the names are those of CloudNativePG. */
+    /** Whether a role, schema, database or extension must exist; the names are those of CloudNativePG. */
     public enum Ensure {
         /** It is created if it does not exist. */
         present,

@@ -22,7 +22,8 @@ public record SchemaSpec(
 
         @Size(max = 63)
         @Pattern("^[a-z_][a-z0-9_]*$")
-        @JsonPropertyDescription("Role that owns the schema. If missing: the first role.")
+        @JsonPropertyDescription(
+                "Role that owns the schema. If missing: the owner in the entry of its database, else the first role.")
         @Nullable
         String owner,
 

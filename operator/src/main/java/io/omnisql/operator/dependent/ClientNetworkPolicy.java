@@ -1,10 +1,7 @@
 package io.omnisql.operator.dependent;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
-import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
-import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
-import io.omnisql.operator.api.NetworkAccess.Client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +16,9 @@ final class ClientNetworkPolicy {
         if (!access.enabled()) {
             return Optional.empty();
         }
-        var clients = access.clients().stream().map(ClientNetworkPolicy::peer).toList();
+        var clients = access.clients().stream()
+                .map(client -> NetworkRules.pods(client.podLabels(), client.namespaceLabels()))
+                .toList();
         return Optional.of(NetworkRules.ingress(
                 desired,
                 "clients",
@@ -36,16 +35,5 @@ final class ClientNetworkPolicy {
             ports.add(NetworkRules.tcp(Ports.POOLER));
         }
         return ports;
-    }
-
-    private static NetworkPolicyPeer peer(Client client) {
-        var pods = NetworkRules.pods(client.podLabels() == null ? Map.of() : client.podLabels());
-        return client.namespaceLabels() == null
-                ? pods
-                : new NetworkPolicyPeerBuilder(pods)
-                        .withNewNamespaceSelector()
-                        .withMatchLabels(client.namespaceLabels())
-                        .endNamespaceSelector()
-                        .build();
     }
 }

@@ -79,6 +79,11 @@ public record Names(String namespace, String cluster) {
         return cluster + "-admin-token";
     }
 
+    /** Name of the Secret with the generated password of the superuser. */
+    public String superuser() {
+        return cluster + "-superuser";
+    }
+
     /** The Secret by which nodes authenticate each other if they have no certificates. */
     public String peerSecret() {
         return cluster + "-peer-secret";

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the parts of the cluster's NetworkPolicies. Kubernetes combines them: traffic is allowed if any policy allows it. */
 final class NetworkRules {
@@ -45,6 +46,18 @@ final class NetworkRules {
                 .withMatchLabels(labels)
                 .endPodSelector()
                 .build();
+    }
+
+    /** Pods with these labels, or all pods, in the namespaces with these labels, or in that of the cluster. */
+    static NetworkPolicyPeer pods(@Nullable Map<String, String> labels, @Nullable Map<String, String> namespaceLabels) {
+        var pods = pods(labels == null ? Map.of() : labels);
+        return namespaceLabels == null
+                ? pods
+                : new NetworkPolicyPeerBuilder(pods)
+                        .withNewNamespaceSelector()
+                        .withMatchLabels(namespaceLabels)
+                        .endNamespaceSelector()
+                        .build();
     }
 
     /** Pods with these labels in any namespace. */

@@ -7,8 +7,6 @@ import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.omnisql.operator.api.QuerySpec;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,8 +14,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
 /**
@@ -39,7 +35,6 @@ public final class QueryExporter {
 
     private static final String ROLE_PASSWORD = "role-password";
     private static final String USERNAME = "prometheus";
-    private static final String HMAC = "HmacSHA256";
     private static final int MEMORY_MIB = 128;
     private static final int SERIES_MAX = 200;
     private static final int LABEL_LENGTH_MAX = 100;
@@ -52,18 +47,7 @@ public final class QueryExporter {
 
     /** The password of {@link #ROLE}. */
     public static String rolePassword(DesiredState.Credentials credentials) {
-        return HexFormat.of().formatHex(derived(credentials, ROLE_PASSWORD));
-    }
-
-    /** A secret for one purpose. It is the same in every reconciliation and does not reveal the admin token. */
-    private static byte[] derived(DesiredState.Credentials credentials, String purpose) {
-        try {
-            var mac = Mac.getInstance(HMAC);
-            mac.init(new SecretKeySpec(credentials.adminToken().getBytes(StandardCharsets.UTF_8), HMAC));
-            return mac.doFinal(purpose.getBytes(StandardCharsets.UTF_8));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java runtime has " + HMAC, e);
-        }
+        return HexFormat.of().formatHex(credentials.derived(ROLE_PASSWORD));
     }
 
     static Container container(DesiredState desired) {
@@ -95,7 +79,7 @@ public final class QueryExporter {
         if (!desired.hasQueries()) {
             return Optional.empty();
         }
-        String password = HexFormat.of().formatHex(derived(desired.credentials(), SCRAPE_PASSWORD));
+        String password = HexFormat.of().formatHex(desired.credentials().derived(SCRAPE_PASSWORD));
         var data = new TreeMap<String, String>();
         data.put(SCRAPE_USERNAME, USERNAME);
         data.put(SCRAPE_PASSWORD, password);
@@ -111,7 +95,7 @@ public final class QueryExporter {
     }
 
     private static String webSettings(DesiredState desired, String password) {
-        byte[] salt = Arrays.copyOf(derived(desired.credentials(), "salt"), SALT_BYTES);
+        byte[] salt = Arrays.copyOf(desired.credentials().derived("salt"), SALT_BYTES);
         var settings = JsonNodeFactory.instance.objectNode();
         settings.putObject("basic_auth_users")
                 .put(USERNAME, OpenBSDBCrypt.generate(password.toCharArray(), salt, BCRYPT_COST));

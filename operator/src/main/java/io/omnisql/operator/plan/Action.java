@@ -25,6 +25,8 @@ public sealed interface Action {
         PODS,
         /** New members are catching up. */
         CATCHING_UP,
+        /** The data of the old engine are not migrated yet. */
+        MIGRATION,
         /** A member is fenced. */
         FENCE,
         /** Too few voters are healthy or agree. */

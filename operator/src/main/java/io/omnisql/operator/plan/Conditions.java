@@ -91,6 +91,7 @@ final class Conditions {
                     case BOOTSTRAP -> "AwaitingBootstrap";
                     case PODS -> "AwaitingPods";
                     case CATCHING_UP -> "CatchingUp";
+                    case MIGRATION -> "AwaitingMigration";
                     case FENCE -> FENCED;
                     case QUORUM -> "AwaitingQuorum";
                 }

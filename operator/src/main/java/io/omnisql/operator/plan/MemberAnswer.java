@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader ID of the member that it regards as the leader
  * @param acceptedIndex it has accepted the log entries below this index
  * @param decidedIndex it knows that the log entries below this index are decided
+ * @param appliedIndex it has applied the log entries below this index
  * @param caughtUp it has a usable PostgreSQL that has replayed the decided entries; false during a rewind or the fetch of a snapshot
  * @param bootstrapped its cluster is bootstrapped
  * @param configurationConfirmed it leads, and no later configuration can have been accepted
@@ -27,6 +28,7 @@ public record MemberAnswer(
         @Nullable Long leader,
         long acceptedIndex,
         long decidedIndex,
+        long appliedIndex,
         boolean caughtUp,
         boolean bootstrapped,
         boolean configurationConfirmed,

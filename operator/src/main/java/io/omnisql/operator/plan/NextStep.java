@@ -8,7 +8,7 @@ import java.util.function.Function;
 public final class NextStep {
     private NextStep() {}
 
-    private static List<Function<ClusterView, Optional<Action>>> rules(FenceView fence) {
+    private static List<Function<ClusterView, Optional<Action>>> rules(FenceView fence, MigrationView migration) {
         return List.of(
                 NextStep::certificate,
                 PodCountPlan::podSetExists,
@@ -16,6 +16,7 @@ public final class NextStep {
                 PodCountPlan::hibernation,
                 view -> FencePlan.next(view, fence),
                 RecoveryPlan::next,
+                view -> MigrationPlan.next(view, migration),
                 BootstrapPlan::next,
                 RepairPlan::severalClusters,
                 PodCountPlan::everyVoterHasAPod,
@@ -36,12 +37,17 @@ public final class NextStep {
         return of(view, FenceView.NONE);
     }
 
-    /** The next action. */
+    /** The next action for a cluster without data of the old engine. */
     public static Action of(ClusterView view, FenceView fence) {
+        return of(view, fence, MigrationView.NONE);
+    }
+
+    /** The next action. */
+    public static Action of(ClusterView view, FenceView fence, MigrationView migration) {
         if (view.wanted().paused()) {
             return new Action.Idle("paused by the spec");
         }
-        return rules(fence).stream()
+        return rules(fence, migration).stream()
                 .flatMap(rule -> rule.apply(view).stream())
                 .findFirst()
                 .orElseGet(() ->

@@ -3,8 +3,8 @@ package io.omnisql.operator.plan;
 import java.util.Optional;
 
 /**
- * Plans the number of read replicas. They are not part of the quorum, so they only wait for the bootstrap, and no other step waits for
- * them.
+ * Plans the number of read replicas. They are not part of the quorum, so they only wait for the bootstrap, and only the last step of a
+ * rollout waits for them.
  */
 public final class ReadersPlan {
     private ReadersPlan() {}
@@ -19,5 +19,19 @@ public final class ReadersPlan {
         }
         boolean isBootstrapped = view.initialized() || view.voters().isPresent();
         return Optional.of(isBootstrapped && !view.wanted().hibernate() ? readers.wanted() : 0);
+    }
+
+    /**
+     * Delays the step by which a node of the newest template becomes the leader, until the read replicas have that template too. PostgreSQL
+     * recommends to update standbys before their primary. The wait ends at the progress deadline, counted from the last follower's start.
+     */
+    public static Action before(Action step, ClusterView view, ReadersView readers) {
+        boolean endsRollout = step instanceof Action.HandOver handOver && view.isOutdated(handOver.via());
+        boolean isRecent = view.pods().stream()
+                .anyMatch(pod -> !view.isOutdated(pod)
+                        && !view.isOlderThan(pod, view.wanted().progressDeadline()));
+        return endsRollout && isRecent && readers.pods() > 0 && !readers.areUpToDate()
+                ? new Action.Await(Action.Subject.PODS, "the read replicas are updated before the leader")
+                : step;
     }
 }

@@ -2,7 +2,7 @@ package io.omnisql.operator.plan;
 
 import java.util.List;
 
-/** The result of a comparison of the database roles, or the schemas, with the spec. A failure here stops nothing else. */
+/** The result of a comparison of the roles, the schemas or the databases with the spec. A failure here stops nothing else. */
 public sealed interface RolesReport {
     /**
      * The comparison was not possible.
@@ -14,7 +14,7 @@ public sealed interface RolesReport {
     /**
      * All of them were compared.
      *
-     * @param problems one sentence for each role or schema that could not be changed, without passwords
+     * @param problems one sentence for each object that could not be changed, without passwords
      */
     record Compared(List<String> problems) implements RolesReport {}
 }

@@ -5,12 +5,14 @@ import io.omnisql.operator.api.OmniSqlClusterStatus;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The conditions about database roles and their schemas. Each exists only if the spec names such objects, or if a change was refused. */
+/** The conditions about roles, schemas and databases. Each exists only if the spec names such objects, or if a change was refused. */
 public enum RolesStatus {
     /** The condition RolesReady. */
     ROLES(Condition.ROLES_READY, "RoleRefused", "all roles match the spec"),
     /** The condition SchemasReady. */
-    SCHEMAS(Condition.SCHEMAS_READY, "SchemaRefused", "all schemas match the spec");
+    SCHEMAS(Condition.SCHEMAS_READY, "SchemaRefused", "all schemas match the spec"),
+    /** The condition DatabasesReady. */
+    DATABASES(Condition.DATABASES_READY, "DatabaseRefused", "all databases and their extensions match the spec");
 
     private static final int MESSAGE_LENGTH_MAX = 1000;
 

@@ -140,6 +140,7 @@ public final class StatusPlan {
             case BOOTSTRAP -> "Bootstrapping";
             case PODS -> view.pods().stream().anyMatch(view::isOutdated) ? "RollingOut" : "Scaling";
             case CATCHING_UP -> "Scaling";
+            case MIGRATION -> MigrationStatus.MIGRATING;
             case FENCE -> Conditions.FENCED;
             case QUORUM -> "Degraded";
         };

@@ -9,6 +9,7 @@ import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.plan.CertificateStep;
+import io.omnisql.operator.plan.MigrationStatus;
 import io.omnisql.operator.plan.Obstacle;
 import java.time.Clock;
 import java.time.ZoneOffset;
@@ -97,9 +98,11 @@ public final class ClusterEvents {
                 .ifPresent(condition -> warning(cluster, "Certificate" + condition.reason(), condition.message()));
         Optional.ofNullable(change.isNewlyFalse("Monitored"))
                 .ifPresent(condition -> warning(cluster, condition.reason(), condition.message()));
-        Optional.ofNullable(change.isNewlyFalse(Condition.ROLES_READY))
-                .ifPresent(condition -> warning(cluster, condition.reason(), condition.message()));
-        Optional.ofNullable(change.isNewlyFalse(Condition.SCHEMAS_READY))
+        Stream.of(Condition.ROLES_READY, Condition.SCHEMAS_READY, Condition.DATABASES_READY)
+                .flatMap(type -> Stream.ofNullable(change.isNewlyFalse(type)))
+                .forEach(condition -> warning(cluster, condition.reason(), condition.message()));
+        Optional.ofNullable(change.isFalseForAnotherReason(Condition.MIGRATED))
+                .filter(condition -> condition.reason().equals(MigrationStatus.REFUSED))
                 .ifPresent(condition -> warning(cluster, condition.reason(), condition.message()));
         Optional.ofNullable(change.becameTrue(Condition.NEW_CLUSTER_FORCED))
                 .ifPresent(condition -> normal(cluster, "NewClusterForced", condition.message()));

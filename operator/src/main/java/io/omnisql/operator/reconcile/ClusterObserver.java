@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.OmniSqlClusterStatus;
 import io.omnisql.operator.api.StorageSpec.Retention.Policy;
@@ -15,11 +16,13 @@ import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.plan.ClaimView;
 import io.omnisql.operator.plan.ClusterView;
 import io.omnisql.operator.plan.MemberAnswer;
+import io.omnisql.operator.plan.NodeReadiness;
 import io.omnisql.operator.plan.PodSetView;
 import io.omnisql.operator.plan.PodView;
 import io.omnisql.operator.plan.ReadersView;
 import io.omnisql.operator.plan.Recovery;
 import io.omnisql.operator.plan.Wanted;
+import io.omnisql.operator.reconcile.NodeAdminClient.Access;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +69,12 @@ public final class ClusterObserver {
                 .withLabels(names.labels())
                 .list()
                 .getItems();
-        var answers = ask(pods, pass);
+        var asked = ask(pods.stream().filter(pod -> isUnusual(pod, podSet)).toList(), pass, admin::readiness);
+        var answers = answers(ask(pods, pass, admin::observe));
+        var readiness = answers(asked);
+        answers.keySet()
+                .removeIf(uid ->
+                        readiness.getOrDefault(uid, NodeReadiness.UNKNOWN).isUnmigrated());
         var status = Objects.requireNonNullElseGet(cluster.getStatus(), OmniSqlClusterStatus::empty);
         var view = new ClusterView(
                 wanted(cluster),
@@ -82,7 +91,7 @@ public final class ClusterObserver {
                 certified.status(),
                 clock.instant());
         var readers = readers(cluster, readerSet);
-        return new Observation(view, podSet, pods, readers, readerSet, credentials, certified, pass);
+        return new Observation(view, podSet, pods, readiness, readers, readerSet, credentials, certified, pass);
     }
 
     private @Nullable StatefulSet podSet(OmniSqlCluster cluster, String name) {
@@ -114,16 +123,33 @@ public final class ClusterObserver {
                 current == null ? null : new NodeTrust(Pem.text(current.authorities()), names.peerHost(names.pod(0))));
     }
 
-    /** Asks all nodes in parallel, so that several silent nodes cost only one timeout. */
-    private Map<String, MemberAnswer> ask(List<Pod> pods, AdminCredentials pass) {
-        Map<String, CompletableFuture<Optional<MemberAnswer>>> asked = new HashMap<>();
+    /** Whether the pod is outdated or not ready. Only then do the details of its readiness matter. */
+    private static boolean isUnusual(Pod pod, @Nullable StatefulSet podSet) {
+        boolean isNewest = podSet != null
+                && isSettled(podSet)
+                && revision(pod).equals(podSet.getStatus().getUpdateRevision());
+        return !isNewest || !Readiness.isPodReady(pod);
+    }
+
+    private static String revision(Pod pod) {
+        return pod.getMetadata().getLabels().getOrDefault("controller-revision-hash", "");
+    }
+
+    /** Asks all nodes in parallel, so that several silent nodes cost only one timeout. The keys are the UIDs of the pods. */
+    private static <T> Map<String, CompletableFuture<Optional<T>>> ask(
+            List<Pod> pods, AdminCredentials pass, Function<Access, CompletableFuture<Optional<T>>> question) {
+        Map<String, CompletableFuture<Optional<T>>> asked = new HashMap<>();
         for (Pod pod : pods) {
             String address = pod.getStatus() == null ? null : pod.getStatus().getPodIP();
             if (address != null) {
-                pass.at(address).ifPresent(access -> asked.put(pod.getMetadata().getUid(), admin.observe(access)));
+                pass.at(address).ifPresent(access -> asked.put(pod.getMetadata().getUid(), question.apply(access)));
             }
         }
-        Map<String, MemberAnswer> answers = new HashMap<>();
+        return asked;
+    }
+
+    private static <T> Map<String, T> answers(Map<String, CompletableFuture<Optional<T>>> asked) {
+        Map<String, T> answers = new HashMap<>();
         asked.forEach((uid, answer) -> answer.join().ifPresent(given -> answers.put(uid, given)));
         return answers;
     }
@@ -198,7 +224,7 @@ public final class ClusterObserver {
                 ordinal(names.cluster() + "-", metadata.getName()),
                 metadata.getName(),
                 metadata.getUid(),
-                metadata.getLabels().getOrDefault("controller-revision-hash", ""),
+                revision(pod),
                 ready.filter(condition -> condition.getStatus().equals("True")).isPresent(),
                 metadata.getDeletionTimestamp() != null,
                 pod.getSpec().getNodeName() != null,

@@ -3,10 +3,10 @@ package io.omnisql.operator.reconcile;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.RoleSpec;
-import io.omnisql.operator.api.SchemaSpec;
 import io.omnisql.operator.dependent.ConnectionSecret;
 import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.dependent.QueryExporter;
+import io.omnisql.operator.dependent.SuperuserSecret;
 import io.omnisql.operator.plan.RolesReport;
 import io.omnisql.operator.reconcile.NodeAdminClient.Access;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Gives the roles and schemas of the spec, and the password of the first role, their wanted state in the database. The leader compares and
+ * Gives the roles and the superuser of the spec, and the password of the first role, their wanted state in the database. The leader compares and
  * changes them. The operator keeps no record of earlier passwords, so a repeated request is harmless.
  */
 public final class DatabaseRoles {
@@ -45,7 +45,7 @@ public final class DatabaseRoles {
      * the reconciliation waits only once.
      */
     RolesReport follow(OmniSqlCluster cluster, Observation observation) {
-        Optional<Access> leader = leader(observation);
+        Optional<Access> leader = observation.leader();
         if (leader.isEmpty()) {
             return new RolesReport.Unknown("the operator compares roles while the cluster has a leader");
         }
@@ -61,6 +61,7 @@ public final class DatabaseRoles {
                 change(leader.get(), QueryExporter.ROLE, () -> Map.of("login", true, "password", generated))
                         .ifPresent(problems::add);
             }
+            superuser(cluster, leader.get()).ifPresent(problems::add);
             for (RoleSpec role : cluster.getSpec().roles()) {
                 change(leader.get(), role.name(), () -> attributes(cluster, role))
                         .ifPresent(problems::add);
@@ -71,33 +72,23 @@ public final class DatabaseRoles {
         return new RolesReport.Compared(problems);
     }
 
-    /** Changes the schemas that differ. Call it after {@link #follow}, which creates their owners. */
-    RolesReport followSchemas(OmniSqlCluster cluster, Observation observation) {
-        Optional<Access> leader = leader(observation);
-        if (leader.isEmpty()) {
-            return new RolesReport.Unknown("the operator compares schemas while the cluster has a leader");
+    /** Returns the problem with the superuser, if there is one. */
+    private Optional<String> superuser(OmniSqlCluster cluster, Access leader) throws NodeRefusal {
+        var wanted = cluster.getSpec().superuser();
+        if (!wanted.enabled()) {
+            return admin.change(leader, "superuser", Map.of("enabled", false))
+                    .filter(reason -> !reason.equals(NodeAdminClient.UNKNOWN_REQUEST)) // Such a node has no superuser.
+                    .map(reason -> "superuser: " + reason);
         }
-        List<String> problems = new ArrayList<>();
         try {
-            for (SchemaSpec schema : cluster.getSpec().schemas()) {
-                String owner = Objects.requireNonNullElse(
-                        schema.owner(), cluster.getSpec().postgresql().owner());
-                boolean present = schema.ensure() == RoleSpec.Ensure.present;
-                admin.change(leader.get(), "schemas", Map.of("name", schema.name(), "owner", owner, "present", present))
-                        .ifPresent(reason -> problems.add("schema %s: %s".formatted(schema.name(), reason)));
-            }
-        } catch (NodeRefusal refusal) {
-            return new RolesReport.Unknown(String.valueOf(refusal.getMessage()));
+            String secret = Objects.requireNonNullElse(
+                    wanted.passwordSecretName(), Names.of(cluster).superuser());
+            String password = password(cluster, SuperuserSecret.ROLE, secret);
+            return admin.change(leader, "superuser", Map.of("enabled", true, "password", password))
+                    .map(reason -> "superuser: " + reason);
+        } catch (UnusableSecret unusable) {
+            return Optional.of("superuser: " + unusable.getMessage());
         }
-        return new RolesReport.Compared(problems);
-    }
-
-    private static Optional<Access> leader(Observation observation) {
-        return observation
-                .view()
-                .voters()
-                .flatMap(voters -> voters.leader().flatMap(voters::podOf))
-                .flatMap(observation::access);
     }
 
     /** The wanted attributes of a role, by their names in the admin API. */
@@ -124,6 +115,12 @@ public final class DatabaseRoles {
         var attributes = new TreeMap<String, Object>();
         attributes.put("login", role.login());
         attributes.put("connectionLimit", role.connectionLimit());
+        if (role.createdb() != null) {
+            attributes.put("createdb", role.createdb());
+        }
+        if (role.replication() != null) {
+            attributes.put("replication", role.replication());
+        }
         if (role.memberOf() != null) {
             attributes.put("memberOf", role.memberOf());
         }

@@ -2,10 +2,12 @@ package io.omnisql.operator.reconcile;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.omnisql.operator.plan.Member;
 import io.omnisql.operator.plan.MemberAnswer;
+import io.omnisql.operator.plan.NodeReadiness;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -15,6 +17,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,10 +30,17 @@ import org.jspecify.annotations.Nullable;
  * compares its state with the state that the caller expects.
  */
 public final class NodeAdminClient {
+    /** The reason that {@link #change} returns if the node's release does not have the request. */
+    static final String UNKNOWN_REQUEST =
+            "the nodes run an earlier release, which cannot manage this. Upgrade spec.images";
+
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration ACT_TIMEOUT = Duration.ofSeconds(20);
     /** Somewhat longer than the node itself waits for a majority. */
     private static final Duration ROLE_TIMEOUT = Duration.ofSeconds(8);
+
+    /** Somewhat longer than the node itself waits for a large extension. */
+    private static final Duration DATABASE_TIMEOUT = Duration.ofSeconds(65);
 
     /** The node first asks all other members and then restarts its replication. */
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
@@ -40,6 +50,7 @@ public final class NodeAdminClient {
 
     private static final int OK = 200;
     private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
     /**
      * Several times the size of an answer in the largest cluster. The limit protects the memory of the operator, because users may run
@@ -55,10 +66,12 @@ public final class NodeAdminClient {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
     private final int port;
+    private final int httpPort;
 
-    /** Creates a client that calls nodes at this port. */
-    public NodeAdminClient(int port) {
+    /** Creates a client that calls the admin API of nodes at {@code port}, and their SQL API at {@code httpPort}. */
+    public NodeAdminClient(int port, int httpPort) {
         this.port = port;
+        this.httpPort = httpPort;
     }
 
     /**
@@ -94,6 +107,41 @@ public final class NodeAdminClient {
                     json.readValue(response.body(), MembershipJson.class).toAnswer());
         } catch (IOException | RuntimeException e) {
             return Optional.empty(); // An unreadable answer, for example from another version, counts as none.
+        }
+    }
+
+    /** Asks the node for the details of its readiness. The result is empty if it does not answer in time or not with JSON. */
+    CompletableFuture<Optional<NodeReadiness>> readiness(Access access) {
+        var request = HttpRequest.newBuilder(uri(access, port, "/q/health/ready"))
+                .timeout(READ_TIMEOUT)
+                .build();
+        return connections
+                .to(access.trust())
+                .sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX))
+                .thenApply(response -> tree(response.body()).map(ReadinessJson::read))
+                .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    /** Runs a query that returns one number, as this role and on the node's own data. */
+    long count(Access access, String role, String password, String query) throws NodeRefusal {
+        String login = Base64.getEncoder().encodeToString((role + ":" + password).getBytes(StandardCharsets.UTF_8));
+        var request = HttpRequest.newBuilder(uri(access, httpPort, "/v1/sql"))
+                .timeout(READ_TIMEOUT)
+                .header("Authorization", "Basic " + login);
+        var response = send(access, "sql", request, Map.of("sql", query, "read_level", "local"));
+        return tree(response.body())
+                .map(answer -> answer.at("/results/0/rows/0/0"))
+                .filter(JsonNode::isIntegralNumber)
+                .orElseThrow(() -> refusal(access, "sql", response))
+                .asLong();
+    }
+
+    private Optional<JsonNode> tree(byte[] body) {
+        try {
+            return Optional.of(json.readTree(body));
+        } catch (IOException e) {
+            return Optional.empty();
         }
     }
 
@@ -135,17 +183,19 @@ public final class NodeAdminClient {
     }
 
     /**
-     * Creates, changes or drops a database role or a schema if its state differs.
+     * Creates, changes or drops an object in PostgreSQL if its state differs.
      *
-     * @param kind {@code roles} or {@code schemas}
+     * @param kind {@code roles}, {@code superuser}, {@code schemas} or {@code databases}
      * @param wanted name and attributes, by their names in the admin API
      * @return why the object cannot have this state; empty if it has it now
      */
     Optional<String> change(Access access, String kind, Map<String, Object> wanted) throws NodeRefusal {
-        var response = send(access, kind, wanted, ROLE_TIMEOUT);
+        var timeout = kind.equals("databases") ? DATABASE_TIMEOUT : ROLE_TIMEOUT;
+        var response = send(access, kind, request(access, kind, timeout), wanted);
         return switch (response.statusCode()) {
             case OK -> Optional.empty();
             case BAD_REQUEST, CONFLICT -> Optional.of(message(response.body()));
+            case NOT_FOUND -> Optional.of(UNKNOWN_REQUEST);
             default -> throw refusal(access, kind, response);
         };
     }
@@ -155,7 +205,7 @@ public final class NodeAdminClient {
     }
 
     private void post(Access access, String what, Map<String, Object> body, Duration timeout) throws NodeRefusal {
-        var response = send(access, what, body, timeout);
+        var response = send(access, what, request(access, what, timeout), body);
         if (response.statusCode() != OK) {
             throw refusal(access, what, response);
         }
@@ -167,11 +217,10 @@ public final class NodeAdminClient {
                 response.statusCode() == CONFLICT);
     }
 
-    private HttpResponse<byte[]> send(Access access, String what, Map<String, Object> body, Duration timeout)
+    private HttpResponse<byte[]> send(Access access, String what, HttpRequest.Builder target, Map<String, Object> body)
             throws NodeRefusal {
         try {
-            var request = request(access, what, timeout)
-                    .header("Content-Type", "application/json")
+            var request = target.header("Content-Type", "application/json")
                     .POST(BodyPublishers.ofByteArray(json.writeValueAsBytes(body)))
                     .build();
             return connections
@@ -189,12 +238,9 @@ public final class NodeAdminClient {
 
     /** The message in the response, for users. */
     private String message(byte[] body) {
-        try {
-            String message = json.readTree(body).at("/error/message").asText();
-            return reason(message.isEmpty() ? body : message.getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            return reason(body);
-        }
+        String message =
+                tree(body).map(answer -> answer.at("/error/message").asText()).orElse("");
+        return reason(message.isEmpty() ? body : message.getBytes(StandardCharsets.UTF_8));
     }
 
     /** The reason as a single line of limited length, so that a node cannot forge other log lines. */
@@ -204,10 +250,13 @@ public final class NodeAdminClient {
     }
 
     private HttpRequest.Builder request(Access access, String what, Duration timeout) {
-        String host = access.address().contains(":") ? "[" + access.address() + "]" : access.address();
-        String scheme = access.trust() == null ? "http" : "https";
-        return HttpRequest.newBuilder(URI.create("%s://%s:%d/admin/v1/%s".formatted(scheme, host, port, what)))
+        return HttpRequest.newBuilder(uri(access, port, "/admin/v1/" + what))
                 .timeout(timeout)
                 .header("Authorization", "Bearer " + access.token());
+    }
+
+    private static URI uri(Access access, int port, String path) {
+        String host = access.address().contains(":") ? "[" + access.address() + "]" : access.address();
+        return URI.create("%s://%s:%d%s".formatted(access.trust() == null ? "http" : "https", host, port, path));
     }
 }

@@ -8,6 +8,7 @@ import io.omnisql.operator.dependent.DesiredState.Credentials;
 import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.dependent.NodeStatefulSet;
 import io.omnisql.operator.plan.ClusterView;
+import io.omnisql.operator.plan.NodeReadiness;
 import io.omnisql.operator.plan.PodView;
 import io.omnisql.operator.plan.ReadersView;
 import io.omnisql.operator.reconcile.NodeAdminClient.Access;
@@ -18,11 +19,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The observed state of a cluster for the planner, and the Kubernetes objects from which it was derived. */
+/**
+ * The observed state of a cluster for the planner, and the Kubernetes objects from which it was derived.
+ *
+ * @param readiness by the UID of the pod, for pods that are outdated or not ready
+ */
 record Observation(
         ClusterView view,
         @Nullable StatefulSet podSet,
         List<Pod> pods,
+        Map<String, NodeReadiness> readiness,
         ReadersView readers,
         @Nullable StatefulSet readerSet,
         Credentials credentials,
@@ -35,6 +41,13 @@ record Observation(
                 .flatMap(pod -> Optional.ofNullable(pod.getStatus().getPodIP()).stream())
                 .findFirst()
                 .flatMap(pass::at);
+    }
+
+    /** Access to the admin API of the leader; empty if none is known. */
+    Optional<Access> leader() {
+        return view.voters()
+                .flatMap(voters -> voters.leader().flatMap(voters::podOf))
+                .flatMap(this::access);
     }
 
     /** Volume size in an existing StatefulSet. */

@@ -12,6 +12,7 @@ import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.OmniSqlClusterStatus;
 import io.omnisql.operator.dependent.Names;
+import io.omnisql.operator.plan.NodeReadiness;
 import io.omnisql.operator.plan.Obstacle;
 import io.omnisql.operator.plan.Obstacle.Reason;
 import io.omnisql.operator.plan.ObstacleStatus;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -51,7 +53,8 @@ public final class ObstacleObserver {
         if (spec.paused() || spec.hibernate()) {
             return status;
         }
-        var members = ObstacleStatus.in(status, Condition.READY, of(observation.podSet(), observation.pods()));
+        var members = ObstacleStatus.in(
+                status, Condition.READY, of(observation.podSet(), observation.pods(), observation.readiness()));
         var readers = observation.readers();
         if (readers.ready() >= spec.readers().replicas()) {
             return members;
@@ -62,11 +65,11 @@ public final class ObstacleObserver {
                 .withLabels(names.readerSelector())
                 .list()
                 .getItems();
-        return ObstacleStatus.in(members, Condition.READERS_READY, of(observation.readerSet(), pods));
+        return ObstacleStatus.in(members, Condition.READERS_READY, of(observation.readerSet(), pods, Map.of()));
     }
 
     /** The most important obstacle for the pods of this StatefulSet; null if there is none, or if they may just be starting. */
-    private @Nullable Obstacle of(@Nullable StatefulSet podSet, List<Pod> pods) {
+    private @Nullable Obstacle of(@Nullable StatefulSet podSet, List<Pod> pods, Map<String, NodeReadiness> readiness) {
         if (podSet == null) {
             return null;
         }
@@ -81,7 +84,9 @@ public final class ObstacleObserver {
                         .findFirst())
                 .or(() -> held.flatMap(this::mount))
                 .or(() -> pods.stream()
-                        .flatMap(pod -> PodDiagnosis.silent(pod, now).stream())
+                        .flatMap(pod -> PodDiagnosis.running(
+                                pod, readiness.getOrDefault(pod.getMetadata().getUid(), NodeReadiness.UNKNOWN), now)
+                                .stream())
                         .findFirst())
                 .orElse(null);
     }

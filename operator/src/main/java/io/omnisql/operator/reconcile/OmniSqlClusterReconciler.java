@@ -20,15 +20,19 @@ import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
 import io.omnisql.operator.api.OmniSqlCluster;
+import io.omnisql.operator.api.OmniSqlClusterSpec;
 import io.omnisql.operator.api.OmniSqlClusterStatus;
 import io.omnisql.operator.api.OmniSqlClusterStatus.Connection;
 import io.omnisql.operator.dependent.ClusterObjects;
 import io.omnisql.operator.dependent.ConnectionSecret;
 import io.omnisql.operator.dependent.DesiredState;
+import io.omnisql.operator.dependent.MigrationNetworkPolicy;
 import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.dependent.Ports;
 import io.omnisql.operator.plan.Action;
 import io.omnisql.operator.plan.FailureStatus;
+import io.omnisql.operator.plan.MigrationStatus;
+import io.omnisql.operator.plan.MigrationView;
 import io.omnisql.operator.plan.Monitoring;
 import io.omnisql.operator.plan.MonitoringStatus;
 import io.omnisql.operator.plan.NameConflict;
@@ -40,6 +44,7 @@ import io.omnisql.operator.plan.RolesStatus;
 import io.omnisql.operator.plan.StatusContext;
 import io.omnisql.operator.plan.StatusPlan;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -84,21 +89,21 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         var observation = parts.observer().observe(cluster, parts.actions().handOverRefusedAt(cluster));
         var fence = FenceObserver.observe(
                 cluster, observation.pods(), context.getSecondaryResourcesAsStream(ConfigMap.class));
-        var step = NextStep.of(observation.view(), fence);
+        var view = observation.view();
+        var migration = parts.migration().observe(cluster, observation);
+        var step = ReadersPlan.before(NextStep.of(view, fence, migration), view, observation.readers());
         var outcome = cluster.getSpec().paused()
                 ? Outcome.unchanged(
                         step, "the cluster is paused", renewCertificates(cluster, observation, step, context))
-                : change(cluster, observation, step, context);
+                : change(cluster, observation, migration, step, context);
         var statusContext = statusContext(cluster);
-        var status = StatusPlan.of(observation.view(), outcome.action(), statusContext);
-        var withReaders = ReadersStatus.in(status, observation.view(), observation.readers(), statusContext);
+        var status = StatusPlan.of(view, outcome.action(), statusContext);
+        var withMigration = MigrationStatus.in(status, view, migration, statusContext);
+        var withReaders = ReadersStatus.in(withMigration, view, observation.readers(), statusContext);
         var withObstacles = parts.obstacles().in(withReaders, cluster, observation);
         var withMonitoring = MonitoringStatus.in(withObstacles, outcome.monitoring(), statusContext);
-        var withRoles =
-                RolesStatus.ROLES.in(withMonitoring, cluster.getSpec().roles().size(), outcome.roles(), statusContext);
-        var withSchemas =
-                RolesStatus.SCHEMAS.in(withRoles, cluster.getSpec().schemas().size(), outcome.schemas(), statusContext);
-        return report(cluster, NameConflict.in(withSchemas, outcome.foreign(), statusContext))
+        var withObjects = outcome.objects().in(withMonitoring, cluster.getSpec(), statusContext);
+        return report(cluster, NameConflict.in(withObjects, outcome.foreign(), statusContext))
                 .rescheduleAfter(outcome.action() instanceof Action.Idle ? LATER : SOON);
     }
 
@@ -108,20 +113,47 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
      * @param action the action that the status reports
      * @param foreign kinds and names of foreign objects that have names the cluster needs
      */
-    private record Outcome(
-            Action action, Monitoring monitoring, RolesReport roles, RolesReport schemas, List<String> foreign) {
+    private record Outcome(Action action, Monitoring monitoring, Reports objects, List<String> foreign) {
         static Outcome unchanged(Action action, String why, List<String> foreign) {
             var unknown = new RolesReport.Unknown(why);
-            return new Outcome(action, new Monitoring.NotWanted(), unknown, unknown, foreign);
+            return new Outcome(action, new Monitoring.NotWanted(), new Reports(unknown, unknown, unknown), foreign);
         }
     }
 
+    /** How the objects in PostgreSQL compare with the spec. */
+    private record Reports(RolesReport roles, RolesReport schemas, RolesReport databases) {
+        OmniSqlClusterStatus in(OmniSqlClusterStatus status, OmniSqlClusterSpec spec, StatusContext context) {
+            int namedRoles = spec.roles().size() + (spec.superuser().enabled() ? 1 : 0);
+            var withRoles = RolesStatus.ROLES.in(status, namedRoles, roles, context);
+            var withSchemas = RolesStatus.SCHEMAS.in(withRoles, spec.schemas().size(), schemas, context);
+            return RolesStatus.DATABASES.in(withSchemas, spec.databases().size(), databases, context);
+        }
+    }
+
+    /** Each kind depends on the one before it. A leader that does not answer ends the comparison. */
+    private Reports followDatabaseObjects(OmniSqlCluster cluster, Observation observation) {
+        var roles = parts.roles().follow(cluster, observation);
+        var schemas =
+                roles instanceof RolesReport.Compared ? parts.databases().followSchemas(cluster, observation) : roles;
+        var databases = schemas instanceof RolesReport.Compared
+                ? parts.databases().followDatabases(cluster, observation)
+                : schemas;
+        return new Reports(roles, schemas, databases);
+    }
+
     private Outcome change(
-            OmniSqlCluster cluster, Observation observation, Action step, Context<OmniSqlCluster> context)
+            OmniSqlCluster cluster,
+            Observation observation,
+            MigrationView migration,
+            Action step,
+            Context<OmniSqlCluster> context)
             throws NodeRefusal {
         var desired = desired(cluster, observation, step);
-        var applied =
-                parts.objects().apply(ClusterObjects.of(desired), object -> stays(object, observation, step), context);
+        var wanted = new ArrayList<>(ClusterObjects.of(desired));
+        if (!migration.oldPods(observation.view()).isEmpty()) {
+            MigrationNetworkPolicy.desired(desired).ifPresent(wanted::add);
+        }
+        var applied = parts.objects().apply(wanted, object -> stays(object, observation, step), context);
         if (applied.blocked()) { // New pods would use foreign objects, so nothing is changed.
             renewCertificates(cluster, observation, step, context);
             var wait = applied.foreign().isEmpty()
@@ -134,8 +166,7 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         var monitoring = parts.monitoring().apply(desired, context);
         parts.actions().execute(cluster, observation, step);
         publishEvents(cluster, observation, step);
-        var roles = parts.roles().follow(cluster, observation); // After the Secret with a generated password is stored.
-        var schemas = roles instanceof RolesReport.Compared ? parts.roles().followSchemas(cluster, observation) : roles;
+        var objects = followDatabaseObjects(cluster, observation); // After the Secrets with passwords are stored.
         if (applied.foreign().isEmpty()) {
             parts.readerVolumes().follow(cluster, observation);
         }
@@ -143,7 +174,7 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         var action = applied.changed() && step instanceof Action.Idle
                 ? new Action.Await(Action.Subject.PODS, "objects were changed")
                 : step;
-        return new Outcome(action, monitoring, roles, schemas, applied.foreign());
+        return new Outcome(action, monitoring, objects, applied.foreign());
     }
 
     /**

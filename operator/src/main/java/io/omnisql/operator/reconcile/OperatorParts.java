@@ -2,6 +2,7 @@ package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
+import io.omnisql.operator.dependent.Ports;
 import io.quarkus.arc.lookup.LookupIfProperty;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
@@ -12,7 +13,7 @@ class OperatorParts {
     @Produces
     @Singleton
     NodeAdminClient admin(OperatorConfig config) {
-        return new NodeAdminClient(config.adminPort());
+        return new NodeAdminClient(config.adminPort(), Ports.HTTP);
     }
 
     @Produces

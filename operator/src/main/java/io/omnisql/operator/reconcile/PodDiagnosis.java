@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.omnisql.operator.dependent.FenceContainer;
+import io.omnisql.operator.plan.NodeReadiness;
 import io.omnisql.operator.plan.Obstacle;
 import io.omnisql.operator.plan.Obstacle.Reason;
 import java.time.Duration;
@@ -162,6 +163,22 @@ final class PodDiagnosis {
                         Reason.PodNotScheduled,
                         "%s: no machine can run the pod: %s. Add machines or memory, or change spec.resources or spec.scheduling"
                                 .formatted(pod.getMetadata().getName(), shortened(scheduled.getMessage()))));
+    }
+
+    /**
+     * Why a pod runs, but is not ready. A problem that its node names is reported once it is no longer a passing one. A migration has a
+     * condition of its own.
+     */
+    static Optional<Obstacle> running(Pod pod, NodeReadiness node, Instant now) {
+        if (node.isUnmigrated()) {
+            return Optional.empty();
+        }
+        if (node.problem() == null) {
+            return silent(pod, now);
+        }
+        return condition(pod, "Ready")
+                .filter(ready -> isExpected(pod) && isOlder(ready.getLastTransitionTime(), SCHEDULING, now))
+                .map(ready -> new Obstacle(Reason.PodNotReady, pod.getMetadata().getName() + ": " + node.problem()));
     }
 
     /** Whether the pod runs, but is not ready for longer than a start takes. Only its logs have the cause. */

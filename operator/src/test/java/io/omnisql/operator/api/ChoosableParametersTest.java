@@ -32,7 +32,7 @@ class ChoosableParametersTest {
 
         assertThat(rule)
                 .singleElement()
-                .satisfies(text -> assertThat(names("'([a-z_]+)'", text)).isEqualTo(NodeParameters.names()));
+                .satisfies(text -> assertThat(names("'([a-z_]+)'[],]", text)).isEqualTo(NodeParameters.names()));
     }
 
     @Test

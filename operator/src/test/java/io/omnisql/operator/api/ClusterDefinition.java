@@ -92,6 +92,8 @@ public final class ClusterDefinition {
         simplify(role);
         at(role, "memberOf").getItems().getSchema().setMaxLength(63L);
         completeSchemasAndQueries(at(schema, "spec"));
+        completeDatabases(at(schema, "spec", "databases"));
+        simplify(at(schema, "spec", "networkPolicy", "egress").getItems().getSchema());
         at(schema, "spec", "storage", "storageClassName").setMaxLength(253L);
         at(schema, "spec", "scheduling", "tolerations").setMaxItems(32L);
         at(schema, "spec", "networkPolicy", "clients").setMaxItems(32L);
@@ -129,6 +131,14 @@ public final class ClusterDefinition {
                 .withRule("!(self in ['value', 'server'])")
                 .withMessage("a label must not have the name value or server")
                 .build()));
+    }
+
+    private static void completeDatabases(JSONSchemaProps databases) {
+        var database = databases.getItems().getSchema();
+        for (var list : List.of(databases, at(database, "schemas"), at(database, "extensions"))) {
+            keyed(list, "name");
+            simplify(list.getItems().getSchema());
+        }
     }
 
     private static void keyed(JSONSchemaProps list, String key) {

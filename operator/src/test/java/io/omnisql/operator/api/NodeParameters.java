@@ -17,6 +17,7 @@ public final class NodeParameters {
             Path.of("../node/src/main/java/io/omnisql/node/postgres/PostgresParameters.java");
 
     private static final Pattern LIST = Pattern.compile("ALLOWED = new TreeSet<>\\(Set\\.of\\(\"\"\"([^\"]*)");
+    private static final Pattern WITH_RULE = Pattern.compile("(?:Map\\.entry\\(|LIBRARIES = |SLOT_SIZE = )\"(\\w+)\"");
     private static final Pattern NAME = Pattern.compile("(\\w+)");
 
     private NodeParameters() {}
@@ -24,12 +25,14 @@ public final class NodeParameters {
     /** Their names. */
     public static Set<String> names() {
         try {
-            var list = LIST.matcher(Files.readString(SOURCE));
+            String source = Files.readString(SOURCE);
+            var list = LIST.matcher(source);
             if (!list.find()) {
                 throw new IllegalStateException(SOURCE + " does not contain the list of allowed parameters");
             }
             var names = new TreeSet<String>();
             NAME.matcher(list.group(1)).results().forEach(found -> names.add(found.group(1)));
+            WITH_RULE.matcher(source).results().forEach(found -> names.add(found.group(1)));
             return names;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A rule for each of PostgreSQL's parameters: its type and its range. With a wrong value PostgreSQL does not start, and a rollout would stop at the
@@ -29,6 +30,22 @@ public final class ParameterRules {
             "min_wal_size", "min_wal_size|integer|MB|32|2147483647|",
             "wal_buffers", "wal_buffers|integer|8kB|-1|8192|",
             "wal_compression", "wal_compression|enum||||off,on,pglz,lz4,zstd");
+
+    /** Parameters whose values the node checks itself. It accepts only whole numbers. */
+    private static final String CHECKED_BY_THE_NODE = """
+            logical_decoding_work_mem|whole|kB|64|2147483647|
+            max_locks_per_transaction|whole||10|999999|
+            max_logical_replication_workers|whole||0|262143|
+            max_parallel_apply_workers_per_subscription|whole||0|1024|
+            max_prepared_transactions|whole||0|262143|
+            max_replication_slots|whole||1|262143|
+            max_slot_wal_keep_size|whole|MB|-1|2147483647|
+            max_sync_workers_per_subscription|whole||0|262143|
+            max_wal_senders|whole||4|262143|
+            max_worker_processes|whole||0|262143|
+            shared_preload_libraries|string||||
+            wal_level|enum||||replica,logical
+            """;
 
     /** Sizes in kB. */
     private static final Map<String, String> SIZES =
@@ -59,7 +76,7 @@ public final class ParameterRules {
                     switch (fields[1]) {
                         case "bool" -> "off";
                         case "enum" -> fields[5].substring(0, fields[5].indexOf(','));
-                        case "string" -> "%m ";
+                        case "string" -> "";
                         default -> fields[3];
                     });
         }
@@ -69,7 +86,8 @@ public final class ParameterRules {
     /** Name, type, unit, minimum, maximum and words of each parameter. */
     private static List<String[]> ranges() {
         try {
-            return Files.readAllLines(RANGES).stream()
+            return Stream.concat(Files.readAllLines(RANGES).stream(), CHECKED_BY_THE_NODE.lines())
+                    .sorted()
                     .map(line -> OTHERS.getOrDefault(line.substring(0, line.indexOf('|')), line))
                     .map(line -> line.split("\\|", -1))
                     .toList();
@@ -114,6 +132,9 @@ public final class ParameterRules {
         String unit = fields[2];
         var units = unit.isEmpty() ? Map.<String, String>of() : unit.endsWith("B") ? SIZES : TIMES;
         String form = units.isEmpty() ? NUMBER + "$" : NUMBER + " ?(%s)?$".formatted(String.join("|", sorted(units)));
+        if (fields[1].equals("whole")) {
+            form = units.isEmpty() ? "^(0|[1-9][0-9]{0,5})$" : "^(-1|[0-9]{1,9} ?(kB|MB|GB|TB)?)$";
+        }
         String number = units.isEmpty() ? "double(%s)".formatted(value) : quantity(value, units, unit);
         double factor = units.isEmpty() ? 1 : factor(units, unit);
         String low = "%s >= %s".formatted(number, decimal(Double.parseDouble(fields[3]) * factor));

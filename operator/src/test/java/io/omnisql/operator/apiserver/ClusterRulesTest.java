@@ -106,7 +106,17 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, postgresql: {parameters: {work_mem: '1${x}'}}}                | without '$'
             {storage: {size: 1Gi}, postgresql: {parameters: {work_mem: "1\\n2"}}}                | without '$'
             {storage: {size: 1Gi}, postgresql: {owner: omnisql}}                                 | owner must not be
-            {storage: {size: 1Gi}, roles: [{name: app}]}                                         | roles must not name postgresql.owner
+            {storage: {size: 1Gi}, roles: [{name: app, passwordSecretName: mine}]}               | roles must not drop postgresql.owner or set its password
+            {storage: {size: 1Gi}, roles: [{name: app, ensure: absent}]}                         | roles must not drop postgresql.owner
+            {storage: {size: 1Gi}, roles: [{name: a, memberOf: [pg_execute_server_program]}]}    | memberOf must not name
+            {storage: {size: 1Gi}, roles: [{name: postgres}], superuser: {enabled: true}}        | the superuser is called postgres
+            {storage: {size: 1Gi}, databases: [{name: template1}]}                               | the name of a database must not
+            {storage: {size: 1Gi}, databases: [{name: omnisql, ensure: absent}]}                 | omnisql cannot be dropped
+            {storage: {size: 1Gi}, databases: [{name: a, schemas: [{name: pg_mine}]}]}           | the name of a schema must not
+            {storage: {size: 1Gi}, databases: [{name: a, extensions: [{name: '../b'}]}]}         | should match
+            {storage: {size: 1Gi}, networkPolicy: {egress: [{port: 5432}]}}                      | set either cidr
+            {storage: {size: 1Gi}, networkPolicy: {egress: [{cidr: 10.0.0.0/8, podLabels: {}}]}} | set either cidr
+            {storage: {size: 1Gi}, networkPolicy: {egress: [{cidr: db.example}]}}                | should match
             {storage: {size: 1Gi}, roles: [{name: omnisql_system}]}                              | must not be one of OmniSQL's
             {storage: {size: 1Gi}, roles: [{name: pg_monitor}]}                                  | must not be one of OmniSQL's
             {storage: {size: 1Gi}, roles: [{name: Shop}]}                                        | should match
@@ -228,6 +238,12 @@ class ClusterRulesTest {
             max_parallel_workers: 1.x      | max_parallel_workers must be a number from 0 to 1024
             log_checkpoints: maybe         | log_checkpoints must be on or off
             huge_pages: 'on'               | huge_pages must be one of off, try
+            max_wal_senders: '0'           | max_wal_senders must be a number from
+            max_slot_wal_keep_size: 1.5GB  | max_slot_wal_keep_size must be a number from -1
+            wal_level: minimal             | wal_level must be one of replica, logical
+            shared_preload_libraries: /a/b | must be names of libraries
+            auto_explain.log_analyze: 'on' | only these of PostgreSQL's parameters
+            pg_stat_statements.a=b: c      | only these of PostgreSQL's parameters
             """)
     void refusesAValueWithWhichPostgresDoesNotStart(String parameter, String message) {
         assertThatThrownBy(() ->
@@ -244,6 +260,15 @@ class ClusterRulesTest {
                 .getSpec();
 
         assertThat(spec.postgresql().parameters()).hasSize(5);
+    }
+
+    @Test
+    void acceptsTheParametersOfPreloadedLibraries() {
+        var spec = apply("libraries", """
+                        {storage: {size: 1Gi}, postgresql: {parameters: {shared_preload_libraries: 'pg_cron, auto_explain', cron.timezone: UTC,
+                          auto_explain.log_min_duration: 1s, pg_stat_statements.track: all}}}""").getSpec();
+
+        assertThat(spec.postgresql().parameters()).hasSize(4);
     }
 
     @Test

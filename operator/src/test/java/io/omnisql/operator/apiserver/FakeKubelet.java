@@ -203,7 +203,10 @@ final class FakeKubelet implements AutoCloseable {
                 return found;
             });
         }
-        nodes.start(ordinal, claim.getMetadata().getUid());
+        nodes.start(
+                ordinal,
+                claim.getMetadata().getUid(),
+                pod.getSpec().getContainers().getFirst().getImage());
         nodes.bootstrap(Integer.parseInt(
                 set.getSpec().getTemplate().getMetadata().getAnnotations().get(NodeStatefulSet.INITIAL_MEMBERS)));
         String ready = nodes.votes(ordinal) ? "True" : "False";

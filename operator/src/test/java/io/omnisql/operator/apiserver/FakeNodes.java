@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * its disk.
  */
 final class FakeNodes implements AutoCloseable {
+    /** Nodes with this image run the old engine. */
+    static final String OLD_IMAGE = "omnisql/node:old";
+
     private static final int FIRST_ADDRESS = 10;
 
     private final ObjectMapper json = new ObjectMapper();
@@ -39,11 +42,13 @@ final class FakeNodes implements AutoCloseable {
     private final List<String> calls = new ArrayList<>();
     private final Map<String, JsonNode> roles = new TreeMap<>();
     private final Map<String, String> refusedRoles = new HashMap<>();
+    private final FakeDatabases databases = new FakeDatabases();
     private final String hosts;
     private @Nullable Configuration configuration;
     private String clusterUid = UUID.randomUUID().toString();
     private long leader = 1;
     private boolean refusesRecovery;
+    private long preparedTransactions;
 
     private static final class Disk {
         private final String incarnation;
@@ -51,10 +56,16 @@ final class FakeNodes implements AutoCloseable {
         private @Nullable Long memberId;
         private boolean silent;
         private boolean draining;
+        private boolean hasOldData;
+        private boolean runsOldImage;
         private @Nullable Former former;
 
         private Disk(String incarnation) {
             this.incarnation = incarnation;
+        }
+
+        private boolean migrates() {
+            return hasOldData && !runsOldImage;
         }
     }
 
@@ -91,6 +102,8 @@ final class FakeNodes implements AutoCloseable {
         }
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.createContext("/admin/v1/", this::handle);
+        server.createContext("/q/health/ready", this::readiness);
+        server.createContext("/v1/sql", this::countPreparedTransactions);
         server.start();
         servers.add(server);
     }
@@ -122,9 +135,24 @@ final class FakeNodes implements AutoCloseable {
         refusedRoles.put(name, message);
     }
 
-    /** Starts the node with that ordinal on that disk. */
-    synchronized void start(int ordinal, String disk) {
-        running.put(ordinal, disks.computeIfAbsent(disk, Disk::new));
+    FakeDatabases databases() {
+        return databases;
+    }
+
+    /** Sets the number of open prepared transactions. */
+    synchronized void prepareTransactions(long count) {
+        preparedTransactions = count;
+    }
+
+    /** Starts the node with that ordinal on that disk. Old data are migrated once all their nodes run a new image. */
+    synchronized void start(int ordinal, String name, String image) {
+        var disk = disks.computeIfAbsent(name, Disk::new);
+        disk.runsOldImage = image.equals(OLD_IMAGE);
+        disk.hasOldData |= disk.runsOldImage;
+        running.put(ordinal, disk);
+        if (disks.values().stream().allMatch(other -> other.migrates() && running.containsValue(other))) {
+            disks.values().forEach(other -> other.hasOldData = false);
+        }
     }
 
     synchronized void stop(int ordinal) {
@@ -134,7 +162,7 @@ final class FakeNodes implements AutoCloseable {
         }
         if (stopped != null && stopped.memberId != null && stopped.memberId == leader) {
             running.values().stream()
-                    .filter(disk -> disk.state.equals("Voting"))
+                    .filter(disk -> disk.state.equals("Voting") && !disk.migrates())
                     .flatMap(disk -> Optional.ofNullable(disk.memberId).stream())
                     .findFirst()
                     .ifPresent(successor -> leader = successor);
@@ -143,7 +171,7 @@ final class FakeNodes implements AutoCloseable {
 
     synchronized boolean votes(int ordinal) {
         var disk = running.get(ordinal);
-        return disk != null && !disk.silent && !disk.draining && disk.state.equals("Voting");
+        return disk != null && !disk.silent && !disk.draining && !disk.migrates() && disk.state.equals("Voting");
     }
 
     /** Returns the ordinals of the nodes that vote. */
@@ -180,8 +208,39 @@ final class FakeNodes implements AutoCloseable {
         configuration = new Configuration(1, initialMembers + 1L, members);
     }
 
+    private static int ordinal(HttpExchange exchange) {
+        return exchange.getLocalAddress().getAddress().getAddress()[3] - FIRST_ADDRESS;
+    }
+
+    private void answer(HttpExchange exchange, int status, Object body) throws IOException {
+        byte[] answer = json.writeValueAsBytes(body);
+        exchange.sendResponseHeaders(status, answer.length);
+        exchange.getResponseBody().write(answer);
+        exchange.close();
+    }
+
+    private synchronized void readiness(HttpExchange exchange) throws IOException {
+        var disk = running.get(ordinal(exchange));
+        if (disk == null || disk.silent) {
+            exchange.close();
+            return;
+        }
+        Map<String, Object> started =
+                disk.runsOldImage ? Map.of("postgres", true) : Map.of("postgres", true, "activity", "standby");
+        Map<String, Object> data =
+                disk.migrates() ? Map.of("started", false, "problem", "Upgrade: waiting for the other nodes") : started;
+        answer(
+                exchange,
+                votes(ordinal(exchange)) ? 200 : 503,
+                Map.of("checks", List.of(Map.of("name", "node", "data", data))));
+    }
+
+    private synchronized void countPreparedTransactions(HttpExchange exchange) throws IOException {
+        answer(exchange, 200, Map.of("results", List.of(Map.of("rows", List.of(List.of(preparedTransactions))))));
+    }
+
     private synchronized void handle(HttpExchange exchange) throws IOException {
-        int ordinal = exchange.getLocalAddress().getAddress().getAddress()[3] - FIRST_ADDRESS;
+        int ordinal = ordinal(exchange);
         var disk = running.get(ordinal);
         String what = exchange.getRequestURI().getPath().substring("/admin/v1/".length());
         JsonNode body = json.readTree(exchange.getRequestBody().readAllBytes());
@@ -194,14 +253,16 @@ final class FakeNodes implements AutoCloseable {
             changeRole(exchange, body);
             return;
         }
+        if (FakeDatabases.ROUTES.contains(what)) {
+            int status = disk.runsOldImage ? 404 : databases.change(what, body);
+            answer(exchange, status, Map.of("error", Map.of("message", FakeDatabases.REFUSAL)));
+            return;
+        }
         if (!what.equals("membership")) {
             calls.add(what + " " + ordinal);
         }
         int status = act(what, disk, body);
-        byte[] answer = json.writeValueAsBytes(membership(ordinal, disk));
-        exchange.sendResponseHeaders(status, answer.length);
-        exchange.getResponseBody().write(answer);
-        exchange.close();
+        answer(exchange, status, membership(ordinal, disk));
     }
 
     private void changeRole(HttpExchange exchange, JsonNode body) throws IOException {
@@ -210,13 +271,12 @@ final class FakeNodes implements AutoCloseable {
         if (refusal == null) {
             roles.put(name, body);
         }
-        byte[] answer = json.writeValueAsBytes(
+        answer(
+                exchange,
+                refusal == null ? 200 : 409,
                 refusal == null
                         ? Map.of("changed", true)
                         : Map.of("error", Map.of("code", "role_refused", "message", refusal)));
-        exchange.sendResponseHeaders(refusal == null ? 200 : 409, answer.length);
-        exchange.getResponseBody().write(answer);
-        exchange.close();
     }
 
     private int act(String what, Disk disk, JsonNode body) {
@@ -285,7 +345,7 @@ final class FakeNodes implements AutoCloseable {
 
     private Map<String, @Nullable Object> membership(int ordinal, Disk disk) {
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
-        boolean joined = !disk.state.equals("Joining");
+        boolean joined = !disk.state.equals("Joining") && !disk.migrates();
         var cluster = disk.former == null ? new Former(clusterUid, configuration) : disk.former;
         answer.put("clusterUid", joined ? cluster.clusterUid() : null);
         answer.put("memberId", disk.memberId);
@@ -294,8 +354,9 @@ final class FakeNodes implements AutoCloseable {
         answer.put("address", hosts.formatted(ordinal));
         answer.put("configuration", joined ? cluster.configuration() : null);
         answer.put("leader", joined ? leader : null);
-        answer.put("acceptedIndex", 8);
+        answer.put("acceptedIndex", disk.draining ? 7 : 8);
         answer.put("decidedIndex", 7);
+        answer.put("appliedIndex", 7);
         answer.put("caughtUp", joined);
         answer.put("bootstrapped", joined);
         answer.put("configurationConfirmed", joined && Objects.equals(disk.memberId, leader));

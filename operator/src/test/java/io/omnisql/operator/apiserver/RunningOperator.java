@@ -138,7 +138,7 @@ final class RunningOperator implements AutoCloseable {
         fresh.register(
                 new OmniSqlClusterReconciler(ReconcilerParts.of(
                         rights,
-                        new NodeAdminClient(nodes.port()),
+                        new NodeAdminClient(nodes.port(), nodes.port()),
                         new ReleaseImages("omnisql/node:test", "omnisql/postgres:test"),
                         clock)),
                 controller -> controller.settingNamespace(namespace));

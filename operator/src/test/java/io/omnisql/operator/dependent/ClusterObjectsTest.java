@@ -95,6 +95,25 @@ class ClusterObjectsTest {
     }
 
     @Test
+    void egressPolicyOpensOnlyTheNamedDestinations() {
+        var cluster = SampleCluster.ofYaml("""
+                apiVersion: omnisql.io/v1alpha1
+                kind: OmniSqlCluster
+                metadata: {name: orders}
+                spec:
+                  storage: {size: 2Gi}
+                  networkPolicy: {egress: [{cidr: 10.1.2.3/32, port: 5433}, {podLabels: {app: legacy}, port: 5432}]}
+                """);
+
+        var policy = EgressNetworkPolicy.desired(desired(cluster, true)).orElseThrow();
+
+        assertThat(Serialization.asJson(policy.getSpec().getEgress())).isEqualTo("""
+                [{"ports":[{"port":5433,"protocol":"TCP"}],"to":[{"ipBlock":{"cidr":"10.1.2.3/32"}}]},\
+                {"ports":[{"port":5432,"protocol":"TCP"}],"to":[{"podSelector":{"matchLabels":{"app":"legacy"}}}]}]""");
+        assertThat(ClusterObjects.of(desired(cluster, true))).contains(policy);
+    }
+
+    @Test
     void endOfBootstrapDoesNotChangePods() {
         var cluster = SampleCluster.of("three-nodes.yaml");
 

@@ -7,6 +7,7 @@ import io.omnisql.operator.api.OmniSqlClusterStatus;
 import io.omnisql.operator.api.OmniSqlClusterStatus.Connection;
 import io.omnisql.operator.api.OmniSqlClusterStatus.Readers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,22 @@ class ReadersPlanTest {
         var condition = status(view, readers).conditionsOrNone().getFirst();
         assertThat(condition.type()).isEqualTo(Condition.READERS_READY);
         return condition.status() + " " + condition.reason() + ": " + condition.message();
+    }
+
+    @Test
+    void leaderKeepsItsTemplateUntilTheReadersAreUpdatedOrTheDeadlineHasPassed() {
+        // given
+        var late = ClusterViews.unready(ClusterViews.healthy(3, 3), 0, "r0", Instant.EPOCH, answer -> answer);
+        var view = ClusterViews.unready(late, 1, "r1", ClusterViews.NOW, answer -> answer);
+        var step = new Action.HandOver(view.pod(0).orElseThrow(), 99, "the leader is the last");
+        var updating = new ReadersView(2, new ReadersView.PodSet(2, true, 2, 2, 1));
+        var updated = new ReadersView(2, new ReadersView.PodSet(2, true, 2, 2, 2));
+
+        // then
+        assertThat(ReadersPlan.before(step, view, updating)).isInstanceOf(Action.Await.class);
+        assertThat(ReadersPlan.before(step, view, updated)).isEqualTo(step);
+        assertThat(ReadersPlan.before(step, view, new ReadersView(0, null))).isEqualTo(step);
+        assertThat(ReadersPlan.before(step, late, updating)).isEqualTo(step);
     }
 
     @Test

@@ -48,6 +48,7 @@ class RecoveryPlanTest {
                 like.memberId(),
                 entries,
                 0,
+                0,
                 true,
                 true,
                 true,
@@ -244,7 +245,21 @@ class RecoveryPlanTest {
         var record = chosen(3);
         var like = holding(3, 3);
         var emptied = new MemberAnswer(
-                null, null, "fresh", State.JOINING, like.address(), null, null, 0, 0, false, false, false, "1", false);
+                null,
+                null,
+                "fresh",
+                State.JOINING,
+                like.address(),
+                null,
+                null,
+                0,
+                0,
+                0,
+                false,
+                false,
+                false,
+                "1",
+                false);
 
         // when
         var view =

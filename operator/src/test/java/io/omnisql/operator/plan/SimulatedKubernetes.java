@@ -235,6 +235,7 @@ final class SimulatedKubernetes {
                 disk.known == null || isFormer(disk) || !takesPart ? null : leader,
                 disk.acceptedIndex,
                 disk.acceptedIndex,
+                disk.acceptedIndex,
                 disk.caughtUp && takesPart,
                 disk.known != null,
                 takesPart && Objects.equals(disk.memberId, leader) && Objects.equals(disk.known, configuration),

@@ -30,7 +30,7 @@ class DeletionTest {
 
     DeletionTest(KubernetesClient client) {
         this.client = client;
-        executor = new ActionExecutor(client, new NodeAdminClient(1), Clock.systemUTC());
+        executor = new ActionExecutor(client, new NodeAdminClient(1, 1), Clock.systemUTC());
         client.resource(new NamespaceBuilder()
                         .withNewMetadata()
                         .withName(NAMESPACE)

@@ -14,6 +14,7 @@ import io.omnisql.operator.plan.Wanted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Observations of clusters without certificates and read replicas, for tests. */
@@ -44,6 +45,7 @@ final class Observations {
                 view,
                 podSet,
                 pods,
+                Map.of(),
                 new ReadersView(0, null),
                 null,
                 new Credentials("a", "b", "c"),

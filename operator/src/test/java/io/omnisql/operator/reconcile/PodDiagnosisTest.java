@@ -2,6 +2,7 @@ package io.omnisql.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.omnisql.operator.plan.Obstacle;
@@ -56,6 +57,18 @@ class PodDiagnosisTest {
                         obstacle -> assertThat(obstacle.message())
                                 .isEqualTo(
                                         "db-0: no machine can run the pod: 0/3 nodes are available: 3 Insufficient memory. Add machines or memory, or change spec.resources or spec.scheduling"));
+    }
+
+    @Test
+    void reportsTheProblemThatTheNodeNames() {
+        var pod = pod("{conditions: [{type: Ready, status: 'False', lastTransitionTime: '2026-01-01T00:00:00Z'}]}");
+        var node = ReadinessJson.read(Serialization.unmarshal("""
+                {"checks": [{"name": "Graceful Shutdown"},
+                  {"name": "node", "data": {"activity": "stopped", "problem": "PostgreSQL lacks the library postgis-3"}}]}""", JsonNode.class));
+
+        assertThat(PodDiagnosis.running(pod, node, CREATED.plusSeconds(5))).isEmpty();
+        assertThat(PodDiagnosis.running(pod, node, LATER).map(Obstacle::message))
+                .contains("db-0: PostgreSQL lacks the library postgis-3");
     }
 
     @Test

@@ -1,0 +1,32 @@
+package io.omnisql.operator.plan;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the readiness check of a node reports beyond ready or not.
+ *
+ * @param problem why the node is not ready, as a sentence for users; null if it names no cause
+ */
+public record NodeReadiness(Engine engine, @Nullable String problem) {
+    /** A node that was not asked, does not answer, or has not started far enough to tell. */
+    public static final NodeReadiness UNKNOWN = new NodeReadiness(Engine.UNKNOWN, null);
+
+    /** Whether the node is of a new release and still has old data. What it says about its membership does not count yet. */
+    public boolean isUnmigrated() {
+        return engine == Engine.MIGRATING || engine == Engine.REFUSED;
+    }
+
+    /** The replication engine that a node runs. Nodes of different engines refuse each other. */
+    public enum Engine {
+        /** The node does not tell. */
+        UNKNOWN,
+        /** The node is of an old release, whose log carries SQL text. */
+        OLD,
+        /** The node is of a new release and has old data. It migrates them, or waits for the other nodes to do so. */
+        MIGRATING,
+        /** The node is of a new release and cannot migrate its old data. It has changed nothing. */
+        REFUSED,
+        /** The node's log carries PostgreSQL's WAL. */
+        CURRENT
+    }
+}

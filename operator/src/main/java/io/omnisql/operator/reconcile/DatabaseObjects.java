@@ -1,0 +1,120 @@
+package io.omnisql.operator.reconcile;
+
+import io.omnisql.operator.api.DatabaseSpec;
+import io.omnisql.operator.api.OmniSqlCluster;
+import io.omnisql.operator.api.RoleSpec.Ensure;
+import io.omnisql.operator.api.SchemaSpec;
+import io.omnisql.operator.plan.RolesReport;
+import io.omnisql.operator.reconcile.NodeAdminClient.Access;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the schemas, databases and extensions of the spec their wanted state. The leader compares and changes them, so a repeated request
+ * is harmless. A refused object does not stop the others. Their owners must exist: see {@link DatabaseRoles}.
+ */
+public final class DatabaseObjects {
+    private final NodeAdminClient admin;
+
+    DatabaseObjects(NodeAdminClient admin) {
+        this.admin = admin;
+    }
+
+    /** Sends requests to the leader, and returns one sentence for each that it has refused. */
+    @FunctionalInterface
+    private interface Comparison {
+        List<String> at(Access leader) throws NodeRefusal;
+    }
+
+    /** Changes the schemas of the first database that differ. */
+    RolesReport followSchemas(OmniSqlCluster cluster, Observation observation) {
+        var spec = cluster.getSpec();
+        return compare(
+                observation,
+                leader ->
+                        schemas(leader, null, spec.schemas(), spec.postgresql().owner()));
+    }
+
+    /** Changes the databases that differ. Call it after {@link #followSchemas}, because an extension may belong into such a schema. */
+    RolesReport followDatabases(OmniSqlCluster cluster, Observation observation) {
+        var spec = cluster.getSpec();
+        return compare(observation, leader -> {
+            List<String> problems = new ArrayList<>();
+            for (DatabaseSpec database : spec.databases()) {
+                database(leader, database, spec.postgresql().owner())
+                        .forEach(problem -> problems.add("database %s: %s".formatted(database.name(), problem)));
+            }
+            return problems;
+        });
+    }
+
+    private static RolesReport compare(Observation observation, Comparison comparison) {
+        Optional<Access> leader = observation.leader();
+        try {
+            return leader.isEmpty()
+                    ? new RolesReport.Unknown("the operator compares them while the cluster has a leader")
+                    : new RolesReport.Compared(comparison.at(leader.get()));
+        } catch (NodeRefusal refusal) {
+            return new RolesReport.Unknown(String.valueOf(refusal.getMessage()));
+        }
+    }
+
+    private List<String> database(Access leader, DatabaseSpec database, String firstRole) throws NodeRefusal {
+        boolean present = database.ensure() == Ensure.present;
+        var request = request(database.name(), database.ensure());
+        if (present && database.owner() != null) {
+            request.put("owner", database.owner());
+        }
+        var refusal = admin.change(leader, "databases", request);
+        if (refusal.isPresent() || !present) {
+            return refusal.stream().toList();
+        }
+        String owner = Objects.requireNonNullElse(database.owner(), firstRole);
+        var problems = new ArrayList<>(schemas(leader, database.name(), database.schemas(), owner));
+        if (!database.extensions().isEmpty()) {
+            request.put(
+                    "extensions",
+                    database.extensions().stream()
+                            .map(DatabaseObjects::extension)
+                            .toList());
+            admin.change(leader, "databases", request).ifPresent(problems::add);
+        }
+        return problems;
+    }
+
+    private static Map<String, Object> extension(DatabaseSpec.Extension extension) {
+        var request = request(extension.name(), extension.ensure());
+        if (extension.ensure() == Ensure.present && extension.version() != null) {
+            request.put("version", extension.version());
+        }
+        if (extension.ensure() == Ensure.present && extension.schema() != null) {
+            request.put("schema", extension.schema());
+        }
+        return request;
+    }
+
+    /** Nodes of earlier releases know only the first database, and refuse a request that names it. So null stands for it. */
+    private List<String> schemas(Access leader, @Nullable String database, List<SchemaSpec> schemas, String owner)
+            throws NodeRefusal {
+        List<String> problems = new ArrayList<>();
+        for (SchemaSpec schema : schemas) {
+            var request = request(schema.name(), schema.ensure());
+            request.put("owner", Objects.requireNonNullElse(schema.owner(), owner));
+            if (database != null) {
+                request.put("database", database);
+            }
+            admin.change(leader, "schemas", request)
+                    .ifPresent(reason -> problems.add("schema %s: %s".formatted(schema.name(), reason)));
+        }
+        return problems;
+    }
+
+    private static Map<String, Object> request(String name, Ensure ensure) {
+        return new TreeMap<>(Map.of("name", name, "present", ensure == Ensure.present));
+    }
+}

@@ -1,0 +1,30 @@
+package io.omnisql.operator.apiserver;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The requests about databases, schemas and the superuser that the fake nodes have accepted. Thread-safe. */
+final class FakeDatabases {
+    static final Set<String> ROUTES = Set.of("databases", "schemas", "superuser");
+
+    /** The answer to a request that names the extension postgis. */
+    static final String REFUSAL = "extension \"postgis\" is not available";
+
+    private final Set<String> requests = new LinkedHashSet<>();
+
+    /** Returns the status of the answer. */
+    synchronized int change(String route, JsonNode body) {
+        if (body.path("extensions").findValuesAsText("name").contains("postgis")) {
+            return 409;
+        }
+        requests.add(route + " " + body);
+        return 200;
+    }
+
+    /** Returns each request once, in the order of the first arrival. */
+    synchronized List<String> requests() {
+        return List.copyOf(requests);
+    }
+}
