@@ -142,6 +142,14 @@ public final class ClusterResource {
                 .untilAsserted(() -> assertThat(condition(type, field)).isEqualTo(value));
     }
 
+    /** Returns when the message of the condition contains this text. */
+    public void awaitMessage(String type, String text) {
+        Awaitility.await()
+                .atMost(STATUS_MAX)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(condition(type, "message")).contains(text));
+    }
+
     /** The steps that the operator has recorded as events, in no order. */
     public List<String> steps() {
         return reasons().stream().filter(STEPS::contains).toList();

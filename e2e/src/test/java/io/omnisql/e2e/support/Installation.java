@@ -313,14 +313,23 @@ public final class Installation implements AutoCloseable {
     /** Starts a pod with psql. */
     public PsqlPod psql() throws IOException {
         if (psql == null) {
-            try (InputStream in = Objects.requireNonNull(Installation.class.getResourceAsStream("/psql.yaml"))) {
-                apply(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-            }
-            var pod = client.pods().inNamespace(namespace).withName("psql");
-            pod.waitUntilReady(READY_MAX.toSeconds(), TimeUnit.SECONDS);
-            psql = new PsqlPod(pod);
+            psql = start("psql");
         }
         return psql;
+    }
+
+    /** Starts a plain PostgreSQL behind the Service {@code publisher}. Returns psql as its superuser. */
+    public PsqlPod publisher() throws IOException {
+        return start("publisher");
+    }
+
+    private PsqlPod start(String name) throws IOException {
+        try (InputStream in = Objects.requireNonNull(Installation.class.getResourceAsStream("/" + name + ".yaml"))) {
+            apply(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        }
+        var pod = client.pods().inNamespace(namespace).withName(name);
+        pod.waitUntilReady(READY_MAX.toSeconds(), TimeUnit.SECONDS);
+        return new PsqlPod(pod);
     }
 
     /** Returns a description of the cluster for the log of a failed test. */

@@ -53,6 +53,17 @@ public final class OnKubernetes implements BeforeAllCallback, AfterTestExecution
         return Installation.of(kubernetes(), Sample.APPLICATION);
     }
 
+    /** Installs the sample with a second database in a new namespace. The caller closes the installation. */
+    public Installation installDatabases() throws IOException {
+        return Installation.of(kubernetes(), Sample.DATABASES);
+    }
+
+    /** Replaces the operator by that of the old release. The caller closes it. Skips the test if this is not possible. */
+    public OldRelease installOldOperator() throws IOException, InterruptedException {
+        prepareAnotherOperator();
+        return OldRelease.installOperator(kubernetes());
+    }
+
     /** Installs one node in a new namespace. The caller closes the installation. */
     public Installation installOneNode() throws IOException {
         return Installation.of(kubernetes(), Sample.ONE_NODE);
@@ -73,18 +84,19 @@ public final class OnKubernetes implements BeforeAllCallback, AfterTestExecution
      * the test if this is not possible.
      */
     public Chart installChart() throws IOException, InterruptedException {
+        Chart.assumeHelm();
         prepareAnotherOperator();
         return Chart.install(kubernetes());
     }
 
     /** Removes the operator, so that the commands of the manual can install it. The caller closes the guide. */
     public Guide openGuide() throws IOException, InterruptedException {
+        Chart.assumeHelm();
         prepareAnotherOperator();
         return Guide.open(kubernetes());
     }
 
     private void prepareAnotherOperator() {
-        Chart.assumeHelm();
         kubernetes().operator().assumeOurs();
         var shared = store().remove(Shared.class, Shared.class);
         if (shared != null) {

@@ -77,6 +77,26 @@ final class Operator implements AutoCloseable {
                 .waitUntilReady(READY_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
+    /** Applies the manifest of another release over the installed one, and waits until only its operator runs. */
+    void change(String otherManifest, String image) {
+        client.load(new ByteArrayInputStream(otherManifest.getBytes(StandardCharsets.UTF_8)))
+                .forceConflicts()
+                .serverSideApply();
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(READY_SECONDS_MAX))
+                .untilAsserted(() -> assertThat(pods(client).list().getItems())
+                        .singleElement()
+                        .matches(Readiness::isPodReady, "is ready")
+                        .extracting(
+                                pod -> pod.getSpec().getContainers().getFirst().getImage())
+                        .isEqualTo(image));
+    }
+
+    /** Undoes {@link #change}. */
+    void changeBack(String image) {
+        change(manifest, image);
+    }
+
     private ByteArrayInputStream objects() {
         return new ByteArrayInputStream(manifest.getBytes(StandardCharsets.UTF_8));
     }

@@ -12,7 +12,9 @@ enum Sample {
     /** Tolerates the failure of one node. */
     THREE_NODES("three-nodes.yaml", "orders", 3),
     /** With a schema, PgBouncer and a metric from a query. */
-    APPLICATION("application.yaml", "orders", 3);
+    APPLICATION("application.yaml", "orders", 3),
+    /** With a second database, pgvector and the rights for a subscription. */
+    DATABASES("databases.yaml", "orders", 3);
 
     private static final Path FOLDER = Path.of("..", "manifests", "samples");
 
