@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * What a node finds on its disk at the start, after it has compared its log with its PostgreSQL. A node that has lost the end of its log
@@ -97,10 +96,8 @@ public final class StoredReplication {
     public boolean canLeadAlone() throws IOException {
         LogPoint point = accepted();
         Copy copy = files.copy();
-        UUID creator = copy.creator();
-        boolean isOnTimelineOfLog = creator == null ? copy.equals(Copy.FOREIGN) : point.hasTimelineOf(creator);
         return copy.mayLead(point)
-                || (isOnTimelineOfLog
+                || (copy.isComparableWith(point)
                         && point.covers(new WalFiles(DataFolder.at(files.postgresFolder())).end())
                                 == LogPoint.Coverage.DECIDED);
     }

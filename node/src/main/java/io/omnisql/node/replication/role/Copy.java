@@ -55,6 +55,14 @@ public record Copy(
                                 && point.timelines().getLast().creator().equals(creator)));
     }
 
+    /**
+     * Whether the log can tell if the WAL of these data is decided. Another promotion may have chosen the id of a timeline that the log
+     * lacks.
+     */
+    public boolean isComparableWith(LogPoint point) {
+        return creator == null ? kind == Kind.FOREIGN : point.hasTimelineOf(creator);
+    }
+
     /** Whether a node with these data may run the primary. Any node may create the data of a new cluster. */
     public boolean mayLead(LogPoint point) {
         return kind == Kind.STANDBY || mayContinue(point) || (point.timelines().isEmpty() && kind != Kind.AWAITED);

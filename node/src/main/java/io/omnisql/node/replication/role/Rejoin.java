@@ -63,7 +63,7 @@ final class Rejoin {
     }
 
     private void rejoinAsFormerPrimary(Copy copy, LogPoint point, Status status) throws IOException {
-        if (!point.hasTimelineOf(Objects.requireNonNull(copy.creator()))) {
+        if (!copy.isComparableWith(point)) {
             // Another promotion may have chosen the same timeline id, and pg_rewind could not tell the two apart.
             // Right after a restart the log may not have reached the promotion yet.
             if (point.end() > Objects.requireNonNull(copy.promotedAt()).position()) {

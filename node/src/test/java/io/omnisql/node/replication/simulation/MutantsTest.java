@@ -189,7 +189,7 @@ class MutantsTest {
                 new Mutant(
                         "an undecided timeline passes for the decided one with its id",
                         "role/Rejoin",
-                        "!point.hasTimelineOf(Objects.requireNonNull(copy.creator()))",
+                        "!copy.isComparableWith(point)",
                         "false"),
                 new Mutant(
                         "a former primary rejoins with undecided WAL",
