@@ -58,8 +58,10 @@ class DatabasesTest {
                 databases {"extensions":[{"name":"vector","present":true,"schema":"tools"}],"name":"shop","owner":"sales","present":true}
                 """.lines().toList());
         assertThat(operator.events()).contains("DatabaseRefused");
-        assertThat(operator.nodes().roles().values())
-                .anySatisfy(sent -> assertThat(sent).hasToString("""
+        // Each reconciliation sends the first role twice: with its password, and then with these attributes.
+        await().atMost(RunningOperator.TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(operator.nodes().roles().get("app")).hasToString("""
                 {"connectionLimit":-1,"createdb":false,"login":true,"memberOf":["pg_monitor"],"name":"app","replication":true}"""));
 
         // when

@@ -1,6 +1,10 @@
 package io.omnisql.operator.apiserver;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,6 +16,9 @@ final class FakeDatabases {
     /** The answer to a request that names the extension postgis. */
     static final String REFUSAL = "extension \"postgis\" is not available";
 
+    private static final JsonMapper SORTED =
+            JsonMapper.builder().enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED).build();
+
     private final Set<String> requests = new LinkedHashSet<>();
 
     /** Returns the status of the answer. */
@@ -19,11 +26,15 @@ final class FakeDatabases {
         if (body.path("extensions").findValuesAsText("name").contains("postgis")) {
             return 409;
         }
-        requests.add(route + " " + body);
+        try {
+            requests.add(route + " " + SORTED.writeValueAsString(body));
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
         return 200;
     }
 
-    /** Returns each request once, in the order of the first arrival. */
+    /** Returns each request once, with sorted fields, in the order of the first arrival. */
     synchronized List<String> requests() {
         return List.copyOf(requests);
     }
