@@ -13,8 +13,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * All settings of a node. They come from the file that {@code -Dsmallrye.config.locations=FILE} names. Environment variables override
- * it ({@code OMNISQL_NODE_ID} for {@code omnisql.node.id}). A wrong value stops the start with an error that names the key.
+ * All settings of a node. They come from the file that {@code -Dsmallrye.config.locations=FILE} names, or else from environment
+ * variables ({@code OMNISQL_NODE_ID} for {@code omnisql.node.id}). A wrong value stops the start with an error that names the key.
  */
 @ConfigMapping(prefix = "omnisql")
 public interface NodeConfig {
