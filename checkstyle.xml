@@ -9,9 +9,9 @@
     <property name="fileExtensions" value="java"/>
   </module>
   <module name="SuppressionSingleFilter">
-    <!-- The client is a plain command: its main method ends the process with the verdict as exit code. -->
+    <!-- The client and the command line are plain commands: their main methods end the process with an exit code. -->
     <property name="checks" value="RegexpSingleline"/>
-    <property name="files" value="ClientMain\.java$"/>
+    <property name="files" value="(Client|Cli)Main\.java$"/>
   </module>
   <module name="TreeWalker">
     <module name="MethodLength">

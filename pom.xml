@@ -18,6 +18,7 @@
   <modules>
     <module>omnipaxos</module>
     <module>client</module>
+    <module>backup</module>
     <module>node</module>
   </modules>
 
@@ -256,6 +257,7 @@
           </executions>
           <configuration>
             <argLine>-Xmx1g ${test.jvmArguments}</argLine>
+            <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

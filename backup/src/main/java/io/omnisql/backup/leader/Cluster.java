@@ -1,0 +1,39 @@
+package io.omnisql.backup.leader;
+
+import io.omnisql.backup.archive.ArchiveInfo;
+import io.omnisql.backup.archive.WalPosition;
+import java.io.IOException;
+import java.util.Map;
+
+/** The cluster during one term of its leader. Thread-safe. Positions are in bytes, and every wait has a deadline. */
+public interface Cluster {
+    /** Describes the cluster's archive. */
+    ArchiveInfo archiveInfo();
+
+    /** The history files of the decided timelines, by timeline. */
+    Map<Integer, String> histories();
+
+    /** The end of the decided WAL. */
+    long decidedPosition();
+
+    /** Begins to read the decided WAL that this node still has. */
+    WalReader readWal();
+
+    /** Whether the term still lasts, and {@link #decidedPosition} covers every commit that was acknowledged before the call. */
+    boolean confirmLeadership();
+
+    /** Waits until all WAL that the primary has written is decided. Fails if the term has ended. */
+    void awaitDecided() throws IOException;
+
+    /** Makes a checkpoint on the primary that begins at or after this start of a segment. Returns a decided position after it. */
+    long checkpoint(long notBefore) throws IOException;
+
+    /** Writes a restore point into the WAL. Returns its end, which is decided. */
+    WalPosition createRestorePoint(String name) throws IOException;
+
+    /** Starts the task on a follower, or on the leader if no follower can take it. Returns the id of that node. */
+    long assign(Task task) throws IOException;
+
+    /** Asks that node how far the task has come. A node gives up a task about which nobody asks. */
+    Task.Progress progress(long node, Task task) throws IOException;
+}

@@ -1,0 +1,56 @@
+package io.omnisql.backup.store;
+
+import java.util.regex.Pattern;
+
+/** Translates OpenDAL's errors, whose kinds are too coarse, into short messages without secrets. */
+final class Failures {
+    private static final int DETAIL_CHARS_MAX = 300;
+    private static final Pattern FULL =
+            Pattern.compile("(?i)No space left|quota ?exceeded|StorageFull|status: 507|BucketQuota");
+    private static final Pattern DENIED = Pattern.compile(
+            "(?i)Permission ?Denied|AccessDenied|status: 40[13]|ExpiredToken|InvalidToken|loading credential");
+    private static final Pattern UNREACHABLE =
+            Pattern.compile("(?i)send http request|error sending request|read data from http response|status: 50[234]");
+    private static final Pattern QUERY = Pattern.compile("\\?[^\\s,)\"]+");
+
+    private Failures() {}
+
+    static StoreException late(StoreSettings store, String action) {
+        return new StoreException(
+                StoreException.Kind.UNREACHABLE,
+                "The store " + store.location() + " does not answer in time: cannot " + action);
+    }
+
+    static StoreException of(StoreSettings store, String action, String cause) {
+        StoreException.Kind kind = kind(cause);
+        String state = switch (kind) {
+            case UNREACHABLE -> "is unreachable";
+            case DENIED -> "refuses access; check the credentials and their permissions";
+            case FULL -> "is full";
+            case FAILED -> "has failed";
+        };
+        return new StoreException(
+                kind, "The store " + store.location() + " " + state + ": cannot " + action + ": " + detail(cause));
+    }
+
+    private static StoreException.Kind kind(String cause) {
+        if (FULL.matcher(cause).find()) {
+            return StoreException.Kind.FULL;
+        }
+        if (DENIED.matcher(cause).find()) {
+            return StoreException.Kind.DENIED;
+        }
+        return UNREACHABLE.matcher(cause).find() ? StoreException.Kind.UNREACHABLE : StoreException.Kind.FAILED;
+    }
+
+    /** The part after the request's headers. The query of a URL may be a token. */
+    private static String detail(String cause) {
+        int arrow = cause.indexOf("=> ");
+        String detail = QUERY.matcher(arrow < 0 ? cause : cause.substring(arrow + "=> ".length()))
+                .replaceAll("")
+                .replaceAll("(?s)Context:.*?(Source:|$)", "")
+                .replaceAll("\\s+", " ")
+                .strip();
+        return detail.substring(0, Math.min(detail.length(), DETAIL_CHARS_MAX));
+    }
+}

@@ -1,0 +1,175 @@
+package io.omnisql.backup.store;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.opendal.AsyncOperator;
+import org.apache.opendal.OpenDALException;
+import org.jspecify.annotations.Nullable;
+
+/** An {@link ObjectStore} on Apache OpenDAL. It adds deadlines, and writes only whole objects: OpenDAL's streams publish partial ones. */
+final class OpenDalStore implements ObjectStore {
+    /** For a request without much data. */
+    static final Duration DEADLINE = Duration.ofSeconds(20);
+
+    private static final int BYTES_PER_SECOND_MIN = 128 << 10;
+    private static final int READ_DEADLINES = 4;
+    private static final Duration LEFTOVER_AGE = Duration.ofHours(1);
+
+    private final StoreSettings settings;
+    private final Duration deadline;
+    private @Nullable Client client; // Guarded by this.
+    private boolean isClosed; // Guarded by this.
+
+    OpenDalStore(StoreSettings settings, Duration deadline) {
+        this.settings = settings;
+        this.deadline = deadline;
+    }
+
+    @Override
+    public void put(String key, byte[] content) throws IOException {
+        Duration timeout = deadline.plusSeconds(content.length / BYTES_PER_SECOND_MIN);
+        try {
+            if (call("write " + key, timeout, store -> store.write(key, content).thenApply(_ -> key))
+                    .isEmpty()) {
+                throw Failures.of(settings, "write " + key, "the bucket or folder does not exist");
+            }
+        } catch (StoreException failed) {
+            deleteStaged(key.substring(key.lastIndexOf('/') + 1) + ".", Instant.MAX);
+            throw failed;
+        }
+    }
+
+    @Override
+    public Optional<byte[]> get(String key) throws IOException {
+        return call("read " + key, deadline.multipliedBy(READ_DEADLINES), store -> store.read(key));
+    }
+
+    @Override
+    public Optional<Instant> storedAt(String key) throws IOException {
+        return call("read " + key, deadline, store -> store.stat(key)).map(metadata -> metadata.lastModified);
+    }
+
+    @Override
+    public List<String> list(String folder) throws IOException {
+        return names(folder).filter(name -> !name.endsWith("/")).toList();
+    }
+
+    @Override
+    public List<String> folders(String folder) throws IOException {
+        return names(folder)
+                .filter(name -> name.endsWith("/"))
+                .map(name -> name.substring(0, name.length() - 1))
+                .filter(name -> !name.equals(Service.STAGING_FOLDER))
+                .toList();
+    }
+
+    private Stream<String> names(String folder) throws IOException {
+        String path = folder.isEmpty() ? "/" : folder;
+        return call("list " + path, deadline, store -> store.list(path)).stream()
+                .flatMap(List::stream)
+                .filter(entry -> !entry.path.equals(path))
+                .map(entry -> entry.path.substring(folder.length()))
+                .sorted();
+    }
+
+    @Override
+    public void delete(String key) throws IOException {
+        var _ = call("delete " + key, deadline, store -> store.delete(key).thenApply(_ -> key));
+    }
+
+    @Override
+    public void deleteLeftovers() throws IOException {
+        deleteStaged("", Instant.now().minus(LEFTOVER_AGE));
+    }
+
+    /** Only a folder has staged files. OpenDAL leaves them after a failed write, and they would keep a full disk full. */
+    private void deleteStaged(String prefix, Instant before) throws IOException {
+        if (client().service().folder().isEmpty()) {
+            return;
+        }
+        for (String name : list(Service.STAGING_FOLDER + "/")) {
+            String key = Service.STAGING_FOLDER + "/" + name;
+            if (name.startsWith(prefix) && storedAt(key).filter(before::isAfter).isPresent()) {
+                delete(key);
+            }
+        }
+    }
+
+    /** Empty if the object does not exist. */
+    private <T> Optional<T> call(String action, Duration timeout, Function<AsyncOperator, CompletableFuture<T>> request)
+            throws IOException {
+        Client used = client();
+        try {
+            return Optional.of(used.submit(request).get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("Cancelled: " + action);
+        } catch (TimeoutException e) {
+            discard(used);
+            throw Failures.late(settings, action);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                throw Failures.late(settings, action);
+            }
+            if (e.getCause() instanceof OpenDALException known && known.getCode() == OpenDALException.Code.NotFound) {
+                return Optional.empty();
+            }
+            if (!used.service().equals(service())) { // The credentials have been replaced.
+                discard(used);
+            }
+            throw Failures.of(settings, action, String.valueOf(e.getCause()));
+        }
+    }
+
+    private synchronized Client client() throws IOException {
+        if (isClosed) {
+            throw new InterruptedIOException("The store is closed");
+        }
+        if (client == null) {
+            Service service = service();
+            try {
+                client = new Client(service);
+            } catch (IOException | RuntimeException e) {
+                throw Failures.of(settings, "open it", e.toString());
+            } catch (LinkageError e) {
+                throw Failures.of(
+                        settings, "load OpenDAL's library; java.io.tmpdir must allow execution", e.toString());
+            }
+        }
+        return client;
+    }
+
+    private Service service() throws StoreException {
+        try {
+            return Service.of(settings, System.getenv());
+        } catch (IllegalArgumentException e) {
+            throw new StoreException(StoreException.Kind.DENIED, "The store cannot be used: " + e.getMessage());
+        }
+    }
+
+    /** Closes the client on another thread, because that waits for system calls, which hang on a lost network file system. */
+    private synchronized void discard(Client used) {
+        if (used.equals(client)) {
+            client = null;
+            Thread.ofPlatform().name("store-close").daemon().start(used::close);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        if (client != null) {
+            discard(client);
+        }
+    }
+}

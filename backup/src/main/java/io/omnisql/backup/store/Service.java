@@ -1,0 +1,111 @@
+package io.omnisql.backup.store;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A service of OpenDAL with its options, which contain secrets. */
+record Service(String scheme, Map<String, String> options) {
+    /** A folder's objects are written here first, and then renamed. */
+    static final String STAGING_FOLDER = ".staging";
+
+    private static final Pattern BUCKET_URL = Pattern.compile("(s3|gs|azblob)://([A-Za-z0-9][\\w.-]*)(/[^?#]*)?");
+    private static final Pattern ENDPOINT = Pattern.compile("https?://[^\\s@?#/]+(/[^\\s?#]*)?");
+
+    /** Throws {@link IllegalArgumentException} if a setting is malformed or the credentials are missing. */
+    static Service of(StoreSettings settings, Map<String, String> environment) {
+        String location = settings.location();
+        if (!location.contains("://") && !location.isBlank()) {
+            Path root = Path.of(location).toAbsolutePath().normalize();
+            String staging = root.resolve(STAGING_FOLDER).toString();
+            return new Service("fs", Map.of("root", root.toString(), "atomic_write_dir", staging));
+        }
+        Matcher url = BUCKET_URL.matcher(location);
+        require(
+                url.matches(),
+                "the location must be a folder, s3://BUCKET/PREFIX, gs://BUCKET/PREFIX or azblob://CONTAINER/PREFIX");
+        require(
+                settings.endpoint().stream().allMatch(ENDPOINT.asMatchPredicate()),
+                "the endpoint must be an http:// or https:// URL without credentials");
+        Map<String, String> options = new HashMap<>();
+        options.put("root", Objects.requireNonNullElse(url.group(3), "/"));
+        options.put(url.group(1).equals("azblob") ? "container" : "bucket", url.group(2));
+        settings.endpoint().ifPresent(endpoint -> options.put("endpoint", endpoint));
+        Credentials credentials = Credentials.read(settings.credentialsFile(), environment);
+        return switch (url.group(1)) {
+            case "s3" -> s3(settings, credentials, options);
+            case "gs" -> google(settings, credentials, options);
+            default -> azure(settings, credentials, options);
+        };
+    }
+
+    private static Service s3(StoreSettings settings, Credentials credentials, Map<String, String> options) {
+        options.put("region", settings.region().orElse("us-east-1"));
+        if (!settings.workloadIdentity()) {
+            options.put("access_key_id", required(credentials.get(Credentials.AWS_KEY_ID), Credentials.AWS_KEY_ID));
+            options.put("secret_access_key", required(credentials.get(Credentials.AWS_SECRET), Credentials.AWS_SECRET));
+            credentials.get(Credentials.AWS_TOKEN).ifPresent(token -> options.put("session_token", token));
+            options.put("disable_config_load", "true");
+            options.put("disable_ec2_metadata", "true");
+        }
+        return new Service("s3", options);
+    }
+
+    private static Service google(StoreSettings settings, Credentials credentials, Map<String, String> options) {
+        if (!settings.workloadIdentity()) {
+            byte[] key =
+                    required(credentials.googleKey(), Credentials.GOOGLE_KEY).getBytes(StandardCharsets.UTF_8);
+            options.put("credential", Base64.getEncoder().encodeToString(key));
+            options.put("disable_config_load", "true");
+            options.put("disable_vm_metadata", "true");
+        }
+        return new Service("gcs", options);
+    }
+
+    private static Service azure(StoreSettings settings, Credentials credentials, Map<String, String> options) {
+        Optional<String> account = credentials.get(Credentials.AZURE_ACCOUNT);
+        account.ifPresent(name -> options.put("account_name", name));
+        if (settings.endpoint().isEmpty()) {
+            options.put(
+                    "endpoint", "https://" + required(account, Credentials.AZURE_ACCOUNT) + ".blob.core.windows.net");
+        }
+        if (settings.workloadIdentity()) {
+            return new Service("azblob", options);
+        }
+        Optional<String> token = credentials.get(Credentials.AZURE_TOKEN);
+        if (token.isPresent()) {
+            options.put("sas_token", token.get().replaceFirst("^\\?", ""));
+        } else { // With a key but no account, OpenDAL would go on to the metadata service.
+            options.put("account_name", required(account, Credentials.AZURE_ACCOUNT));
+            options.put("account_key", required(credentials.get(Credentials.AZURE_KEY), Credentials.AZURE_KEY));
+        }
+        return new Service("azblob", options);
+    }
+
+    private static String required(Optional<String> value, String name) {
+        return value.orElseThrow(() -> new IllegalArgumentException("the credentials lack " + name
+                + "; set it in the credentials-file or the environment, or use workload-identity"));
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+
+    /** The root, if the store is a folder. */
+    Optional<Path> folder() {
+        return scheme.equals("fs") ? Optional.ofNullable(options.get("root")).map(Path::of) : Optional.empty();
+    }
+
+    @Override
+    public String toString() {
+        return scheme;
+    }
+}

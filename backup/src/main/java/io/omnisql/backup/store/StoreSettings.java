@@ -1,0 +1,32 @@
+package io.omnisql.backup.store;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Where a store is, and how to log in.
+ *
+ * @param location a folder, {@code s3://BUCKET/PREFIX}, {@code gs://BUCKET/PREFIX} or {@code azblob://CONTAINER/PREFIX}
+ * @param endpoint the URL of the service, if it is not the provider's own
+ * @param region of an S3 bucket
+ * @param credentialsFile a file with lines {@code NAME=value}, a folder with one file for each name, or the key of a Google service
+ *     account; if missing, the names are those of environment variables
+ * @param workloadIdentity whether the platform provides the credentials. Only then is its metadata service asked
+ */
+public record StoreSettings(
+        String location,
+        Optional<String> endpoint,
+        Optional<String> region,
+        Optional<Path> credentialsFile,
+        boolean workloadIdentity) {
+
+    /** A location that needs no other setting, such as a folder. */
+    public static StoreSettings of(String location) {
+        return new StoreSettings(location, Optional.empty(), Optional.empty(), Optional.empty(), false);
+    }
+
+    /** Throws {@link IllegalArgumentException} if a value is malformed or the credentials are missing. It does not contact the store. */
+    public void check() {
+        var _ = Service.of(this, System.getenv());
+    }
+}

@@ -1,0 +1,152 @@
+package io.omnisql.backup.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ObjectStoreTest {
+    private static final byte[] CONTENT = {1, 2, 3};
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void folderStoresListsAndDeletesObjects() throws IOException {
+        Path root = folder.resolve("new/store");
+        try (ObjectStore store = ObjectStore.open(StoreSettings.of(root.toString()))) {
+            storesListsAndDeletes(store);
+        }
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root)))
+                .isEqualTo("rwx------");
+    }
+
+    @Test
+    void s3StoresObjectsAndTellsItsFailuresApart() throws IOException {
+        try (Minio minio = Minio.start(folder);
+                ObjectStore store = ObjectStore.open(minio.settings("a/prefix"))) {
+            storesListsAndDeletes(store);
+
+            Path file = Files.writeString(
+                    folder.resolve("wrong"), minio.credentials().replace("KEY=", "KEY=wrong"));
+            try (ObjectStore refused = ObjectStore.open(at(minio.location("a"), minio.endpoint(), file))) {
+                assertThat(failureOf(refused).kind()).isEqualTo(StoreException.Kind.DENIED);
+                Files.writeString(file, minio.credentials());
+                var _ = failureOf(refused); // The failure makes the store read the file again.
+                refused.put("key", CONTENT);
+            }
+            try (ObjectStore lost = ObjectStore.open(at("s3://no-such-bucket", minio.endpoint(), file))) {
+                assertThat(failureOf(lost)).hasMessageContaining("bucket");
+            }
+
+            minio.stop();
+            assertThat(failureOf(store).kind()).isEqualTo(StoreException.Kind.UNREACHABLE);
+        }
+    }
+
+    private static void storesListsAndDeletes(ObjectStore store) throws IOException {
+        assertThat(store.folders("")).isEmpty();
+        assertThat(store.list("a/")).isEmpty();
+        store.put("a/two", CONTENT);
+        store.put("a/one", new byte[0]);
+        store.put("a/b/three", CONTENT);
+
+        assertThat(store.get("a/two")).contains(CONTENT);
+        assertThat(store.get("a/one")).contains(new byte[0]);
+        assertThat(store.get("a/none")).isEmpty();
+        assertThat(store.storedAt("a/two")).isPresent();
+        assertThat(store.list("a/")).containsExactly("one", "two");
+        assertThat(store.folders("a/")).containsExactly("b");
+        assertThat(store.folders("")).containsExactly("a");
+
+        store.delete("a/b/three");
+        store.delete("a/b/three");
+        store.delete("a/b/");
+        assertThat(store.folders("a/")).isEmpty();
+    }
+
+    @Test
+    void requestToASilentServerEndsAtItsDeadlineAndFreesTheConnection() throws IOException {
+        try (var server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+                var store = new OpenDalStore(s3At(server.getLocalPort()), Duration.ofSeconds(2))) {
+            StoreException failure = failureOf(store);
+
+            assertThat(failure.kind()).isEqualTo(StoreException.Kind.UNREACHABLE);
+            assertThat(failure).hasMessageContaining("in time");
+            server.setSoTimeout(30_000);
+            try (Socket connection = server.accept()) {
+                connection.setSoTimeout(30_000);
+                assertThat(connection.getInputStream().readAllBytes()).startsWith((byte) 'P', (byte) 'U', (byte) 'T');
+            }
+        }
+    }
+
+    @Test
+    void serverWithoutSpaceIsReportedAsFull() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(507, -1);
+            exchange.close();
+        });
+        server.start();
+        try (ObjectStore store = ObjectStore.open(s3At(server.getAddress().getPort()))) {
+            assertThat(failureOf(store).kind()).isEqualTo(StoreException.Kind.FULL);
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void failureDoesNotShowTheTokenInTheUrl() throws IOException {
+        int port;
+        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        Path file = Files.writeString(folder.resolve("azure"), "AZURE_STORAGE_SAS_TOKEN=sv=1&sig=topsecret");
+        try (ObjectStore store = ObjectStore.open(at("azblob://container", "http://127.0.0.1:" + port, file))) {
+            assertThat(failureOf(store)).hasMessageContaining("unreachable").hasMessageNotContaining("topsecret");
+        }
+    }
+
+    @Test
+    void leftoversOfOldWritesAreDeleted() throws IOException {
+        try (ObjectStore store = ObjectStore.open(StoreSettings.of(folder.toString()))) {
+            store.put("key", CONTENT);
+            Path fresh = Files.write(folder.resolve(Service.STAGING_FOLDER).resolve("fresh"), CONTENT);
+            Path old = Files.write(fresh.resolveSibling("old"), CONTENT);
+            Files.setLastModifiedTime(old, FileTime.from(Instant.now().minus(Duration.ofHours(2))));
+
+            store.deleteLeftovers();
+
+            assertThat(old).doesNotExist();
+            assertThat(fresh).exists();
+        }
+    }
+
+    private StoreSettings s3At(int port) throws IOException {
+        Path file = Files.writeString(folder.resolve("keys"), "AWS_ACCESS_KEY_ID=id\nAWS_SECRET_ACCESS_KEY=secret");
+        return at("s3://bucket", "http://127.0.0.1:" + port, file);
+    }
+
+    private static StoreSettings at(String location, String endpoint, Path credentials) {
+        return new StoreSettings(location, Optional.of(endpoint), Optional.empty(), Optional.of(credentials), false);
+    }
+
+    private static StoreException failureOf(ObjectStore store) {
+        return assertThrows(StoreException.class, () -> store.put("key", CONTENT));
+    }
+}

@@ -1,0 +1,71 @@
+package io.omnisql.backup.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the options for OpenDAL. No test here opens a store. */
+class ServiceTest {
+    private static final Map<String, String> AWS = Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret");
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void staticKeysTurnTheMetadataServiceOff() {
+        assertThat(Service.of(StoreSettings.of("s3://bucket/a/b"), AWS).options())
+                .containsEntry("bucket", "bucket")
+                .containsEntry("root", "/a/b")
+                .containsEntry("disable_ec2_metadata", "true")
+                .containsEntry("disable_config_load", "true");
+        assertThat(Service.of(StoreSettings.of("gs://bucket"), Map.of("GOOGLE_SERVICE_ACCOUNT_KEY", "{}"))
+                        .options())
+                .containsEntry("credential", "e30=")
+                .containsEntry("disable_vm_metadata", "true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"s3://bucket", "gs://bucket", "azblob://container"})
+    void missingKeysAreRefusedUnlessThePlatformProvidesThem(String location) {
+        Map<String, String> environment = Map.of("AZURE_STORAGE_ACCOUNT", "account");
+        var platform = new StoreSettings(location, Optional.empty(), Optional.empty(), Optional.empty(), true);
+
+        assertThatThrownBy(() -> Service.of(StoreSettings.of(location), environment))
+                .hasMessageContaining("the credentials lack");
+        assertThat(Service.of(platform, environment).options().keySet()).noneMatch(key -> key.startsWith("disable"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "ftp://host/x", "s3://", "s3://id:secret@bucket", "azblob://container/x?sig=secret"})
+    void malformedLocationIsRefusedWithoutRepeatingIt(String location) {
+        assertThatThrownBy(() -> Service.of(StoreSettings.of(location), AWS))
+                .hasMessageContaining("the location must be")
+                .hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void credentialsComeFromAFileOrAFolderInsteadOfTheEnvironment() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("file"),
+                "[default]\r\naws_access_key_id = one\r\nexport AWS_SECRET_ACCESS_KEY='a=b'\r\n");
+        Files.writeString(folder.resolve("AWS_ACCESS_KEY_ID"), "two\n");
+
+        assertThat(Credentials.read(Optional.of(file), AWS).get(Credentials.AWS_KEY_ID))
+                .contains("one");
+        assertThat(Credentials.read(Optional.of(file), AWS).get(Credentials.AWS_SECRET))
+                .contains("a=b");
+        assertThat(Credentials.read(Optional.of(folder), AWS).get(Credentials.AWS_KEY_ID))
+                .contains("two");
+        assertThat(Credentials.read(Optional.of(folder), AWS).get(Credentials.AWS_SECRET))
+                .isEmpty();
+    }
+}
