@@ -19,6 +19,7 @@
     <module>omnipaxos</module>
     <module>client</module>
     <module>backup</module>
+    <module>console</module>
     <module>node</module>
   </modules>
 

@@ -1,0 +1,15 @@
+import { useEffect, useState } from "preact/hooks";
+import { logOut, onSessionEnd } from "./api/client";
+import type { Session } from "./api/types";
+import { Login } from "./Login";
+import { Shell } from "./Shell";
+
+type State = { readonly session: Session } | { readonly session: null; readonly expiredRole?: string };
+
+/** The console while there is a session, and only the login page otherwise. */
+export function App({ resumed }: { resumed: Session | null }) {
+  const [state, setState] = useState<State>({ session: resumed });
+  useEffect(() => onSessionEnd(() => setState((old) => (old.session ? { session: null, expiredRole: old.session.role } : old))), []);
+  if (!state.session) return <Login expiredRole={state.expiredRole} onLogin={(session) => setState({ session })} />;
+  return <Shell session={state.session} onLogout={() => void logOut().then(() => setState({ session: null }))} />;
+}

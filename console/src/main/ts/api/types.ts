@@ -1,0 +1,197 @@
+/** The JSON of the node's routes under `api/`. Times are milliseconds since 1970 unless they are text. */
+
+export type ReadLevel = "local" | "leader" | "linearizable";
+
+export interface Session {
+  readonly role: string;
+  readonly node: number;
+  readonly clusterId: string;
+  readonly version: string;
+  readonly defaultDatabase: string;
+  readonly defaultReadLevel: ReadLevel;
+}
+
+/** The cluster as the node `self` sees it. */
+export interface Cluster {
+  readonly time: number;
+  readonly self: number;
+  readonly clusterUid: string;
+  readonly leader: number | null;
+  readonly configuration: Configuration;
+  readonly nodes: readonly ClusterNode[];
+  readonly events: readonly ClusterEvent[];
+}
+
+export interface Configuration {
+  readonly id: number;
+  readonly nextMemberId: number;
+  readonly prepareQuorum: number;
+  readonly acceptQuorum: number;
+  readonly members: readonly Member[];
+}
+
+export interface Member {
+  readonly memberId: number;
+  readonly incarnation: string;
+  readonly address: string;
+  readonly priority: number;
+}
+
+/** A member, learner or read replica. The report of an unreachable node is its last one. */
+export interface ClusterNode {
+  readonly id: number;
+  readonly member: boolean;
+  readonly reachable: boolean;
+  readonly report: Report | null;
+}
+
+export interface Report {
+  readonly role: "leader" | "follower" | "learner" | "reader";
+  readonly address: string;
+  readonly incarnation: string;
+  readonly httpPort: number;
+  readonly location: string;
+  readonly version: string;
+  readonly uptimeSeconds: number;
+  readonly postgres: "starting" | "standby" | "promoting" | "primary" | "rejoining";
+  readonly problem: string | null;
+  readonly draining: boolean;
+  readonly caughtUp: boolean;
+  readonly links: readonly number[];
+  readonly decidedIndex: number;
+  readonly lagEntries: number;
+  readonly lagBytes: number;
+  readonly sqlConnections: number;
+  readonly history: History;
+}
+
+/** Samples of one node's clients, as columns. All nodes sample at the same times. A latency is null without a request. */
+export interface History {
+  readonly time: readonly number[];
+  readonly writesPerSecond: readonly number[];
+  readonly readsPerSecond: readonly number[];
+  readonly errorsPerSecond: readonly number[];
+  readonly writeMillisP50: readonly (number | null)[];
+  readonly writeMillisP99: readonly (number | null)[];
+  readonly readWaitMillisP99: readonly (number | null)[];
+}
+
+export interface ClusterEvent {
+  readonly time: number;
+  readonly warning: boolean;
+  readonly text: string;
+}
+
+export interface SqlRequest {
+  readonly sql: string;
+  readonly database: string;
+  readonly readLevel: ReadLevel;
+  readonly id?: string;
+  readonly rowsMax?: number;
+}
+
+/** The results of the statements that succeeded, and the error of the first that failed. */
+export interface SqlAnswer {
+  readonly results: readonly SqlResult[];
+  readonly error: SqlProblem | null;
+  readonly rolledBack: boolean;
+  readonly millis: number;
+}
+
+export interface SqlResult {
+  readonly command: string;
+  readonly node: number | null;
+  readonly millis: number;
+  readonly columns: readonly { readonly name: string; readonly type: string }[] | null;
+  readonly rows: readonly (readonly (string | null)[])[];
+  readonly cut: "rows" | "bytes" | null;
+  readonly notices: readonly { readonly severity: string; readonly message: string }[];
+}
+
+export interface SqlProblem {
+  readonly sqlstate: string;
+  readonly message: string;
+  readonly detail: string | null;
+  readonly hint: string | null;
+  readonly statement: number;
+  readonly offset: number;
+}
+
+export interface Activity {
+  readonly servers: readonly Server[];
+}
+
+export interface Server {
+  readonly place: "primary" | "standby";
+  readonly node: number | null;
+  readonly error: string | null;
+  readonly sessions: readonly Backend[];
+  readonly locks: readonly Lock[];
+}
+
+/** A session of PostgreSQL. Most fields are null for a session of another role, unless the viewer has `pg_monitor`. */
+export interface Backend {
+  readonly pid: number;
+  readonly role: string | null;
+  readonly database: string | null;
+  readonly application: string;
+  readonly state: string | null;
+  readonly query: string | null;
+  readonly started: string | null;
+  readonly transactionSeconds: number | null;
+  readonly statementSeconds: number | null;
+  readonly waitEvent: string | null;
+  readonly blockedBy: readonly number[];
+}
+
+export interface Lock {
+  readonly pid: number | null;
+  readonly type: string;
+  readonly mode: string;
+  readonly granted: boolean;
+  readonly database: string | null;
+  readonly relation: string | null;
+}
+
+/** The state of the backups. Lists have the oldest entry first. */
+export interface Backups {
+  readonly enabled: boolean;
+  readonly location?: string;
+  readonly encrypted?: boolean;
+  readonly retention?: string;
+  readonly nextBackupAt?: string;
+  readonly lastBackupAt?: string;
+  readonly lastVerifiedAt?: string;
+  readonly problem?: { readonly message: string };
+  readonly wal?: { readonly lagSeconds?: number; readonly lagBytes?: number };
+  readonly periods: readonly Period[];
+  readonly backups: readonly BaseBackup[];
+  readonly restorePoints: readonly { readonly name: string; readonly createdAt: string }[];
+  readonly jobs: readonly BackupJob[];
+}
+
+export interface Period {
+  readonly from: string;
+  readonly until: string;
+}
+
+export interface BaseBackup {
+  readonly id: string;
+  readonly name?: string;
+  readonly node: number;
+  readonly startedAt: string;
+  readonly finishedAt: string;
+  readonly databaseBytes: number;
+  readonly storedBytes: number;
+  readonly restorable: boolean;
+  readonly verification?: { readonly ok: boolean; readonly message?: string };
+}
+
+export interface BackupJob {
+  readonly id: string;
+  readonly kind: "backup" | "verification";
+  readonly state: "waiting" | "running" | "succeeded" | "failed";
+  readonly phase?: string;
+  readonly doneBytes?: number;
+  readonly totalBytes?: number;
+}

@@ -1,0 +1,89 @@
+/** Three real nodes, started by run-local-cluster.sh in a temporary folder. */
+
+import { execFile } from "node:child_process";
+import { randomInt } from "node:crypto";
+import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+
+const SCRIPT = fileURLToPath(new URL("../../../../run-local-cluster.sh", import.meta.url));
+const WAIT_MILLIS_MAX = 120_000;
+
+export class LocalCluster {
+  private constructor(private readonly data: string) {}
+
+  /** Starts the nodes on ports below those that the kernel assigns, and tries others if one is in use. */
+  static async start(): Promise<LocalCluster> {
+    const cluster = new LocalCluster(await mkdtemp(join(tmpdir(), "omnisql-console-")));
+    await chmod(cluster.data, 0o755); // Under root, PostgreSQL runs as another user.
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await cluster.command("--fresh", "--port-offset", String(randomInt(500, 1300) * 10), "start");
+        return cluster;
+      } catch (failure) {
+        if (attempt < 3 && String(failure).includes("is in use")) continue;
+        await cluster.remove();
+        throw failure;
+      }
+    }
+  }
+
+  /** Runs a command of the script, and returns its output. */
+  async command(...words: string[]): Promise<string> {
+    const env = { ...process.env, OMNISQL_BACKUP_LOCATION: join(this.data, "backups") };
+    const { stdout } = await promisify(execFile)(SCRIPT, ["--data", this.data, ...words], { env, timeout: 600_000 });
+    return stdout.trim();
+  }
+
+  /** Starts an empty node. The promise ends when the node is ready, for which it must join. */
+  async startEmpty(node: number): Promise<void> {
+    await mkdir(join(this.data, `node-${node}`));
+    await writeFile(join(this.data, `node-${node}`, "joined-later"), "");
+    await this.command("start", String(node));
+  }
+
+  /** Sends a request to join to an empty node, until it has started and accepts it. */
+  async join(node: number, body: string): Promise<void> {
+    await eventually(async () => {
+      const Authorization = (await this.read(`node-${node}/admin-header`)).replace("Authorization: ", "");
+      const address = await this.command("admin", String(node));
+      const response = await fetch(`${address}/admin/v1/join`, { method: "POST", headers: { Authorization }, body });
+      if (!response.ok) throw new Error(await response.text());
+    });
+  }
+
+  /** Waits until the node's readiness check has this HTTP status. */
+  async awaitReadiness(node: number, status: number): Promise<void> {
+    const address = await this.command("admin", String(node));
+    await eventually(async () => {
+      const response = await fetch(`${address}/q/health/ready`);
+      if (response.status !== status) throw new Error(await response.text());
+    });
+  }
+
+  /** The text of a file in the data folder. */
+  async read(file: string): Promise<string> {
+    return (await readFile(join(this.data, file), "utf8")).trim();
+  }
+
+  async remove(): Promise<void> {
+    await this.command("stop");
+    await rm(this.data, { recursive: true, force: true });
+  }
+}
+
+async function eventually(attempt: () => Promise<void>): Promise<void> {
+  const deadline = Date.now() + WAIT_MILLIS_MAX;
+  for (;;) {
+    try {
+      await attempt();
+      return;
+    } catch (failure) {
+      if (Date.now() > deadline) throw failure;
+      await pause(250);
+    }
+  }
+}

@@ -1,0 +1,333 @@
+/** The console in Chromium, against a real cluster. The tests share both and run in order. SCREENSHOTS may name a folder for pictures. */
+
+import axe from "axe-core";
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before, describe, it } from "node:test";
+import { chromium, type Browser, type Page } from "playwright-core";
+import { LocalCluster } from "./cluster";
+
+const HOSTILE = "<img src=x onerror=alert(1)>";
+
+describe("the console", () => {
+  let cluster: LocalCluster;
+  let browser: Browser;
+  let page: Page;
+  let origin: string;
+  const cleanUps: (() => Promise<void>)[] = [];
+  const faults: string[] = [];
+
+  const button = (name: string) => page.getByRole("button", { name, exact: true });
+  const open = (name: string) => page.getByRole("link", { name, exact: true }).click();
+  const editor = () => page.getByRole("textbox", { name: "SQL" });
+  const results = () => page.getByRole("region", { name: "Results" });
+  const cell = (name: string) => page.getByRole("gridcell", { name, exact: true });
+  const nodeRow = (node: number) => page.getByRole("row", { name: new RegExp(`^Node ${node}`) });
+  const leaderIs = (node: string) => page.getByRole("img", { name: new RegExp(`Node ${node}: Leader`) }).waitFor();
+
+  async function logIn(password?: string) {
+    await page.getByLabel("Role").fill("app");
+    await page.getByLabel("Password").fill(password ?? (await cluster.read("password")));
+    await button("Log in").click();
+  }
+
+  async function write(script: string) {
+    await editor().press("Control+a");
+    await page.keyboard.insertText(script);
+  }
+
+  async function run(script: string, action = "Run") {
+    await write(script);
+    const answered = page.waitForResponse((response) => response.request().postData()?.includes('"id":') ?? false);
+    await button(action).click();
+    await (await answered).finished();
+    await button("Cancel").waitFor({ state: "detached" });
+  }
+
+  async function confirm(verb: string) {
+    await page.getByRole("dialog").getByRole("button", { name: verb }).click();
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+  }
+
+  async function unlock(text?: string) {
+    await page.getByLabel("Admin token", { exact: true }).fill(text ?? (await cluster.read("node-2/admin-header")));
+    await button("Unlock").click();
+  }
+
+  /** Runs axe in both themes. What it finds fails the last test. */
+  async function inspect(name: string) {
+    await page.evaluate(`${axe.source}; undefined`);
+    for (const colorScheme of ["dark", "light"] as const) {
+      await page.emulateMedia({ colorScheme });
+      await page.locator(`html[data-theme=${colorScheme}]`).waitFor();
+      const violations = await page.evaluate<axe.Result[]>(
+        "axe.run({ preload: false, resultTypes: ['violations'] }).then((r) => r.violations)",
+      );
+      faults.push(...violations.map(({ id, nodes }) => `axe, ${name}, ${colorScheme}: ${id} at ${nodes[0]?.html.slice(0, 200) ?? ""}`));
+      if (process.env["SCREENSHOTS"]) await page.screenshot({ path: `${process.env["SCREENSHOTS"]}/${name}-${colorScheme}.png` });
+    }
+  }
+
+  before(async () => {
+    cluster = await LocalCluster.start();
+    cleanUps.unshift(() => cluster.remove());
+    origin = await cluster.command("http", "2");
+    browser = await chromium.launch({ executablePath: process.env["CHROMIUM"] ?? "", args: ["--disable-gpu", "--disable-quic"] });
+    cleanUps.unshift(() => browser.close());
+    page = await browser.newPage({ viewport: { width: 1280, height: 860 } });
+    page.setDefaultTimeout(Number(process.env["WAIT_SECONDS"] ?? 90) * 1000);
+    page.on("pageerror", (error) => faults.push(`exception: ${error.message}`));
+    page.on("console", (message) => /Content.Security|Trusted/.test(message.text()) && faults.push(message.text()));
+    page.on("request", (request) => new URL(request.url()).origin === origin || faults.push(`request: ${request.url()}`));
+    await page.goto(origin);
+  });
+
+  after(async () => {
+    for (const cleanUp of cleanUps) await cleanUp();
+  });
+
+  it("shows only the login page until the password is right", async () => {
+    await logIn("wrong");
+    await page.getByRole("alert").waitFor();
+    assert.equal(await page.getByRole("navigation").count(), 0);
+    await inspect("login");
+    await logIn();
+    await page.getByText("Healthy").waitFor();
+  });
+
+  it("creates a table, lists it and completes its columns", async () => {
+    await open("SQL");
+    await run("CREATE TABLE pet (id serial PRIMARY KEY, nickname text, born date); INSERT INTO pet (nickname) VALUES ('Ada')");
+    await results().getByRole("status").getByText("INSERT 0 1").waitFor();
+    await page.locator("summary", { hasText: "pet" }).click();
+    await write("SELECT * FROM pet WHERE ");
+    await page.keyboard.type("nick");
+    await page.getByRole("option", { name: /nickname/ }).waitFor();
+    await page.keyboard.press("Escape");
+  });
+
+  it("highlights keywords", async () => {
+    const colorOf = (text: string) =>
+      editor()
+        .getByText(text)
+        .first()
+        .evaluate((element) => getComputedStyle(element).color);
+    await write("SELECT nickname");
+    await editor().locator("span", { hasText: "SELECT" }).waitFor();
+    assert.notEqual(await colorOf("SELECT"), await colorOf("nickname"));
+  });
+
+  it("reads at each level, and names the node that answered", async () => {
+    for (const level of ["linearizable", "local", "leader"]) {
+      await page.getByLabel("Read level").selectOption(level);
+      await run("SHOW omnisql.read_level");
+      await cell(level).waitFor();
+      await run("SELECT nickname FROM pet");
+      await cell("Ada").waitFor();
+      await results()
+        .getByText(/answered by Node \d/)
+        .waitFor();
+    }
+  });
+
+  it("shows a plan as a tree, and rolls back what it analyzes", async () => {
+    await run("DELETE FROM pet WHERE id IN (SELECT generate_series(1, 5))", "Analyze");
+    await results().getByText("Delete on pet").waitFor();
+    await inspect("plan");
+    await run("SELECT nickname FROM pet");
+    await cell("Ada").waitFor();
+  });
+
+  it("cuts a huge result, and draws only the visible rows", async () => {
+    await run("SELECT generate_series(1, 100001)");
+    await results().getByText("cut after 100,000 rows").waitFor();
+    await page.getByRole("grid").press("Control+End");
+    await cell("100000").waitFor();
+    assert.ok((await page.getByRole("row").count()) < 100);
+  });
+
+  it("keeps names, values and errors as text, and exports no formula", async () => {
+    await run(`CREATE TABLE "${HOSTILE}" AS SELECT '${HOSTILE}' AS a, '=1+1' AS b; TABLE "${HOSTILE}"`);
+    await cell(HOSTILE).waitFor();
+    await page.locator("summary", { hasText: HOSTILE }).waitFor();
+    const [download] = await Promise.all([page.waitForEvent("download"), button("Export as CSV").click()]);
+    assert.equal(await readFile(await download.path(), "utf8"), `"a","b"\r\n"${HOSTILE}","'=1+1"\r\n`);
+    await run(`DROP TABLE "${HOSTILE}"; SELECT '${HOSTILE}'::int`);
+    await results().getByRole("alert").getByText(HOSTILE).waitFor();
+    assert.equal(await page.locator("img[src=x]").count(), 0);
+    await run(`INSERT INTO pet (nickname, born)
+  SELECT 'Pet ' || n, date '2020-01-01' + n FROM generate_series(1, 2000) AS n;
+
+SELECT date_trunc('month', born)::date AS month, count(*) AS pets, min(nickname) AS first
+FROM pet WHERE born IS NOT NULL
+GROUP BY month ORDER BY month;`);
+    await cell("2020-02-01").waitFor();
+    await inspect("sql");
+  });
+
+  it("exports JSON with the types of the columns", async () => {
+    await run(`SELECT 1.5 AS n, true AS b, NULL AS nothing, '{"a": [1]}'::jsonb AS j, 'say "hi"' AS t, 'NaN'::float AS n`);
+    const [download] = await Promise.all([page.waitForEvent("download"), button("Export as JSON").click()]);
+    assert.equal(download.suggestedFilename(), "result.json");
+    assert.deepEqual(JSON.parse(await readFile(await download.path(), "utf8")), [
+      { n: 1.5, b: true, nothing: null, j: { a: [1] }, t: 'say "hi"', n_2: "NaN" },
+    ]);
+  });
+
+  it("keeps the history after a reload, without passwords, until it is cleared", async () => {
+    const entry = (text: string) => page.getByRole("list", { name: "History" }).getByRole("button", { name: text });
+    await button("History").click();
+    await run("SELECT 'a password'");
+    await entry("a password").waitFor();
+    await run("SELECT 1 / 0");
+    await entry("1 / 0").getByText("failed").waitFor();
+    await inspect("history");
+    await page.reload();
+    await button("History").click();
+    await entry("SHOW omnisql.read_level").click();
+    await editor().getByText("read_level").waitFor();
+    assert.equal(await entry("a password").count(), 0);
+    await button("Clear the history").click();
+    await page.getByText("What you run appears here.").waitFor();
+  });
+
+  it("cancels a slow statement in the activity, and in the editor", async () => {
+    for (const place of ["Activity", "SQL"]) {
+      await write(`SELECT pg_sleep(600) AS "${place}"`);
+      await editor().press("Control+Enter");
+      await open("Activity");
+      const session = page.getByRole("row", { name: `pg_sleep(600) AS "${place}"` });
+      await session.waitFor();
+      if (place === "Activity") await inspect("activity");
+      await open(place);
+      await (place === "Activity" ? session : page.getByRole("region", { name: "Editor" })).getByRole("button", { name: "Cancel" }).click();
+      await open("SQL");
+      await results().getByText("Error 57014").waitFor();
+    }
+  });
+
+  it("hands over the leadership, with the token and a confirmation", async () => {
+    await open("Administration");
+    await unlock("wrong");
+    await page.getByText("This is not the admin token").waitFor();
+    await unlock();
+    await nodeRow(3).waitFor();
+    const target = (await nodeRow(3).getByText("Leader", { exact: true }).count()) === 0 ? 3 : 1;
+    await inspect("administration");
+    await nodeRow(target).getByRole("button", { name: "Make leader" }).click();
+    await confirm("Hand over");
+    await open("Cluster");
+    await leaderIs(String(target));
+    await page.getByText("Healthy").waitFor();
+    await inspect("cluster");
+  });
+
+  it("shows the backups and the period that can be restored, and takes a backup", async () => {
+    const backups = page.getByRole("group", { name: "Base backups" }).getByRole("rowheader");
+    await open("Backups");
+    await page.getByText(/Any moment from .* UTC to .* UTC/).waitFor();
+    await button("Back up now").click();
+    await backups.nth(1).waitFor();
+    assert.equal(await backups.count(), 2);
+    await inspect("backups");
+  });
+
+  it("fits on a phone", async () => {
+    await page.setViewportSize({ width: 375, height: 740 });
+    for (const name of ["SQL", "Activity", "Backups", "Administration", "Cluster"]) {
+      await open(name);
+      await page.getByRole("heading", { name, level: 1 }).waitFor();
+      assert.equal(await page.getByRole("main").evaluate((main) => main.scrollWidth - main.clientWidth), 0, name);
+      await inspect(`phone-${name.toLowerCase()}`);
+      if (name !== "Administration") continue;
+      const drain = await button("Drain").boundingBox();
+      assert.ok(drain && drain.x + drain.width <= 375, "the actions are visible without scrolling sideways");
+    }
+    await page.setViewportSize({ width: 1280, height: 860 });
+  });
+
+  it("shows the leader die and another take over", async () => {
+    const picture = await page.getByRole("img", { name: /: Leader/ }).getAttribute("aria-label");
+    const leader = /Node ([13]): Leader/.exec(picture ?? "")?.[1];
+    assert.ok(leader);
+    await cluster.command("kill", leader);
+    await leaderIs(`[^${leader}]`);
+    await nodeRow(Number(leader)).getByText("Unreachable").waitFor();
+    await inspect("failover");
+    await cluster.command("start", leader);
+  });
+
+  it("says that its node is dead, and recovers with the script in the editor", async () => {
+    await cluster.command("kill", "2");
+    await page.getByText("Node 2 does not answer.").waitFor();
+    await cluster.command("start", "2");
+    await page.getByText("Log in again.").waitFor();
+    await logIn();
+    await open("SQL");
+    await editor().getByText("pg_sleep").waitFor();
+    await run("SELECT nickname FROM pet WHERE id = 1");
+    await cell("Ada").waitFor();
+  });
+
+  it("drains its node, and ends the drain", async () => {
+    await open("Administration");
+    await unlock();
+    await button("Drain").click();
+    await confirm("Drain");
+    await nodeRow(2).getByText("Draining").waitFor();
+    await cluster.awaitReadiness(2, 503);
+    await button("End the drain").click();
+    await confirm("End the drain");
+    await cluster.awaitReadiness(2, 200);
+    await page.getByText("Healthy").waitFor();
+  });
+
+  it("shows a read replica in the picture", async () => {
+    await cluster.command("--readers", "1", "start");
+    await open("Cluster");
+    await page.getByRole("img", { name: /Replica \d+: Read replica/ }).waitFor();
+    await page
+      .getByRole("row", { name: /^Replica/ })
+      .getByText("Ready")
+      .waitFor();
+    await inspect("replica");
+    await cluster.command("stop", "4");
+  });
+
+  it("adds a member by the steps on the page, and removes it", async () => {
+    await open("Administration");
+    const add = async () => {
+      await cluster.join(5, await page.locator(".steps pre").innerText());
+      await nodeRow(4).getByText("Learner").waitFor();
+      await button("Add as member").click();
+      await page.getByRole("dialog").getByText("4 members, and writes need 3").waitFor();
+      await inspect("confirmation");
+      await confirm("Add");
+    };
+    await Promise.all([cluster.startEmpty(5), add()]);
+    await nodeRow(4).getByText("Follower").waitFor();
+    await nodeRow(4).getByRole("button", { name: "Remove" }).click();
+    await confirm("Remove");
+    await page.getByText("Node 4 was removed.").waitFor();
+    await nodeRow(4)
+      .getByText(/Follower|Learner/)
+      .waitFor({ state: "detached" });
+    await page.getByText("Healthy").waitFor();
+  });
+
+  it("ends the session at the node when the user logs out, and forgets the token", async () => {
+    const poll = await page.waitForRequest("**/api/cluster");
+    const headers = await poll.allHeaders();
+    const repeatPoll = async () => (await page.request.get(poll.url(), { headers })).status();
+    assert.equal(await repeatPoll(), 200);
+    await button("Log out").click();
+    await button("Log in").waitFor();
+    assert.equal(await repeatPoll(), 401);
+    await logIn();
+    await button("Unlock").waitFor();
+  });
+
+  it("had no fault of accessibility, no exception, no breach of its policy and no request to another host", () => {
+    assert.deepEqual(faults, []);
+  });
+});
