@@ -17,6 +17,16 @@
       <artifactId>omnisql-omnipaxos</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.omnisql</groupId>
+      <artifactId>omnisql-backup</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.omnisql</groupId>
+      <artifactId>omnisql-console</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-arc</artifactId>
     </dependency>
@@ -114,6 +124,13 @@
         <dependency>
           <groupId>io.omnisql</groupId>
           <artifactId>omnisql-omnipaxos</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.omnisql</groupId>
+          <artifactId>omnisql-backup</artifactId>
+          <version>${project.version}</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

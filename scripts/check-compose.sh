@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Brings up compose.yaml from the images that images/build.sh made, runs the client's bank workload through a killed container, reads the metrics by
-# the dashboard's and the alerts' own queries, and takes everything down with its volumes.
-# Prometheus and Grafana themselves start only where their images are; the queries are tried by a prometheus program of this machine, if there is one.
+# Brings up compose.yaml from the images that images/build.sh made, runs the client's bank workload through a killed container, reads the metrics,
+# and takes everything down with its volumes.
+# Prometheus and Grafana themselves start only where their images are. MonitoringIT tests the alerts and the dashboard.
 # Usage: scripts/check-compose.sh      (OMNISQL_TAG: the images' tag)
 set -euo pipefail
 
@@ -28,11 +28,9 @@ for image in node postgres; do
 done
 
 work=$(mktemp -d)
-prometheus=""
 cleanup() {
   local status=$?
   if [ "$status" -ne 0 ]; then "${compose[@]}" logs --tail=30 2>&1 || true; fi
-  [ -z "$prometheus" ] || kill "$prometheus" 2>/dev/null || true
   "${compose[@]}" down --volumes --timeout 30 >/dev/null 2>&1 || true
   rm -rf "$work"
 }
@@ -90,15 +88,8 @@ for n in 1 2 3; do
 done
 
 echo "== metrics"
-python3 -c 'import json; json.load(open("compose/grafana/dashboards/omnisql.json"))'
-if command -v promtool >/dev/null && command -v prometheus >/dev/null; then
-  promtool check config compose/prometheus/prometheus.yml
-  cp compose/prometheus/*.yml "$work/"
-  sed -E 's/node-([123]):9000/127.0.0.1:1819\1/g' compose/prometheus/prometheus.yml >"$work/prometheus.yml"
-  prometheus --config.file="$work/prometheus.yml" --storage.tsdb.path="$work/tsdb" --web.listen-address=127.0.0.1:19190 >"$work/prometheus.log" 2>&1 &
-  prometheus=$!
-  python3 scripts/check-dashboard.py http://127.0.0.1:19190 compose/grafana/dashboards/omnisql.json compose/prometheus/alerts.yml
-else
-  echo "no prometheus and promtool on this machine: the queries were not tried (Debian: prometheus)"
-fi
+for n in 1 2 3; do
+  curl -sSf -m 10 -o "$work/metrics" "http://127.0.0.1:$((18190 + n))/q/metrics"
+  grep -q '^omnisql_leader ' "$work/metrics" || fail "node $n has no metrics"
+done
 echo "compose.yaml works."

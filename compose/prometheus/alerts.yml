@@ -1,64 +1,105 @@
-# Alerts that need the attention of an administrator.
+# Alerts for the nodes of one cluster. Each has a section in docs/monitoring.md and a test in MonitoringIT or BackupAlertsIT.
 groups:
   - name: omnisql
     rules:
-      - alert: OmniSqlNodeDown
-        expr: up{job="omnisql"} == 0
-        for: 1m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} does not answer"
+      # A leader without a majority keeps its role and its primary, so only a node with a quorum counts.
       - alert: OmniSqlNoLeader
-        expr: sum(omnisql_leader) != 1 or absent(omnisql_leader)
+        expr: absent(omnisql_leader == 1 and omnisql_happy == 1)
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Number of leaders: {{ $value }}. Writes wait until exactly one node is the leader"
-      - alert: OmniSqlNodeWithoutQuorum
-        expr: omnisql_happy == 0
-        for: 30s
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} is not connected to a quorum that agrees on a leader"
-      - alert: OmniSqlPeerDisconnected
-        expr: omnisql_peer_connected == 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} does not reach member {{ $labels.peer }}"
+          summary: No node leads a majority of the members, so writes wait or fail
+          runbook: docs/monitoring.md#omnisqlnoleader
       - alert: OmniSqlNoPrimary
-        expr: sum(omnisql_postgres_activity{activity="primary"}) == 0
+        expr: absent(omnisql_postgres_activity{activity="primary"} == 1 and ignoring (activity) omnisql_happy == 1)
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "No node runs the primary, so writes wait. Look at replication.canLead and replication.problem in /v1/status of each node"
+          summary: No node with a quorum runs the primary, so writes wait or fail
+          runbook: docs/monitoring.md#omnisqlnoprimary
       - alert: OmniSqlNodeProblem
         expr: omnisql_problem == 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot do its job: replication.problem in /v1/status says why"
-      - alert: OmniSqlNodeCannotLead
-        expr: omnisql_can_lead == 0 and omnisql_reader == 0
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} has no data with which it could replace the leader"
+          summary: "{{ $labels.instance }} fails its self-check: replication.problem in /v1/status says why"
+          runbook: docs/monitoring.md#omnisqlnodeproblem
       - alert: OmniSqlPostgresDown
         expr: omnisql_postgres_ready == 0 or omnisql_applier_running == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no usable PostgreSQL"
+          runbook: docs/monitoring.md#omnisqlpostgresdown
+      - alert: OmniSqlNodeDown
+        expr: up{job="omnisql"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+          runbook: docs/monitoring.md#omnisqlnodedown
+      - alert: OmniSqlNodeWithoutQuorum
+        expr: omnisql_happy == 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is not connected to a quorum that agrees on a leader"
+          runbook: docs/monitoring.md#omnisqlnodewithoutquorum
+      - alert: OmniSqlPeerDisconnected
+        expr: omnisql_peer_connected == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not reach member {{ $labels.peer }}"
+          runbook: docs/monitoring.md#omnisqlpeerdisconnected
+      - alert: OmniSqlNodeCannotLead
+        expr: omnisql_can_lead == 0 and omnisql_reader == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no data with which it could replace the leader"
+          runbook: docs/monitoring.md#omnisqlnodecannotlead
       - alert: OmniSqlApplyLag
         expr: omnisql_lag_entries > 10000
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has not applied {{ $value }} decided log entries"
+          summary: "{{ $labels.instance }} has not applied {{ $value | humanize }} decided log entries"
+          runbook: docs/monitoring.md#omnisqlapplylag
+      # It waits longer than its range, because one slow fsync of a quiet cluster determines the quantile for the whole range.
       - alert: OmniSqlSlowLog
-        expr: histogram_quantile(0.99, sum by (instance, le) (rate(omnisql_log_sync_seconds_bucket[5m]))) > 0.05
-        for: 5m
+        expr: histogram_quantile(0.99, rate(omnisql_log_sync_seconds_bucket[5m])) > 0.05
+        for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} needs more than 50 ms to write the log to disk"
+          summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} to write the log to disk (99th percentile)"
+          runbook: docs/monitoring.md#omnisqlslowlog
+      # Every node reports the cluster's values for backups, and NaN while it knows none. The ranges bridge a change of leader.
+      - alert: OmniSqlArchiveLag
+        expr: max(max_over_time(omnisql_backup_archive_lag_seconds[1m])) > 15
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The archive lacks the WAL of the last {{ $value | humanizeDuration }}, so a restore would lose those writes"
+          runbook: docs/monitoring.md#omnisqlarchivelag
+      - alert: OmniSqlBackupOverdue
+        expr: (max(max_over_time(omnisql_backup_next_timestamp_seconds[5m])) > 0) < time()
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "The base backup that was due at {{ $value | humanizeTimestamp }} has not succeeded"
+          runbook: docs/monitoring.md#omnisqlbackupoverdue
+      - alert: OmniSqlVerificationOverdue
+        expr: (max(max_over_time(omnisql_backup_next_verification_timestamp_seconds[5m])) > 0) < time()
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "The verification of a backup that was due at {{ $value | humanizeTimestamp }} has not succeeded"
+          runbook: docs/monitoring.md#omnisqlverificationoverdue
+      - alert: OmniSqlBackupProblem
+        expr: max by (code) (max_over_time(omnisql_backup_problem[1m])) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Backups have the problem {{ $labels.code }}: /admin/v1/backups says why"
+          runbook: docs/monitoring.md#omnisqlbackupproblem

@@ -22,6 +22,8 @@ class ArchitectureTest {
             "postgres",
             "cluster",
             "replication",
+            "backup",
+            "restore",
             "migration",
             "session",
             "api",
@@ -57,6 +59,12 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule REPLICATION = usesOnlyEarlierParts("replication");
+
+    @ArchTest
+    static final ArchRule BACKUP = usesOnlyEarlierParts("backup");
+
+    @ArchTest
+    static final ArchRule RESTORE = usesOnlyEarlierParts("restore");
 
     @ArchTest
     static final ArchRule MIGRATION = usesOnlyEarlierParts("migration");

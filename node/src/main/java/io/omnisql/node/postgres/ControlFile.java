@@ -11,6 +11,7 @@ import java.util.Map;
  *
  * @param systemId identifies the data of one initdb and all their copies
  * @param isInProduction whether PostgreSQL has ended its recovery and was not shut down since
+ * @param isShutDown whether a primary has shut down cleanly
  * @param checkpoint position of the last checkpoint record
  * @param recoveryPoint position up to which a standby must replay before its data are consistent; 0 on a primary
  * @param limits the primary's values, as far as these data know them, of the settings that must not be lower on a standby
@@ -18,6 +19,7 @@ import java.util.Map;
 public record ControlFile(
         long systemId,
         boolean isInProduction,
+        boolean isShutDown,
         long checkpoint,
         int checkpointTimeline,
         long recoveryPoint,
@@ -26,6 +28,7 @@ public record ControlFile(
     static final int BYTES = 200;
 
     private static final int VERSION = 1700;
+    private static final int SHUT_DOWN = 1;
     private static final int IN_PRODUCTION = 6;
 
     static ControlFile decode(ByteBuffer bytes) throws IOException {
@@ -36,6 +39,7 @@ public record ControlFile(
         return new ControlFile(
                 bytes.getLong(0),
                 bytes.getInt(16) == IN_PRODUCTION,
+                bytes.getInt(16) == SHUT_DOWN,
                 bytes.getLong(32),
                 bytes.getInt(48),
                 bytes.getLong(136),

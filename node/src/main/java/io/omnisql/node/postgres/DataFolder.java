@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  */
 public final class DataFolder {
     private static final int PID_FILE_BYTES_MAX = 8 << 10;
+    private static final int HISTORY_BYTES_MAX = 16 << 20;
     private static final int STATUS_LINE = 7;
     private static final int TIMELINE_DIGITS = 8;
     private static final Pattern WAL_FILE = Pattern.compile("[0-9A-F]{8}([0-9A-F]{16}|\\.history)");
@@ -122,6 +123,35 @@ public final class DataFolder {
         DurableFile.force(data().resolve("pg_wal"));
     }
 
+    /** Reads the history file of a timeline. */
+    String history(int timeline) throws IOException {
+        Path file = data().resolve("pg_wal").resolve(historyName(timeline));
+        return StandardCharsets.ISO_8859_1.decode(head(file, HISTORY_BYTES_MAX)).toString();
+    }
+
+    /** Durably makes this timeline the only one, with an empty history. PostgreSQL must not run. */
+    void keepOnlyTimeline(int timeline) throws IOException {
+        Folders.deleteIn(
+                data(),
+                "pg_wal",
+                name -> WAL_FILE.matcher(name).matches()
+                        && HexFormat.fromHexDigits(name, 0, TIMELINE_DIGITS) != timeline);
+        Path empty = folder.resolve("history.new");
+        DurableFile.write(empty, new byte[0]);
+        user.give(empty);
+        Folders.moveInto(empty, data(), "pg_wal", historyName(timeline));
+        DurableFile.force(data().resolve("pg_wal"));
+    }
+
+    private static String historyName(int timeline) {
+        return HexFormat.of().withUpperCase().toHexDigits(timeline) + ".history";
+    }
+
+    /** Makes PostgreSQL's user the owner of a file or folder of the node. */
+    void give(Path path) throws IOException {
+        user.give(path);
+    }
+
     /** Deletes the replication slots. On a standby they would keep WAL for ever. PostgreSQL must not run. */
     void deleteSlots() throws IOException {
         Folders.deleteIn(data(), "pg_replslot", name -> true);
@@ -164,6 +194,13 @@ public final class DataFolder {
             deleteReplaced();
             Files.move(data(), replaced(), StandardCopyOption.ATOMIC_MOVE);
         }
+    }
+
+    /** Deletes the current, the staged and the replaced data. PostgreSQL must not run. */
+    public void deleteAll() throws IOException {
+        Folders.delete(incoming());
+        Folders.delete(data());
+        deleteReplaced();
     }
 
     /** Whether replaced data are still on disk. */

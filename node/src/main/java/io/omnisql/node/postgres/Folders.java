@@ -65,6 +65,14 @@ public final class Folders {
         }
     }
 
+    /** Renames a file to {@code parent/child/name}. Does not follow a link at {@code child}. */
+    static void moveInto(Path file, Path parent, String child, String name) throws IOException {
+        try (SecureDirectoryStream<Path> outer = open(parent);
+                var inner = outer.newDirectoryStream(Path.of(child), LinkOption.NOFOLLOW_LINKS)) {
+            outer.move(file.toAbsolutePath(), inner, Path.of(name));
+        }
+    }
+
     @SuppressWarnings("StreamResourceLeak") // The caller closes it.
     private static SecureDirectoryStream<Path> open(Path folder) throws IOException {
         var stream = Files.newDirectoryStream(folder);

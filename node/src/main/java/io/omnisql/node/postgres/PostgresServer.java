@@ -183,6 +183,15 @@ public final class PostgresServer implements AutoCloseable {
         standbyLimits.check(files);
     }
 
+    /** Starts PostgreSQL in archive recovery, which these settings describe; returns at once. */
+    void startRecovery(Map<String, String> recovery) throws IOException {
+        files.delete("standby.signal");
+        files.write("recovery.signal", "");
+        var overrides = new HashMap<>(standbyLimits.raiseTo(files.control()));
+        overrides.putAll(recovery);
+        start(overrides);
+    }
+
     private void start(Map<String, String> overrides) throws IOException {
         settings.write(overrides);
         files.delete("postmaster.pid");

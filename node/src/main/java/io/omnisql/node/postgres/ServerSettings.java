@@ -48,8 +48,8 @@ record ServerSettings(
         files.write("pg_hba.conf", """
                 # Only the node itself reaches the folder of the unix socket; it has checked who its clients are.
                 local all         all trust
-                local replication %s trust
-                """.formatted(Names.SUPERUSER));
+                local replication all trust
+                """);
     }
 
     private void putGeneral(Map<String, String> values) {

@@ -1,5 +1,7 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.backup.leader.Policy;
+import io.omnisql.node.backup.BackupSettings;
 import io.omnisql.node.cluster.transport.TransportSettings;
 import io.omnisql.node.log.replica.TrimPolicy;
 import io.omnisql.node.postgres.Names;
@@ -14,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The validated settings of the node's components. They are checked before the node writes to disk, because a formatted folder or a new
@@ -23,6 +26,7 @@ import java.util.Map;
  * @param postgresParameters PostgreSQL's own settings
  * @param trimPolicy which entries the log keeps
  * @param snapshotRateKib maximum rate at which a snapshot is taken and sent, in KiB/s
+ * @param backup empty if backups are off
  * @param timing of the protocol
  */
 record ComponentSettings(
@@ -30,6 +34,7 @@ record ComponentSettings(
         Map<String, String> postgresParameters,
         TrimPolicy trimPolicy,
         int snapshotRateKib,
+        Optional<Policy> backup,
         NodeConfig.Timing timing) {
     private static final long LOG_RETAINED_BYTES_MIN = 1 << 20;
     private static final long LOG_SLACK_ENTRIES = 10_000;
@@ -45,6 +50,7 @@ record ComponentSettings(
                 PostgresParameters.checked(config.postgres().parameters()),
                 trimPolicy(config.log()),
                 SnapshotSource.checkedRate(config.snapshot().rateKib()),
+                BackupSettings.of(config.backup()),
                 checked(config.timing()));
     }
 

@@ -1,6 +1,7 @@
 package io.omnisql.node.runtime;
 
 import io.omnisql.node.cluster.membership.ClusterBootstrap;
+import io.omnisql.node.cluster.membership.FirstData;
 import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.ReaderJoining;
@@ -9,6 +10,7 @@ import io.omnisql.node.cluster.transport.DiscoveryService;
 import io.omnisql.node.cluster.transport.TransportSettings;
 import io.omnisql.node.migration.Migration;
 import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.restore.ClusterRestore;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.recovery.RecoveryOrder;
 import io.omnisql.node.runtime.settings.ClusterSettings;
@@ -94,6 +96,9 @@ public final class NodeLifecycle implements AutoCloseable {
         if (closing.getCount() == 0) {
             return;
         }
+        ClusterRestore.protectData(parts.folder());
+        NodePostgres.verifier(parts.config().postgres(), componentSettings.postgresParameters(), parts.folder())
+                .removeLeftovers();
         var fresh = new NodeRuntime(parts, componentSettings, settings, file);
         runtime = fresh;
         NodeRuntime.Components running = fresh.start(); // After a failure close() stops what has started.
@@ -178,9 +183,11 @@ public final class NodeLifecycle implements AutoCloseable {
                     + " administrator's request to join one");
             return;
         }
+        FirstData firstData = ClusterRestore.of(
+                parts.config().restore(), parts.folder(), plan.get(), this::openPostgres, parts.view()::startProblem);
         try (DiscoveryService discovery = discovery()) {
             var bootstrap = new ClusterBootstrap(
-                    plan.get(), file, (address, request) -> discovery.ask(address, request, ASK_MAX));
+                    plan.get(), file, (address, request) -> discovery.ask(address, request, ASK_MAX), firstData);
             discovery.listen(plan.get().members().values(), bootstrap::answer);
             bootstrap.run(closing);
         }

@@ -208,7 +208,7 @@ record NodeMembership(
     @Override
     public Reply trim() {
         return withComponents(running -> {
-            long goal = running.replicator().storeApplied();
+            long goal = running.storeApplied(0);
             boolean _ = running.loop().trim(goal);
             var _ = running.watch().await(status -> status.compactedIndex() >= goal, TRIM_MAX);
 

@@ -2,6 +2,8 @@ package io.omnisql.node.runtime;
 
 import io.omnisql.node.api.admin.AdminRoutes;
 import io.omnisql.node.api.admin.NodeView;
+import io.omnisql.node.api.backup.BackupApi;
+import io.omnisql.node.api.console.ConsoleRoutes;
 import io.omnisql.node.api.http.SqlResource;
 import io.omnisql.node.runtime.settings.NodeConfig;
 import io.omnisql.node.runtime.tls.Certificates;
@@ -17,6 +19,8 @@ public record NodeParts(
         Certificates certificates,
         NodeView view,
         SqlResource sqlApi,
+        ConsoleRoutes console,
+        BackupApi backupApi,
         AdminRoutes adminApi) {
     /** The data folder. */
     public Path folder() {

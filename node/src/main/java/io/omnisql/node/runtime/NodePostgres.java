@@ -2,11 +2,13 @@ package io.omnisql.node.runtime;
 
 import io.omnisql.node.postgres.PostgresBinaries;
 import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.restore.ScratchVerifier;
 import io.omnisql.node.runtime.settings.Limits;
 import io.omnisql.node.runtime.settings.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -33,12 +35,41 @@ final class NodePostgres {
         Path sockets = config.socketFolder().isPresent()
                 ? config.socketFolder().get()
                 : PostgresServer.defaultSocketFolder(folder);
+        return open(config, parameters, folder, sockets, config.controlFolder());
+    }
+
+    /** Verifies backups with a second PostgreSQL, whose folders are within those of the first. */
+    static ScratchVerifier verifier(NodeConfig.Postgres config, Map<String, String> parameters, Path dataFolder) {
+        Path folder = dataFolder.resolve("postgresql").resolve(ScratchVerifier.FOLDER);
+        return new ScratchVerifier(folder, overrides -> {
+            var all = new HashMap<>(parameters);
+            all.putAll(overrides);
+            // A node that is root must not create a folder within one that belongs to PostgreSQL's user.
+            Path sockets = config.mode() == NodeConfig.Postgres.Mode.EXTERNAL
+                    ? needed("socket-folder", config.socketFolder()).resolve(ScratchVerifier.FOLDER)
+                    : PostgresServer.defaultSocketFolder(folder);
+            return open(
+                    config,
+                    all,
+                    folder,
+                    sockets,
+                    config.controlFolder().map(own -> own.resolve(ScratchVerifier.FOLDER)));
+        });
+    }
+
+    private static PostgresServer open(
+            NodeConfig.Postgres config,
+            Map<String, String> parameters,
+            Path folder,
+            Path sockets,
+            Optional<Path> control)
+            throws IOException {
         // A client that is still authenticating may also have a PostgreSQL session.
         var settings = new PostgresServer.Settings(
                 folder, sockets, Limits.CLIENTS_MAX + Limits.UNAUTHENTICATED_MAX, parameters);
         return switch (config.mode()) {
             case EMBEDDED -> PostgresServer.embedded(settings, binaries(config));
-            case EXTERNAL -> PostgresServer.sidecar(settings, needed("control-folder", config.controlFolder()));
+            case EXTERNAL -> PostgresServer.sidecar(settings, needed("control-folder", control));
         };
     }
 

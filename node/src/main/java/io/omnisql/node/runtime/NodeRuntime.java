@@ -3,6 +3,8 @@ package io.omnisql.node.runtime;
 import io.omnisql.node.api.admin.NodeFacts;
 import io.omnisql.node.api.admin.NodeWatch;
 import io.omnisql.node.api.http.SqlService;
+import io.omnisql.node.backup.BackupParts;
+import io.omnisql.node.backup.Backups;
 import io.omnisql.node.cluster.membership.HandOver;
 import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
@@ -11,7 +13,6 @@ import io.omnisql.node.cluster.membership.StatusWatch;
 import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
-import io.omnisql.node.cluster.transport.Traffic;
 import io.omnisql.node.concurrent.Blocking;
 import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.log.replica.LogActivity;
@@ -94,8 +95,14 @@ final class NodeRuntime implements AutoCloseable {
             ConfigurationSwitch configuration,
             StatusWatch watch,
             HandOver handOver,
-            Progress progress)
+            Progress progress,
+            Optional<Backups> backups)
             implements ReplicaListener, PeerCalls.Handler {
+        /** The number of entries that PostgreSQL no longer needs and, from {@code slotMin} on, the archive neither. Waits for the disk. */
+        long storeApplied(long slotMin) {
+            return replicator.storeApplied(backups.map(Backups::neededPosition).orElse(Long.MAX_VALUE), slotMin);
+        }
+
         @Override
         public void notAppended(Ballot ballot) {
             replicator.notAppended(ballot);
@@ -165,12 +172,9 @@ final class NodeRuntime implements AutoCloseable {
                 settings.snapshotRateKib(),
                 new ProcessHalt());
         Replicator replicator = closing(new Replicator(replication, stored));
-        var watch = new StatusWatch(loop);
-        var handOver = new HandOver(watch, transport, new Primaries(replicator));
-        var progress = new Progress(watch, transport, replicator::appliedIndex, replicator::hasUsableData);
-        var built = new Components(loop, replicator, sqlServer(replicator), configuration, watch, handOver, progress);
+        Components built = assemble(replication, replicator, configuration);
         run(built, log, transport, core);
-        new LogTrimmer(loop, log, replicator::storeApplied, settings.trimPolicy()).start(closing(new Periodic()));
+        new LogTrimmer(loop, log, built::storeApplied, settings.trimPolicy()).start(closing(new Periodic()));
         started.push(() -> built.sqlServer.stop(STOP_GRACE));
         Blocking.await(
                 built.sqlServer.start(loops.sessions()),
@@ -178,8 +182,39 @@ final class NodeRuntime implements AutoCloseable {
                 "The SQL port " + config.sql().port() + " cannot be opened");
         var figures = new NodeWatch(postgres, replicator, log);
         figures.start(closing(new Periodic()));
-        openHttp(built, log, transport.traffic(), figures);
+        openHttp(built, log, transport, figures);
         return built;
+    }
+
+    private Components assemble(
+            Replicator.Parts replication, Replicator replicator, ConfigurationSwitch configuration) {
+        var watch = new StatusWatch(replication.replica());
+        PeerTransport peers = replication.peers();
+        return new Components(
+                replication.replica(),
+                replicator,
+                sqlServer(replicator),
+                configuration,
+                watch,
+                new HandOver(watch, peers, new Primaries(replicator)),
+                new Progress(watch, peers, replicator::appliedIndex, replicator::hasUsableData),
+                settings.backup().map(policy -> new Backups(backupParts(replication, replicator, watch), policy)));
+    }
+
+    private BackupParts backupParts(Replicator.Parts replication, Replicator replicator, StatusWatch watch) {
+        return new BackupParts(
+                identity.clusterUid(),
+                clusterName(),
+                replicator,
+                watch,
+                replication.log()::read,
+                replication.server(),
+                replication.peers(),
+                NodePostgres.verifier(config.postgres(), settings.postgresParameters(), parts.folder()));
+    }
+
+    private String clusterName() {
+        return cluster.name().orElse(identity.clusterUid().toString());
     }
 
     private Bootstrap bootstrap() throws IOException {
@@ -239,12 +274,14 @@ final class NodeRuntime implements AutoCloseable {
                 parts.folder(),
                 () -> replicator.primary() != null || replicator.standby() != null,
                 closing(new Periodic()));
+        built.backups.ifPresent(backups -> closing(backups).start());
+        PeerCalls.Handler calls = parts.console().answering(built);
         components = built;
         transport.start(
                 cluster.directory(built.configuration.current()),
                 new PeerTransport.Handlers(
                         built.loop,
-                        built,
+                        built.backups.map(backups -> backups.answering(calls)).orElse(calls),
                         Migration.answering(
                                 identityFile, request -> built.configuration.answerDiscovery(request, built.progress)),
                         built.sqlServer::acceptRelayed,
@@ -254,27 +291,28 @@ final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** Connects status, health, metrics and SQL over HTTP with the components. */
-    private void openHttp(Components built, LogActivity log, Traffic traffic, NodeWatch watch) {
-        String name = cluster.name().orElse(identity.clusterUid().toString());
-        parts.view()
-                .open(new NodeFacts(
-                        config.node().location(),
-                        name,
-                        built.configuration::others,
-                        built.loop,
-                        built.replicator,
-                        built.sqlServer,
-                        log,
-                        traffic,
-                        built.progress,
-                        watch));
+    /** Connects status, health, metrics, SQL over HTTP and the console with the components. */
+    private void openHttp(Components built, LogActivity log, PeerTransport transport, NodeWatch watch) {
+        var facts = new NodeFacts(
+                config.node().location(),
+                clusterName(),
+                built.configuration::others,
+                built.loop,
+                built.replicator,
+                built.sqlServer,
+                log,
+                transport.traffic(),
+                built.progress,
+                watch);
+        parts.view().open(facts);
         started.push(parts.view()::close);
+        built.backups.ifPresent(backups -> started.push(parts.backupApi().open(backups)));
         NodeConfig.Sql sql = config.sql();
         var service = new SqlService(
                 built.sqlServer, sql.defaultReadLevel(), sql.timeout(), Limits.shareOfHeap(HTTP_BYTES_MAX));
         parts.sqlApi().serve(closing(service));
         started.push(() -> parts.sqlApi().serve(null));
+        started.push(parts.console().open(facts, peerIdentity(), built.configuration::current, transport, service));
     }
 
     /** If the cluster has removed this node, reads will be refused, and client sessions end after their current transaction. */
@@ -291,11 +329,15 @@ final class NodeRuntime implements AutoCloseable {
         return part;
     }
 
+    private Identity peerIdentity() {
+        return new Identity(identity.clusterUid(), identity.self(), identity.incarnation(), cluster.address());
+    }
+
     private PeerTransport transport(EventLoops loops) {
         return new PeerTransport(
                 parts.vertx(),
                 new PeerTransport.Loops(loops.messages(), loops.heartbeats()),
-                new Identity(identity.clusterUid(), identity.self(), identity.incarnation(), cluster.address()),
+                peerIdentity(),
                 ComponentSettings.transport(config, parts.certificates()));
     }
 

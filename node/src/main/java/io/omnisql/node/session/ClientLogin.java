@@ -37,10 +37,9 @@ final class ClientLogin implements Link.Listener {
     private static final Logger LOG = Logger.getLogger(ClientLogin.class);
     private static final int PACKETS_MAX = 3;
     private static final int PACKET_BYTES_MAX = 10_000;
-    private static final Duration CLIENT_SILENCE_MAX = Duration.ofSeconds(10);
 
-    /** The node may be slow, for example when all clients reconnect at once. */
-    private static final Duration NODE_WORK_MAX = Duration.ofSeconds(30);
+    /** The default of PostgreSQL's authentication_timeout. Both sides are slow when a client opens many connections at once. */
+    private static final Duration LOGIN_MAX = Duration.ofSeconds(60);
 
     /** What decides who may log in. */
     record Guards(
@@ -83,8 +82,8 @@ final class ClientLogin implements Link.Listener {
     }
 
     void begin() {
+        timer = Stages.schedule(loop, LOGIN_MAX, () -> refuse(Errors.LOGIN_TIMEOUT));
         client.listen(this);
-        proceedTo(new AwaitingPacket());
     }
 
     @Override
@@ -131,10 +130,7 @@ final class ClientLogin implements Link.Listener {
         }
         switch (StartupPacket.decode(packet)) {
             case StartupPacket.SslRequest _ when guards.encryption != null -> encrypt();
-            case StartupPacket.SslRequest _, StartupPacket.GssRequest _ -> {
-                client.write(Buffer.buffer("N"));
-                proceedTo(new AwaitingPacket());
-            }
+            case StartupPacket.SslRequest _, StartupPacket.GssRequest _ -> client.write(Buffer.buffer("N"));
             case CancelKey key -> cancel(key);
             case StartupMessage startup -> start(startup);
         }
@@ -146,7 +142,6 @@ final class ClientLogin implements Link.Listener {
         if (socket.isSsl() || input.unread() > 0) {
             throw new ProtocolViolation("unexpected bytes around the request for encryption");
         }
-        proceedTo(new AwaitingPacket());
         client.write(Buffer.buffer("S"));
         var _ = socket.upgradeToSsl().onFailure(failure -> {
             LOG.debugf("TLS of a client failed: cause=%s", failure.getMessage());
@@ -156,7 +151,7 @@ final class ClientLogin implements Link.Listener {
 
     /** The protocol defines no answer, so a client cannot find out which keys exist. It waits until the connection closes. */
     private void cancel(CancelKey key) {
-        proceedTo(new Working());
+        step = new Working();
         NodeId issuer = SessionRegistry.issuer(key);
         Future<Void> handled =
                 issuer == null || issuer.equals(shared.replication().self())
@@ -181,7 +176,7 @@ final class ClientLogin implements Link.Listener {
         if (refusal != null || shared.registry().isFull()) {
             throw new SqlFailure(refusal != null ? refusal : Errors.TOO_MANY_CLIENTS);
         }
-        proceedTo(new Working());
+        step = new Working();
         askWhenAdmitted(startup);
     }
 
@@ -199,7 +194,7 @@ final class ClientLogin implements Link.Listener {
                 .onFailure(failure -> refuse(Errors.NO_POSTGRES))
                 .onSuccess(verifier -> {
                     if (step instanceof Working) {
-                        proceedTo(new Authenticating(startup, new ScramExchange(verifier)));
+                        step = new Authenticating(startup, new ScramExchange(verifier));
                         client.write(ScramExchange.REQUEST);
                         advance();
                     }
@@ -209,10 +204,7 @@ final class ClientLogin implements Link.Listener {
     private void authenticate(Authenticating exchange) {
         String role = exchange.startup.role();
         switch (exchange.scram.take(input.type(), Messages.body(input.bytes()))) {
-            case ScramExchange.Verdict.Asked(Buffer answer) -> {
-                proceedTo(exchange);
-                client.write(answer);
-            }
+            case ScramExchange.Verdict.Asked(Buffer answer) -> client.write(answer);
             case ScramExchange.Verdict.Wrong() -> {
                 guards.attempts.failed(network, role);
                 refuse(SqlError.of(
@@ -239,13 +231,6 @@ final class ClientLogin implements Link.Listener {
         }
         finish();
         session.open(input.takeUnread());
-    }
-
-    private void proceedTo(Step next) {
-        step = next;
-        loop.owner().cancelTimer(timer);
-        timer = Stages.schedule(
-                loop, next instanceof Working ? NODE_WORK_MAX : CLIENT_SILENCE_MAX, () -> refuse(Errors.LOGIN_TIMEOUT));
     }
 
     private void refuse(SqlError error) {

@@ -6,10 +6,12 @@ import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.session.login.Startup;
 import io.omnisql.node.session.wire.Link;
+import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** The client's end of a session within this process. It has no back pressure, so the client limits itself. Thread-safe. */
 public final class LocalSession {
@@ -17,6 +19,7 @@ public final class LocalSession {
     private final Link.Listener receiver;
     private final Session session;
     private final CompletableFuture<LocalSession> opened = new CompletableFuture<>();
+    private volatile @Nullable NodeId answeredBy;
 
     LocalSession(Shared shared, Context loop, Startup startup, Link.Listener receiver) {
         this.loop = loop;
@@ -42,6 +45,11 @@ public final class LocalSession {
         });
     }
 
+    /** The node whose PostgreSQL gave the latest answer; null if there is none. */
+    public @Nullable NodeId answeredBy() {
+        return answeredBy;
+    }
+
     /** Ends the session. */
     public void close() {
         loop.runOnContext(ignored -> session.closed());
@@ -56,6 +64,7 @@ public final class LocalSession {
         @Override
         public void write(Buffer bytes) {
             if (opened.isDone()) {
+                answeredBy = session.state().lastNode();
                 receiver.received(bytes);
                 return;
             }

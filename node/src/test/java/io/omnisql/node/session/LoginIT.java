@@ -78,7 +78,7 @@ class LoginIT {
     @ParameterizedTest
     @CsvSource({
         "replication=database,                    42501",
-        "replication=true,                        0A000",
+        "replication=true,                        42501",
         "options=-c omnisql.read_level=fresh,     22023",
         "options=--omnisql.max-staleness=soon,    22023",
         "omnisql.unknown=1,                       42704",

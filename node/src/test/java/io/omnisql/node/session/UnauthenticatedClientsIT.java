@@ -1,6 +1,7 @@
 package io.omnisql.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.node.cluster.TestCluster;
 import io.omnisql.node.cluster.TestNode;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -29,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +48,9 @@ import org.junit.jupiter.api.io.TempDir;
 class UnauthenticatedClientsIT {
     private static final String SELECT = "{\"sql\": \"SELECT 1\"}";
     private static final int PLACES = 500;
-    private static final Duration SOON = Duration.ofSeconds(10);
+
+    /** Less than the time after which the node closes an unauthenticated connection, at any port. */
+    private static final Duration SOON = Duration.ofSeconds(28);
 
     @TempDir
     static Path folder;
@@ -59,7 +64,7 @@ class UnauthenticatedClientsIT {
     static void startOneNode() throws IOException {
         cluster = TestCluster.start(folder, 1);
         Awaitility.await("SQL over HTTP, which is served a moment after the SQL port")
-                .atMost(SOON)
+                .atMost(TestCluster.TIMEOUT)
                 .until(() -> cluster.node(1).sql(SELECT).statusCode() == 200);
     }
 
@@ -116,14 +121,33 @@ class UnauthenticatedClientsIT {
         }
     }
 
-    @Test
-    void silentConnectionsDoNotBlockOthers() throws Exception {
+    private static byte[] startupPacket() {
         byte[] parameters = "user\0app\0database\0omnisql\0\0".getBytes(StandardCharsets.US_ASCII);
-        byte[] startup = ByteBuffer.allocate(8 + parameters.length)
+        return ByteBuffer.allocate(8 + parameters.length)
                 .putInt(8 + parameters.length)
                 .putInt(3 << 16)
                 .put(parameters)
                 .array();
+    }
+
+    /** A busy client needs that long for its proofs when it opens a pool of connections. */
+    @Test
+    void clientMayPauseDuringItsLogin() throws Exception {
+        Socket socket = connect(cluster.node(1).sqlPort());
+        socket.setSoTimeout(12_000);
+        assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
+
+        socket.setSoTimeout(0);
+        socket.getOutputStream().write(startupPacket());
+
+        assertThat(socket.getInputStream().read())
+                .as("an authentication request")
+                .isEqualTo('R');
+    }
+
+    @Test
+    void silentConnectionsDoNotBlockOthers() throws Exception {
+        byte[] startup = startupPacket();
         for (int i = 0; i < PLACES + 10; i++) {
             connect(cluster.node(1).sqlPort()).getOutputStream().write(startup);
             connect(cluster.node(1).httpPort()).getOutputStream().write('P');
@@ -157,26 +181,32 @@ class UnauthenticatedClientsIT {
     @Test
     void passwordsCannotBeGuessedQuickly() throws Exception {
         var checked = new AtomicInteger();
-        long end = System.nanoTime() + Duration.ofSeconds(4).toNanos();
+        var isOver = new AtomicBoolean();
         try (ExecutorService attackers = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < 8; i++) {
                 var _ = attackers.submit(() -> {
-                    while (System.nanoTime() < end) {
+                    while (!isOver.get()) {
                         guess("127.0.0.3", "wrong" + checked.get(), checked);
                     }
                 });
             }
-            try (Connection elsewhere = connectFrom("127.0.0.2", TestCluster.PASSWORD)) {
-                assertThat(System.nanoTime()).as("while others guess").isLessThan(end);
-                assertThat(TestCluster.query(elsewhere, "SELECT 1")).containsExactly("1");
+            try {
+                Awaitility.await().atMost(TestCluster.TIMEOUT).until(() -> checked.get() >= 10);
+                try (Connection elsewhere = connectFrom("127.0.0.2", TestCluster.PASSWORD, 60)) {
+                    assertThat(TestCluster.query(elsewhere, "SELECT 1")).containsExactly("1");
+                }
+                Awaitility.await()
+                        .during(Duration.ofSeconds(4))
+                        .atMost(TestCluster.TIMEOUT)
+                        .until(() -> checked.get() <= 40);
+            } finally {
+                isOver.set(true);
             }
         }
-
-        assertThat(checked.get()).isBetween(10, 40);
     }
 
     private static void guess(String client, String password, AtomicInteger checked) {
-        try (Connection _ = connectFrom(client, password)) {
+        try (Connection _ = connectFrom(client, password, 5)) { // The last guesses would wait for a minute.
             throw new AssertionError(password + " is not the password");
         } catch (SQLException refused) {
             if ("28P01".equals(refused.getSQLState())) {
@@ -185,12 +215,12 @@ class UnauthenticatedClientsIT {
         }
     }
 
-    private static Connection connectFrom(String client, String password) throws SQLException {
+    private static Connection connectFrom(String client, String password, int secondsMax) throws SQLException {
         var properties = new Properties();
         properties.setProperty("user", "app");
         properties.setProperty("password", password);
         properties.setProperty("localSocketAddress", client);
-        properties.setProperty("socketTimeout", "5"); // The last guesses would wait for half a minute.
+        properties.setProperty("socketTimeout", String.valueOf(secondsMax));
         return DriverManager.getConnection(cluster.node(1).jdbcUrl(), properties);
     }
 
@@ -217,6 +247,7 @@ class UnauthenticatedClientsIT {
 
         assertThat(checked).isBetween(10, 40);
         assertThat(node.sql(SELECT).statusCode()).as("a client that is known").isEqualTo(200);
+        cluster.connect(1, "local").close(); // A correct password ends the pauses, which would delay the other tests.
     }
 
     private static URI uri(int port, String path) {
@@ -235,6 +266,23 @@ class UnauthenticatedClientsIT {
             assertThat(status.statusCode()).isEqualTo(200);
             assertThat(status.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
         }
+    }
+
+    @Test
+    void onlyAuthenticatedConnectionsAreKeptForReuse() throws Exception {
+        TestNode node = cluster.node(1);
+        try (HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            for (URI open : List.of(uri(node.httpPort(), "/v1/status"), uri(node.adminPort(), "/q/health"))) {
+                HttpResponse<Void> response =
+                        client.send(HttpRequest.newBuilder(open).build(), HttpResponse.BodyHandlers.discarding());
+                assertThat(response.headers().allValues("Connection"))
+                        .as("%s", open)
+                        .containsExactly("close");
+            }
+        }
+
+        assertThat(node.sql(SELECT).headers().allValues("Connection")).isEmpty();
     }
 
     /** Returns the status line of the response to a browser request with this host name. */

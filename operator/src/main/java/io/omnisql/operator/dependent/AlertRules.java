@@ -49,7 +49,16 @@ final class AlertRules {
     private static Map<Object, Object> narrowedRule(Map<?, ?> rule, Names names) {
         var narrowed = new LinkedHashMap<Object, Object>(rule);
         narrowed.computeIfPresent("expr", (key, expression) -> narrowed((String) expression, names));
+        narrowed.computeIfPresent("labels", (key, labels) -> withCluster((Map<?, ?>) labels, names));
         return narrowed;
+    }
+
+    /** An aggregation drops the labels of the metrics. Without these, Alertmanager would take the alerts of two clusters for one. */
+    private static Map<Object, Object> withCluster(Map<?, ?> labels, Names names) {
+        var all = new LinkedHashMap<Object, Object>(labels);
+        all.put("namespace", names.namespace());
+        all.put("app_kubernetes_io_instance", names.cluster());
+        return all;
     }
 
     /** Adds label matchers for the cluster's pods to every metric of the expression. */

@@ -12,8 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
@@ -21,7 +19,6 @@ import org.junit.jupiter.api.Test;
 class MonitoringObjectsTest {
     private static final Path ALERTS = Path.of("../compose/prometheus/alerts.yml");
     private static final Path DASHBOARD = Path.of("../compose/grafana/dashboards/omnisql.json");
-    private static final Path NODE = Path.of("../node/src/main/java");
 
     private static DesiredState desired(String more) {
         var cluster = SampleCluster.ofYaml("""
@@ -110,32 +107,6 @@ class MonitoringObjectsTest {
                 .satisfies(group -> assertThat(group.get("rules"))
                         .asInstanceOf(InstanceOfAssertFactories.LIST)
                         .hasSize((int) inFile));
-    }
-
-    /** Micrometer replaces dots with underscores and appends the unit and the type. */
-    @Test
-    void alertsUseOnlyExistingMetrics() throws IOException {
-        String alerts = Files.readAllLines(ALERTS).stream()
-                .filter(line -> line.strip().startsWith("expr:"))
-                .collect(Collectors.joining("\n"));
-        var asked = Pattern.compile("omnisql_[a-z_]+")
-                .matcher(alerts)
-                .results()
-                .map(MatchResult::group)
-                .map(metric ->
-                        metric.replaceAll("_(bucket|total|count|sum)$", "").replaceAll("_seconds$", ""))
-                .collect(Collectors.toSet());
-
-        String node;
-        try (var files = Files.walk(NODE)) {
-            node = files.filter(file -> file.toString().endsWith(".java"))
-                    .map(MonitoringObjectsTest::read)
-                    .collect(Collectors.joining());
-        }
-
-        assertThat(asked)
-                .isNotEmpty()
-                .allSatisfy(metric -> assertThat(node).contains("\"" + metric.replace('_', '.') + "\""));
     }
 
     /** A read replica never lags behind its own decided index, so that the difference of its indexes hides its lag. */

@@ -29,10 +29,12 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,13 @@ public class AdminRoutes {
     @FunctionalInterface
     private interface Order {
         Reply carryOut(MembershipAdmin membership, byte[] body) throws IOException;
+    }
+
+    /** An operation of another part of the node. It runs on a virtual thread, after the token was checked. */
+    @FunctionalInterface
+    public interface Operation {
+        /** Throws {@link IOException} or {@link IllegalArgumentException} if the request is malformed. */
+        Reply carryOut(Map<String, String> pathParameters, byte[] body) throws IOException;
     }
 
     /** The member that should become the leader; null for the most suitable one. */
@@ -129,13 +138,22 @@ public class AdminRoutes {
     }
 
     private void route(Router router, HttpMethod method, String path, Order order) {
+        serve(router, method, path, call -> order);
+    }
+
+    /** Adds an operation at this path below {@code /admin/v1/}. */
+    public void add(Router router, HttpMethod method, String path, Operation operation) {
+        serve(router, method, path, call -> (admin, body) -> operation.carryOut(call.pathParams(), body));
+    }
+
+    private void serve(Router router, HttpMethod method, String path, Function<RoutingContext, Order> order) {
         router.route(method, ROOT + path)
                 .handler(BodyHandler.create(false).setBodyLimit(BODY_BYTES_MAX))
                 .handler(call -> {
                     Context context = call.vertx().getOrCreateContext();
                     byte[] bytes = body(call.body().buffer());
                     Thread.ofVirtual().name("admin-" + path).start(() -> {
-                        Reply reply = answer(call, order, bytes);
+                        Reply reply = answer(call, order.apply(call), bytes);
                         context.runOnContext(ignored -> send(call, reply));
                     });
                 });

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the messages that answer one request, up to ReadyForQuery. Runs on the session's event loop. */
@@ -21,6 +22,7 @@ final class AnswerReader {
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private final IntPredicate memory;
     private final Runnable cancel;
+    private final Predicate<Frames> filter;
     private final List<Result> results = new ArrayList<>();
     private @Nullable List<Column> columns;
     private final Outbox rows = new Outbox();
@@ -31,8 +33,18 @@ final class AnswerReader {
 
     /** {@code memory} reserves bytes for results or returns false. {@code cancel} is called once when they no longer fit. */
     AnswerReader(IntPredicate memory, Runnable cancel) {
+        this(memory, cancel, frame -> true);
+    }
+
+    /** Keeps what the limit admits, and lets the request run to its end. */
+    AnswerReader(RowLimit limit) {
+        this(bytes -> true, () -> {}, limit::admits);
+    }
+
+    private AnswerReader(IntPredicate memory, Runnable cancel, Predicate<Frames> filter) {
         this.memory = memory;
         this.cancel = cancel;
+        this.filter = filter;
     }
 
     /** Never completes exceptionally. */
@@ -42,7 +54,7 @@ final class AnswerReader {
 
     /** Takes the next message, or a piece of a row. */
     void take(Frames frame) {
-        if ("DTN".indexOf(frame.type()) >= 0 && !reserve(frame.size())) {
+        if ("DTN".indexOf(frame.type()) >= 0 && !(filter.test(frame) && reserve(frame.size()))) {
             return;
         }
         switch (frame.type()) {
@@ -54,10 +66,10 @@ final class AnswerReader {
             }
             case 'T' -> columns = BackendMessage.columns(frame.bytes());
             case 'N' -> notices.add(ErrorFields.of(frame.bytes()));
-            case 'C' -> {
+            case 'C', 's' -> { // A portal that is suspended at its limit of rows has no command tag.
                 chunks.add(rows.take());
-                results.add(new Result(
-                        Messages.text(frame.bytes(), Frames.HEADER_BYTES), columns, decoded(chunks), notices));
+                String command = frame.type() == 'C' ? Messages.text(frame.bytes(), Frames.HEADER_BYTES) : "";
+                results.add(new Result(command, columns, decoded(chunks), notices));
                 columns = null;
                 chunks = new ArrayList<>();
                 notices = new ArrayList<>();

@@ -9,6 +9,7 @@ import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.LocalSession;
 import io.omnisql.node.session.PgServer;
 import io.omnisql.node.session.wire.Link;
+import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalClient implements AutoCloseable {
     /** Time after a deadline in which the session may report its own timeout, whose error is more precise than that of a cancel. */
-    private static final Duration CANCEL_DELAY = Duration.ofMillis(250);
+    private static final Duration CANCEL_DELAY = Duration.ofMillis(500);
     /** Time after a cancel in which the session must report the outcome. */
     private static final Duration GRACE = Duration.ofSeconds(5);
+
+    private static final Duration CANCEL_CHECK_INTERVAL = Duration.ofMillis(100);
 
     /** Limit for a message that is not a row, and for the results of the node's own statements. */
     private static final int BYTES_MAX = 16 << 20;
@@ -90,6 +94,50 @@ public final class LocalClient implements AutoCloseable {
         return awaitAnswer(send(messages.appendBuffer(FrontendMessage.SYNC), memory), deadlineNanos);
     }
 
+    /**
+     * Executes one statement and keeps the rows that fit the limit. PostgreSQL stops a query after them, and completes a write.
+     *
+     * @param isUnwanted asked regularly; once it is true, the statement is cancelled
+     */
+    public Answer execute(String sql, RowLimit limit, BooleanSupplier isUnwanted) {
+        // One more row shows whether the result is cut.
+        Buffer messages = FrontendMessage.parse("", Messages.raw(sql), List.of())
+                .appendBuffer(FrontendMessage.bind("", List.of(), List.of(), List.of()))
+                .appendBuffer(FrontendMessage.describe('P', ""))
+                .appendBuffer(Messages.message(
+                        'E', Buffer.buffer().appendByte((byte) 0).appendInt(limit.rowsMax() + 1)))
+                .appendBuffer(FrontendMessage.SYNC);
+        Future<Answer> answer = send(messages, new AnswerReader(limit));
+        awaitUnless(answer, isUnwanted);
+        // PostgreSQL ignores a cancel that arrives before the statement, so it is repeated.
+        long graceEnd = System.nanoTime() + GRACE.toNanos();
+        awaitUnless(answer, () -> {
+            cancel();
+            return System.nanoTime() - graceEnd > 0;
+        });
+        return answer.isDone() ? answer.resultNow() : abandon();
+    }
+
+    private static void awaitUnless(Future<Answer> answer, BooleanSupplier condition) {
+        while (!answer.isDone() && !Thread.currentThread().isInterrupted() && !condition.getAsBoolean()) {
+            try {
+                Answer _ = await(answer, System.nanoTime() + CANCEL_CHECK_INTERVAL.toNanos());
+            } catch (TimeoutException | ExecutionException _) {
+                // The condition is checked again.
+            }
+        }
+    }
+
+    /** The node whose PostgreSQL gave the latest answer; null if there is none. */
+    public @Nullable NodeId answeredBy() {
+        return session.answeredBy();
+    }
+
+    /** Whether a transaction block was open, or had failed, after the latest answer. */
+    public boolean isInBlock() {
+        return inbox.isInBlock;
+    }
+
     /** Executes a text by the simple protocol, and cancels it at the deadline. */
     public Answer query(String sql, long deadlineNanos) {
         return awaitAnswer(start(sql), deadlineNanos);
@@ -112,7 +160,10 @@ public final class LocalClient implements AutoCloseable {
     }
 
     private CompletableFuture<Answer> send(Buffer messages, IntPredicate memory) {
-        var reader = new AnswerReader(memory, this::cancel);
+        return send(messages, new AnswerReader(memory, this::cancel));
+    }
+
+    private CompletableFuture<Answer> send(Buffer messages, AnswerReader reader) {
         inbox.reader = reader;
         if (inbox.isClosed) { // Checked after the reader is set, so that a concurrent end of the session is not missed.
             return CompletableFuture.completedFuture(new Answer.Failed(
@@ -132,9 +183,13 @@ public final class LocalClient implements AutoCloseable {
                 return await(answer, System.nanoTime() + GRACE.toNanos());
             }
         } catch (TimeoutException | ExecutionException e) {
-            close();
-            return new Answer.Unknown("the request did not end in time");
+            return abandon();
         }
+    }
+
+    private Answer abandon() {
+        close();
+        return new Answer.Unknown("the request did not end in time");
     }
 
     private void cancel() {
@@ -162,6 +217,7 @@ public final class LocalClient implements AutoCloseable {
         private final Frames frames = new Frames();
         private volatile @Nullable AnswerReader reader;
         private volatile boolean isClosed;
+        private volatile boolean isInBlock;
 
         @Override
         public void received(Buffer bytes) {
@@ -171,6 +227,9 @@ public final class LocalClient implements AutoCloseable {
             // A row is not collected here, because its memory must be reserved first.
             while (!isClosed && frames.next(frames.nextSize() > 0 && frames.nextType() == 'D' ? 0 : BYTES_MAX)) {
                 AnswerReader current = reader;
+                if (frames.type() == 'Z') {
+                    isInBlock = frames.firstByte() != 'I';
+                }
                 if (!frames.isLast() && frames.type() != 'D') {
                     closed(); // The message is too large. The owner closes the session when it has the answer.
                 } else if (current != null && !current.answer().isDone()) {

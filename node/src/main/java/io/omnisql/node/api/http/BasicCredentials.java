@@ -22,13 +22,16 @@ record BasicCredentials(String role, String password) {
         }
         String text = decoded(header.substring(SCHEME.length()).strip());
         int colon = text.indexOf(':');
-        if (colon < 1 || colon == text.length() - 1 || text.indexOf('\0') >= 0) {
-            return Optional.empty();
-        }
-        String role = text.substring(0, colon);
-        return role.getBytes(StandardCharsets.UTF_8).length > ROLE_BYTES_MAX
-                ? Optional.empty()
-                : Optional.of(new BasicCredentials(role, text.substring(colon + 1)));
+        return colon < 0 ? Optional.empty() : of(text.substring(0, colon), text.substring(colon + 1));
+    }
+
+    /** Empty when no role can have this name or password. */
+    static Optional<BasicCredentials> of(String role, String password) {
+        boolean isPossible = !role.isEmpty()
+                && !password.isEmpty()
+                && (role + password).indexOf('\0') < 0
+                && role.getBytes(StandardCharsets.UTF_8).length <= ROLE_BYTES_MAX;
+        return isPossible ? Optional.of(new BasicCredentials(role, password)) : Optional.empty();
     }
 
     private static String decoded(String base64) {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The body of a paused request, read one chunk at a time; the rest stays in the socket. Reading blocks. Not thread-safe. */
-final class BodyStream {
+public final class BodyStream implements RequestBodies.Chunks {
     private static final Buffer END = Buffer.buffer(0);
     private static final Buffer BROKEN = Buffer.buffer(0);
 
@@ -21,8 +21,8 @@ final class BodyStream {
     /** Holds at most the requested chunk and the end marker. */
     private final BlockingQueue<Buffer> arrived = new LinkedBlockingQueue<>();
 
-    /** @param silenceMax how long the client may take for the next chunk */
-    BodyStream(HttpServerRequest request, Duration silenceMax) {
+    /** The client may take {@code silenceMax} for each chunk. */
+    public BodyStream(HttpServerRequest request, Duration silenceMax) {
         this.request = request;
         this.silenceMax = silenceMax;
         request.handler(arrived::add);
@@ -35,8 +35,8 @@ final class BodyStream {
 
     /** The next chunk; null at the end of the body. */
     @SuppressWarnings("ReferenceEquality") // END and BROKEN are markers, compared by identity.
-    @Nullable
-    Buffer next() throws IOException {
+    @Override
+    public @Nullable Buffer next() throws IOException {
         request.fetch(1);
         try {
             Buffer next = arrived.poll(silenceMax.toMillis(), TimeUnit.MILLISECONDS);

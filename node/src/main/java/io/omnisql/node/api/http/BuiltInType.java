@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** PostgreSQL's built-in types. Their OIDs are the same in every installation. */
-final class BuiltInType {
+public final class BuiltInType {
     static final int BOOL = 16;
     static final int INT8 = 20;
     static final int INT2 = 21;
@@ -30,7 +30,8 @@ final class BuiltInType {
 
     private BuiltInType() {}
 
-    static String name(int oid) {
+    /** The name of a built-in type, otherwise "other". */
+    public static String name(int oid) {
         return NAMES.getOrDefault(oid, "other");
     }
 }

@@ -14,35 +14,40 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps sessions between requests, because PostgreSQL starts a process for each session. Thread-safe. */
-final class ClientPool implements AutoCloseable {
+public final class ClientPool implements AutoCloseable {
     private static final int IDLE_MAX = 32;
 
-    /**
-     * How long after its start a session is reused. PostgreSQL reads a role's settings and its right to connect only at the start, and an
-     * idle session counts against the role's connection limit and blocks DROP DATABASE.
-     */
-    private static final Duration LIFETIME = Duration.ofSeconds(1);
+    /** An idle session counts against its role's connection limit, and DROP DATABASE waits only five seconds for it. */
+    private static final Duration UNUSED_MAX = Duration.ofSeconds(4);
 
     /** A new session is faster than a reset that takes longer. */
     private static final Duration RESET_MAX = Duration.ofMillis(100);
 
     private final PgServer sessions;
+    private final Duration lifetime;
     /** The most recently used session is the last. Guarded by this. */
     private final Deque<Idle> idle = new ArrayDeque<>();
 
     private boolean isClosed;
 
     /** Sessions are interchangeable if their keys are equal. The login distinguishes a role from a dropped one of the same name. */
-    record Key(Login login, Map<String, String> startup) {}
+    public record Key(Login login, Map<String, String> startup) {}
 
     private record Idle(Lease lease, CompletableFuture<Answer> reset) {}
 
-    ClientPool(PgServer sessions) {
+    /**
+     * Creates an empty pool.
+     *
+     * @param lifetime how long after its start a session is reused. PostgreSQL reads a role's settings and its right to connect only at
+     *     the start
+     */
+    public ClientPool(PgServer sessions, Duration lifetime) {
         this.sessions = sessions;
+        this.lifetime = lifetime;
     }
 
     /** Returns a session in its initial state. Blocks. */
-    Lease acquire(Key key, long deadlineNanos) throws PostgresError {
+    public Lease acquire(Key key, long deadlineNanos) throws PostgresError {
         Idle known = take(key);
         if (known != null) {
             Answer reset = known.reset
@@ -54,8 +59,7 @@ final class ClientPool implements AutoCloseable {
             known.lease.client.close();
         }
         var lease = new Lease(key, LocalClient.open(sessions, key.startup, deadlineNanos));
-        CompletableFuture.delayedExecutor(LIFETIME.toNanos(), TimeUnit.NANOSECONDS)
-                .execute(() -> expire(lease));
+        expireWhenDue(lease);
         return lease;
     }
 
@@ -71,6 +75,7 @@ final class ClientPool implements AutoCloseable {
             Idle entry = entries.next();
             if (entry.lease.key.equals(key)) {
                 entries.remove();
+                entry.lease.takenNanos = System.nanoTime();
                 return entry;
             }
         }
@@ -88,6 +93,18 @@ final class ClientPool implements AutoCloseable {
         }
     }
 
+    /** Each session has one timer at a time, however often it is used. */
+    private synchronized void expireWhenDue(Lease lease) {
+        long now = System.nanoTime();
+        long left = Math.min(
+                lifetime.toNanos() - (now - lease.openedNanos), UNUSED_MAX.toNanos() - (now - lease.takenNanos));
+        if (left <= 0) {
+            expire(lease);
+        } else {
+            CompletableFuture.delayedExecutor(left, TimeUnit.NANOSECONDS).execute(() -> expireWhenDue(lease));
+        }
+    }
+
     private synchronized void expire(Lease lease) {
         lease.isExpired = true;
         if (idle.removeIf(entry -> entry.lease.equals(lease))) {
@@ -96,9 +113,12 @@ final class ClientPool implements AutoCloseable {
     }
 
     /** A session that one request uses until it closes the lease. */
-    final class Lease implements AutoCloseable {
+    public final class Lease implements AutoCloseable {
         private final Key key;
         private final LocalClient client;
+        private final long openedNanos = System.nanoTime();
+        /** Guarded by the pool. */
+        private long takenNanos = openedNanos;
         /** Guarded by the pool. */
         private boolean isExpired;
 
@@ -107,7 +127,8 @@ final class ClientPool implements AutoCloseable {
             this.client = client;
         }
 
-        LocalClient client() {
+        /** The session. It must not be used after the lease is closed. */
+        public LocalClient client() {
             return client;
         }
 

@@ -1,7 +1,7 @@
 package io.omnisql.node.api.http;
 
 /** A role whose client has sent the right password, and that password's verifier in PostgreSQL's notation. */
-record Login(String role, String verifier) {
+public record Login(String role, String verifier) {
     @Override
     public String toString() {
         return "Login[role=" + role + "]"; // The verifier helps attackers.

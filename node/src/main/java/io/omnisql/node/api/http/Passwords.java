@@ -88,6 +88,11 @@ final class Passwords {
         return Optional.of(login);
     }
 
+    /** Whether the role can still log in with the same password, as far as this node has replayed. */
+    CompletionStage<Boolean> isValid(Login login) {
+        return local.of(login.role()).thenApply(verifier -> verifier.text().equals(login.verifier()));
+    }
+
     private static ScramVerifier verifier(Verifiers verifiers, String role) throws RequestRefused {
         try {
             return Blocking.await(verifiers.of(role), LOOKUP_MAX, "No verifier");

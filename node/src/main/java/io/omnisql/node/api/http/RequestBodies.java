@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the bodies of requests, and bounds the heap that they use together until their requests are answered. Thread-safe. */
-final class RequestBodies {
+public final class RequestBodies {
 
     private final long bytesMax;
     private final int bodyBytesMax;
@@ -17,14 +17,14 @@ final class RequestBodies {
     private final AtomicLong held = new AtomicLong();
 
     /** A request fails with 53200 beyond the limit for all bodies, with 54000 beyond that for one, and with 08006 after the time. */
-    RequestBodies(long bytesMax, int bodyBytesMax, Duration readMax) {
+    public RequestBodies(long bytesMax, int bodyBytesMax, Duration readMax) {
         this.bytesMax = bytesMax;
         this.bodyBytesMax = bodyBytesMax;
         this.readMax = readMax;
     }
 
     /** The source of a body. */
-    interface Chunks {
+    public interface Chunks {
         /** Waits for the next chunk; null at the end. */
         @Nullable
         Buffer next() throws IOException;
@@ -36,18 +36,18 @@ final class RequestBodies {
     }
 
     /** Opens an empty body for one request. */
-    Body open() {
+    public Body open() {
         return new Body();
     }
 
     /** One body. Its memory counts until it is closed. Not thread-safe. */
-    final class Body implements AutoCloseable {
+    public final class Body implements AutoCloseable {
         private byte[] bytes = new byte[0];
 
         private Body() {}
 
         /** Reads the whole body, whose length the client may have announced. Blocks. */
-        byte[] read(Chunks from, @Nullable Long length) throws RequestRefused {
+        public byte[] read(Chunks from, @Nullable Long length) throws RequestRefused {
             long deadline = System.nanoTime() + readMax.toNanos();
             reserve(length == null ? 0 : length);
             int size = 0;

@@ -2,8 +2,8 @@ package io.omnisql.node.api.http;
 
 import io.omnisql.node.postgres.protocol.SqlError;
 
-/** The request cannot be executed and had no effect. {@link SqlResource} converts this exception into a response. */
-final class RequestRefused extends Exception {
+/** The request cannot be executed and had no effect. The endpoint converts this exception into a response. */
+public final class RequestRefused extends Exception {
     private static final long serialVersionUID = 1L;
     private final transient SqlError error;
 
@@ -26,7 +26,8 @@ final class RequestRefused extends Exception {
         return new RequestRefused("08P01", message);
     }
 
-    SqlError error() {
+    /** The reason. */
+    public SqlError error() {
         return error;
     }
 }

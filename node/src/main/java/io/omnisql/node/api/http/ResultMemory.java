@@ -5,7 +5,7 @@ import io.omnisql.node.postgres.protocol.SqlState;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the memory for the results of one request, and of all requests together. Thread-safe; never blocks. */
-final class ResultMemory {
+public final class ResultMemory {
     private final long bytesMax;
     private final int resultBytesMax;
     private final AtomicLong held = new AtomicLong();
@@ -18,20 +18,28 @@ final class ResultMemory {
 
     /** Opens an empty claim for one request. */
     Claim claim() {
-        return new Claim();
+        return new Claim(resultBytesMax);
+    }
+
+    /** Opens an empty claim that may exceed the usual limit of a request, up to this size and to half of all memory. */
+    Claim largeClaim(int largeBytesMax) {
+        return new Claim(Math.max(resultBytesMax, Math.min(largeBytesMax, bytesMax / 2)));
     }
 
     /** The memory of one request's results. It counts until the claim is closed. */
-    final class Claim implements AutoCloseable {
+    public final class Claim implements AutoCloseable {
+        private final long claimBytesMax;
         private long bytes;
         private boolean isAboveLimit;
         private boolean isClosed;
 
-        private Claim() {}
+        private Claim(long claimBytesMax) {
+            this.claimBytesMax = claimBytesMax;
+        }
 
         /** Reserves more bytes, or returns false. */
-        synchronized boolean reserve(int more) {
-            isAboveLimit = bytes + more > resultBytesMax;
+        public synchronized boolean reserve(int more) {
+            isAboveLimit = bytes + more > claimBytesMax;
             if (isClosed || isAboveLimit) {
                 return false;
             }
@@ -44,7 +52,7 @@ final class ResultMemory {
             if (isAboveLimit) {
                 return SqlError.withHint(
                         SqlState.PROGRAM_LIMIT_EXCEEDED,
-                        "the results have more than " + resultBytesMax + " bytes",
+                        "the results have more than " + claimBytesMax + " bytes",
                         "Ask for fewer rows, or use the SQL port.");
             }
             return SqlError.of(

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,10 @@ public final class SqlService implements AutoCloseable {
     private static final int BODY_BYTES_MAX = 16 << 20;
     private static final int RESULT_BYTES_MAX = 16 << 20;
     private static final Duration BODY_READ_MAX = Duration.ofMinutes(1);
+    private static final Duration SESSION_LIFETIME = Duration.ofSeconds(1);
+
+    /** A session keeps its default timeout if that differs no more from the time that is left. It saves most requests a SET. */
+    private static final Duration TIMEOUT_ERROR_MAX = Duration.ofMillis(200);
 
     private final Semaphore places = new Semaphore(REQUESTS_MAX);
     private final Passwords passwords;
@@ -44,7 +49,7 @@ public final class SqlService implements AutoCloseable {
         this.passwords =
                 new Passwords(server::localVerifier, server::verifier, server.passwordAttempts(), new SecureRandom());
         this.bodies = new RequestBodies(Math.max(bytesMax, BODY_BYTES_MAX), BODY_BYTES_MAX, BODY_READ_MAX);
-        this.pool = new ClientPool(server);
+        this.pool = new ClientPool(server, SESSION_LIFETIME);
         this.memory = new ResultMemory(bytesMax, RESULT_BYTES_MAX);
         this.defaultLevel = defaultLevel;
         this.defaultTimeout = defaultTimeout;
@@ -52,23 +57,55 @@ public final class SqlService implements AutoCloseable {
 
     /** Checks the role and the password of an Authorization header. */
     Login login(@Nullable String authorization, ClientNetwork client) throws RequestRefused {
-        Optional<BasicCredentials> credentials = BasicCredentials.parse(authorization);
+        return login(BasicCredentials.parse(authorization), client);
+    }
+
+    /** Checks a role's password, within the limits for wrong passwords that all ports share. Fails with 28P01 if it is wrong. */
+    public Login login(String role, String password, ClientNetwork client) throws RequestRefused {
+        return login(BasicCredentials.of(role, password), client);
+    }
+
+    private Login login(Optional<BasicCredentials> credentials, ClientNetwork client) throws RequestRefused {
         Optional<Login> login = credentials.isEmpty() ? Optional.empty() : passwords.login(credentials.get(), client);
         return login.orElseThrow(() -> new RequestRefused(SqlState.INVALID_PASSWORD, "password authentication failed"));
+    }
+
+    /** Whether the role can still log in with the same password. Fails if this node has no PostgreSQL to ask. */
+    public CompletionStage<Boolean> isValid(Login login) {
+        return passwords.isValid(login);
+    }
+
+    /** The read level of requests that name none. */
+    public ReadLevel defaultLevel() {
+        return defaultLevel;
+    }
+
+    /** A place among the requests that run at once. It must be closed once. */
+    public interface Place extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    /** Takes a place for a request, or fails with 53300. */
+    public Place admit() throws RequestRefused {
+        if (!places.tryAcquire()) {
+            throw RequestRefused.tryAgain(SqlState.TOO_MANY_CONNECTIONS, "too many requests at once");
+        }
+        return places::release;
+    }
+
+    /** Opens a claim on the memory for results, of at most this size. A small heap allows less. */
+    public ResultMemory.Claim claimMemory(int bytesMax) {
+        return memory.largeClaim(bytesMax);
     }
 
     /** Reads a request and executes all its statements as one transaction. */
     ResponseBody execute(Login login, BodyStream stream, @Nullable Long length, RequestReader.Headers headers)
             throws RequestRefused {
         try (RequestBodies.Body body = bodies.open()) {
-            SqlCall call = new RequestReader(defaultTimeout).read(body.read(stream::next, length), headers);
-            if (!places.tryAcquire()) {
-                throw RequestRefused.tryAgain(SqlState.TOO_MANY_CONNECTIONS, "too many requests at once");
-            }
-            try {
+            SqlCall call = new RequestReader(defaultTimeout).read(body.read(stream, length), headers);
+            try (Place _ = admit()) {
                 return execute(login, call);
-            } finally {
-                places.release();
             }
         }
     }
@@ -116,9 +153,6 @@ public final class SqlService implements AutoCloseable {
     }
 
     private void prepare(LocalClient client, SqlCall call, long deadline) throws RequestRefused {
-        if (!call.timeout().equals(defaultTimeout)) {
-            set(client, "timeout", call.timeout().toMillis() + "ms", deadline);
-        }
         if (call.notBefore() > 0) {
             set(client, "not_before", Long.toString(call.notBefore()), deadline);
         }
@@ -128,6 +162,11 @@ public final class SqlService implements AutoCloseable {
         String key = call.idempotencyKey();
         if (key != null) {
             set(client, "idempotency_key", key, deadline);
+        }
+        // Only the time that is left, so that the session's more precise error comes before the cancel.
+        Duration left = Duration.ofNanos(deadline - System.nanoTime());
+        if (left.minus(defaultTimeout).abs().compareTo(TIMEOUT_ERROR_MAX) > 0) {
+            set(client, "timeout", Math.max(1, left.toMillis()) + "ms", deadline);
         }
     }
 

@@ -33,6 +33,7 @@ public final class ClusterBootstrap {
     private final Plan plan;
     private final IdentityFile file;
     private final DiscoveryMessage.Asking asking;
+    private final FirstData firstData;
     private volatile @Nullable UUID firstMemberIncarnation;
     private String lastReason = "";
 
@@ -77,7 +78,8 @@ public final class ClusterBootstrap {
     }
 
     /** Does nothing before {@link #run}. */
-    public ClusterBootstrap(Plan plan, IdentityFile file, DiscoveryMessage.Asking asking) {
+    public ClusterBootstrap(Plan plan, IdentityFile file, DiscoveryMessage.Asking asking, FirstData firstData) {
+        this.firstData = firstData;
         this.plan = plan;
         this.file = file;
         this.asking = asking;
@@ -112,6 +114,10 @@ public final class ClusterBootstrap {
             return Optional.empty();
         }
         if (empty.size() == plan.members.size() && plan.members.firstKey() == plan.self) {
+            if (!firstData.isPrepared()) {
+                firstData.prepare(); // It may take hours, so the next step asks the others again.
+                return Optional.empty();
+            }
             ClusterMembership first = plan.membership(empty);
             return belong(first) ? Optional.of(first) : Optional.empty();
         }
@@ -137,8 +143,12 @@ public final class ClusterBootstrap {
             return "";
         }
         if (answer.configuration() != null) {
+            firstData.abandon();
             return "the cluster exists already, without this data folder: it was emptied, or the node started too late; it must"
                     + " join as a new member";
+        }
+        if (answer.restores() != firstData.isRestored()) {
+            return "omnisql.restore.location is set at only one of the nodes " + plan.self + " and " + id;
         }
         empty.put(id, answer.incarnation());
         return "";
@@ -152,6 +162,7 @@ public final class ClusterBootstrap {
         if (file.get().belongs()) {
             return false;
         }
+        firstData.adopt();
         file.belong(plan.clusterUid, plan.self, new NodeIdentity.Beginning(true, first));
         LOG.infof("Cluster bootstrapped: uid=%s self=%d members=%s", plan.clusterUid, plan.self, first.members());
         return true;
@@ -191,7 +202,14 @@ public final class ClusterBootstrap {
         NodeIdentity.Beginning beginning = file.get().beginning();
         ClusterMembership known = beginning == null ? null : beginning.configuration();
         return Json.write(new DiscoveryMessage.Answer(
-                plan.clusterUid, plan.self, own.incarnation(), plan.address(plan.self), known, known, null));
+                plan.clusterUid,
+                plan.self,
+                own.incarnation(),
+                plan.address(plan.self),
+                known,
+                known,
+                null,
+                firstData.isRestored()));
     }
 
     private void follow(ClusterMembership first, UUID incarnation) throws IOException {

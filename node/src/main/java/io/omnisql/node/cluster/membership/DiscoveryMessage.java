@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster.membership;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.io.IOException;
 import java.util.UUID;
@@ -30,6 +31,8 @@ public record DiscoveryMessage(
      * @param firstConfiguration configuration 1 if the node is one of the initial members; otherwise null
      * @param configuration the latest one that the node knows; null while it belongs to no cluster
      * @param learning how it follows the log; null while it belongs to no cluster
+     * @param restores whether it expects its future cluster to begin with a backup. Earlier releases refuse the field, so it is left
+     *     out unless it is true
      */
     public record Answer(
             UUID clusterUid,
@@ -38,7 +41,20 @@ public record DiscoveryMessage(
             String address,
             @JsonProperty("founding") @Nullable ClusterMembership firstConfiguration,
             @Nullable ClusterMembership configuration,
-            @Nullable Learning learning) {}
+            @Nullable Learning learning,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restores) {
+        /** The answer of a node that expects no restore. */
+        public Answer(
+                UUID clusterUid,
+                long memberId,
+                UUID incarnation,
+                String address,
+                @Nullable ClusterMembership firstConfiguration,
+                @Nullable ClusterMembership configuration,
+                @Nullable Learning learning) {
+            this(clusterUid, memberId, incarnation, address, firstConfiguration, configuration, learning, false);
+        }
+    }
 
     /** The progress of a node that may become a voting member. The fields mean the same as in {@link MembershipView}. */
     public record Learning(boolean isLearner, boolean caughtUp, long lagEntries, long acceptedIndex) {}

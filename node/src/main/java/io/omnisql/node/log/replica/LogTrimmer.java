@@ -4,11 +4,16 @@ import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jboss.logging.Logger;
 
-/** Trims the log every few seconds as far as the {@link TrimPolicy} allows. */
-public record LogTrimmer(ReplicaLoop loop, LogActivity log, LongSupplier durableAppliedIndex, TrimPolicy policy) {
+/**
+ * Trims the log every few seconds as far as the {@link TrimPolicy} allows.
+ *
+ * @param durableAppliedIndex returns the number of entries that this node no longer needs. Its argument is the number of entries that the
+ *     size of the log demands to trim, even if the archive lacks them
+ */
+public record LogTrimmer(ReplicaLoop loop, LogActivity log, LongUnaryOperator durableAppliedIndex, TrimPolicy policy) {
     private static final Logger LOG = Logger.getLogger(LogTrimmer.class);
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
@@ -32,7 +37,9 @@ public record LogTrimmer(ReplicaLoop loop, LogActivity log, LongSupplier durable
         }
         long halfIndex = log.indexOfLast(policy.retainedBytesMax() / 2);
         boolean isAwaited = loop.hasReportedSnapshot(SNAPSHOT_WITHIN);
-        long index = policy.index(status, durableAppliedIndex.getAsLong(), log.retained(), halfIndex, isAwaited);
+        LogActivity.Retained retained = log.retained();
+        long unneeded = durableAppliedIndex.applyAsLong(retained.bytes() > policy.retainedBytesMax() ? halfIndex : 0);
+        long index = policy.index(status, unneeded, retained, halfIndex, isAwaited);
         // A full input queue refuses the request; the next round repeats it.
         if (index > status.compactedIndex() && loop.trim(index)) {
             LOG.debugf("The log is trimmed: until=%d before=%d", index, status.compactedIndex());

@@ -6,6 +6,7 @@ import io.omnisql.node.postgres.client.PostgresError;
 import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.postgres.guard.LibraryCheck;
 import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.standby.WalSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,6 +25,10 @@ final class HealthCheck {
 
     private static final int MISSED_ANSWERS_BEFORE_RESTART = 15;
     private static final int CHECKS_WITHOUT_REPLAY_MAX = 10;
+    private static final int CHECKS_WITHOUT_SOURCE_MAX = 5;
+
+    /** PostgreSQL's message when its WAL receiver ends without a connection. */
+    private static final String SOURCE_UNREACHABLE = "could not connect to the primary server";
 
     /** Less than two segments of PostgreSQL's WAL. */
     private static final long USABLE_BYTES_MIN = 32L << 20;
@@ -37,6 +42,7 @@ final class HealthCheck {
     // Only the check's own thread uses these.
     private int missedAnswers;
     private int checksWithoutReplay;
+    private int checksWithoutSource;
     private long lastReplayed;
 
     HealthCheck(PostgresServer server, LocalDatabase database, WalProgress progress) {
@@ -88,15 +94,32 @@ final class HealthCheck {
                 && replayed < progress.durable().point().end();
         checksWithoutReplay = isStuck ? checksWithoutReplay + 1 : 0;
         lastReplayed = replayed;
+        checksWithoutSource = isSourceUnreachable() ? checksWithoutSource + 1 : 0;
         if (server.files().usableBytes() < USABLE_BYTES_MIN) {
             return Optional.of("the disk is full");
         }
         if (missedAnswers >= MISSED_ANSWERS_MAX) {
             return Optional.of("PostgreSQL does not answer");
         }
+        if (checksWithoutSource >= CHECKS_WITHOUT_SOURCE_MAX) {
+            return Optional.of("PostgreSQL cannot reach its WAL source");
+        }
         return checksWithoutReplay >= CHECKS_WITHOUT_REPLAY_MAX
                 ? Optional.of("PostgreSQL has stopped replaying")
                 : Optional.empty();
+    }
+
+    /** A missing connection is not enough: a standby that starts first replays its own files, which may take minutes. */
+    private boolean isSourceUnreachable() {
+        WalSource source = database.source();
+        try {
+            return source != null
+                    && !source.isConnected()
+                    && server.lastFailure().contains(SOURCE_UNREACHABLE);
+        } catch (IOException e) {
+            LOG.debugf("PostgreSQL's log could not be read: cause=%s", e.getMessage());
+            return false;
+        }
     }
 
     /** A new session proves that the main process works. A refusal, for example of too many sessions, is an answer too. */

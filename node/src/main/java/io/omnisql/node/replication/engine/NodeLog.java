@@ -2,6 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.concurrent.Blocking;
 import io.omnisql.node.log.replica.ReplicaLoop;
+import io.omnisql.node.replication.decided.BaseCandidates;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.LogEntryCodec;
 import io.omnisql.node.replication.decided.LogPoint;
@@ -32,6 +33,7 @@ final class NodeLog implements Consensus {
     private final StandbyReports reports;
     private final AtomicLong refusals = new AtomicLong();
     private final AtomicLong snapshotRequired = new AtomicLong();
+    private final BaseCandidates candidates = new BaseCandidates(); // Guarded by this.
     private long storedSlot; // Guarded by this.
 
     NodeLog(ReplicaLoop loop, WalProgress progress, StateFiles files, StandbyReports reports) {
@@ -99,9 +101,9 @@ final class NodeLog implements Consensus {
         boolean _ = loop.transferLeadership(to); // The callers repeat it.
     }
 
-    /** Stores how far PostgreSQL has applied the log. Returns the number of entries that may be trimmed. Waits for the disk. */
-    synchronized long storeApplied() {
-        LogPoint applied = progress.applied().point();
+    /** See {@link Replicator#storeApplied}. */
+    synchronized long storeApplied(long neededPosition, long slotMin) {
+        LogPoint applied = candidates.next(progress.base(), progress.applied().point(), neededPosition, slotMin);
         try {
             if (applied.slot() > storedSlot) {
                 files.write(new StateFiles.Base(applied, null));

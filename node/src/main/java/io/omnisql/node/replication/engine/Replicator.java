@@ -350,9 +350,19 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         return reads;
     }
 
-    /** Stores how far PostgreSQL has applied the log, and returns the number of entries that may be trimmed. Waits for the disk. */
-    public long storeApplied() {
-        return log.storeApplied();
+    /**
+     * Stores a point up to which PostgreSQL has applied the log, and returns the number of entries that may be trimmed. Waits for the disk.
+     *
+     * @param neededPosition the log keeps the WAL from here on for the archive
+     * @param slotMin except for that in the entries before this slot
+     */
+    public long storeApplied(long neededPosition, long slotMin) {
+        return log.storeApplied(neededPosition, slotMin);
+    }
+
+    /** How far the log is decided, durable and applied. Callers only read it. */
+    public WalProgress progress() {
+        return progress;
     }
 
     // ---- Replication

@@ -145,6 +145,10 @@ final class ReceiverConnection implements AutoCloseable {
         return (value + "\0").getBytes(StandardCharsets.US_ASCII);
     }
 
+    boolean isOpen() {
+        return channel.isOpen();
+    }
+
     @Override
     public void close() throws IOException {
         channel.close();

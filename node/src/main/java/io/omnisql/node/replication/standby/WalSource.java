@@ -80,6 +80,12 @@ public final class WalSource implements AutoCloseable {
         return lacksWal;
     }
 
+    /** Whether the standby is connected now. */
+    public boolean isConnected() {
+        ReceiverConnection current = connection;
+        return current != null && current.isOpen();
+    }
+
     /** Sends what is there without waiting for the next batch. */
     public void hurry() {
         LockSupport.unpark(thread);

@@ -1,6 +1,8 @@
 package io.omnisql.node.runtime.settings;
 
+import io.omnisql.node.backup.BackupConfig;
 import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.restore.RestoreConfig;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;
@@ -47,6 +49,12 @@ public interface NodeConfig {
 
     /** Snapshots for nodes that need entries which the log no longer holds. */
     Snapshot snapshot();
+
+    /** Base backups and the archive of WAL. */
+    BackupConfig backup();
+
+    /** The backup with which a new cluster begins. */
+    RestoreConfig restore();
 
     /** Has no effect: nodes cannot differ, so their tables are not compared. */
     Comparison comparison();

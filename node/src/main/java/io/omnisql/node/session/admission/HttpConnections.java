@@ -7,10 +7,15 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.quarkus.runtime.StartupEvent;
+import io.quarkus.vertx.http.ManagementInterface;
+import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.impl.VertxInternal;
 import io.vertx.core.net.SocketAddress;
+import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -28,7 +33,8 @@ import org.jboss.logging.Logger;
 /**
  * Limits the connections to the HTTP port and to the management port whose clients have not sent a valid password or token. Each such
  * connection may stay open for at most {@value #UNAUTHENTICATED_SECONDS} seconds. Quarkus opens these ports and has no such limits, so
- * this class adds a handler to its servers. Thread-safe.
+ * this class adds a handler to its servers. Responses on such a connection tell the client not to use it again, since its time could
+ * end in the middle of the next request. Thread-safe.
  */
 @Singleton
 public class HttpConnections {
@@ -36,6 +42,7 @@ public class HttpConnections {
     static final int UNAUTHENTICATED_SECONDS = 30;
 
     private static final Logger LOG = Logger.getLogger(HttpConnections.class);
+    private static final int BEFORE_ALL_ROUTES = 2_000;
     private static final int SEARCH_MILLIS = 50;
     private static final int SEARCHES_MAX = 1_200;
 
@@ -55,18 +62,38 @@ public class HttpConnections {
                     ((InetSocketAddress) channel.localAddress()).getPort());
         }
 
-        static Connection of(SocketAddress client, SocketAddress local) {
+        static Connection of(HttpServerRequest request) {
+            SocketAddress client = request.connection().remoteAddress();
+            SocketAddress local = request.connection().localAddress();
             return new Connection(new InetSocketAddress(client.hostAddress(), client.port()), local.port());
         }
     }
 
     /** The client of this request has sent a valid password or token. The limits no longer apply to its connection. */
     public void authenticated(HttpServerRequest request) {
-        UnauthenticatedConnections.Place place = places.remove(Connection.of(
-                request.connection().remoteAddress(), request.connection().localAddress()));
+        UnauthenticatedConnections.Place place = places.remove(Connection.of(request));
         if (place != null) {
             boolean _ = place.leave();
         }
+    }
+
+    void clientsPort(@Observes Filters filters) {
+        filters.register(this::discourageReuse, BEFORE_ALL_ROUTES);
+    }
+
+    void managementPort(@Observes ManagementInterface management) {
+        management.router().route().order(-BEFORE_ALL_ROUTES).handler(this::discourageReuse);
+    }
+
+    private void discourageReuse(RoutingContext call) {
+        Connection connection = Connection.of(call.request());
+        call.addHeadersEndHandler(ignored -> {
+            // HTTP/2 forbids the header, and announces the end of a connection by itself.
+            if (places.containsKey(connection) && call.request().version() != HttpVersion.HTTP_2) {
+                call.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+            }
+        });
+        call.next();
     }
 
     void begin(@Observes StartupEvent started, Vertx vertx) {

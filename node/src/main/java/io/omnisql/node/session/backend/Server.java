@@ -7,6 +7,7 @@ import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Sockets;
+import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -15,6 +16,9 @@ import io.vertx.core.buffer.Buffer;
 public sealed interface Server {
     /** The role of the server. */
     Site site();
+
+    /** The node that runs the server. */
+    NodeId node();
 
     /** Whether this node still takes it for the server of its site. */
     boolean isCurrent();
@@ -30,6 +34,11 @@ public sealed interface Server {
         @Override
         public Site site() {
             return Site.LEADER;
+        }
+
+        @Override
+        public NodeId node() {
+            return term.node();
         }
 
         @Override
@@ -64,6 +73,11 @@ public sealed interface Server {
         @Override
         public Site site() {
             return Site.STANDBY;
+        }
+
+        @Override
+        public NodeId node() {
+            return servers.replication().self();
         }
 
         @Override

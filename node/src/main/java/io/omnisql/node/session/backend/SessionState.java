@@ -10,6 +10,7 @@ import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.sql.Dialect;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -105,6 +106,11 @@ public final class SessionState {
     /** How PostgreSQL reads the session's next text. */
     public Dialect dialect() {
         return dialect;
+    }
+
+    /** The node whose PostgreSQL ran the last request; null if there is none. */
+    public @Nullable NodeId lastNode() {
+        return last == null ? null : last.server().node();
     }
 
     /** Whether the last request ran at this target. */

@@ -24,6 +24,7 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
 
     private static final int NAME_BYTES_MAX = 63;
     private static final Set<String> FALSE = Set.of("false", "off", "no", "0");
+    private static final Set<String> TRUE = Set.of("true", "on", "yes", "1");
     private static final String LOGICAL = "database";
 
     /** PostgreSQL splits options at white space, where a backslash escapes the next character. */
@@ -41,11 +42,11 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
                     "no PostgreSQL user name specified in startup packet");
         }
         String replication = given.getOrDefault("replication", "off");
-        if (!FALSE.contains(replication) && !replication.equals(LOGICAL)) {
+        if (!FALSE.contains(replication) && !TRUE.contains(replication) && !replication.equals(LOGICAL)) {
             throw new SqlFailure(SqlError.withHint(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "physical replication connections are not supported",
-                    "The cluster replicates by its own log. Logical replication uses replication=database."));
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "invalid value for parameter \"replication\"",
+                    "Valid values are: \"false\", 0, \"true\", 1, \"database\"."));
         }
         var parameters = new LinkedHashMap<>(given);
         parameters.keySet().removeIf(name -> name.startsWith(PROTOCOL_OPTION));
@@ -61,9 +62,14 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
         return new Startup(role, parameters, settings);
     }
 
-    /** Whether the client asks for a connection of logical replication. */
+    /** Whether the client asks for a connection of logical or physical replication. */
     public boolean isReplication() {
-        return LOGICAL.equals(parameters.get("replication"));
+        return LOGICAL.equals(parameters.get("replication")) || isPhysicalReplication();
+    }
+
+    /** Whether the client asks for a connection of physical replication, as pg_basebackup does. */
+    public boolean isPhysicalReplication() {
+        return TRUE.contains(parameters.getOrDefault("replication", "off"));
     }
 
     /** The first answer to a client that requests more than protocol 3.0. Throws {@link SqlFailure} for another major version. */

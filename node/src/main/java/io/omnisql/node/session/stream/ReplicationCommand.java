@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** What a query on a replication connection does. PostgreSQL tells that from its first word, before which it allows no comment. */
 enum ReplicationCommand {
-    /** It starts a stream of logical changes. */
+    /** It starts a stream of logical changes or of WAL. */
     START,
     /** It is SQL, or another command that a client may use. */
     OTHER;
@@ -20,13 +20,21 @@ enum ReplicationCommand {
     private static final Pattern START_LOGICAL = pattern("START_REPLICATION\\s+SLOT" + SLOT + "\\s+LOGICAL\\s");
     private static final Pattern CREATE_LOGICAL =
             pattern("CREATE_REPLICATION_SLOT" + SLOT + "(\\s+TEMPORARY)?\\s+LOGICAL\\s");
+    private static final Pattern START_PHYSICAL =
+            pattern("START_REPLICATION(\\s+SLOT" + SLOT + ")?(\\s+PHYSICAL)?\\s+\\p{XDigit}+/");
+    private static final Pattern CREATE_PHYSICAL =
+            pattern("CREATE_REPLICATION_SLOT" + SLOT + "(\\s+TEMPORARY)?\\s+PHYSICAL\\b");
+    private static final Pattern BACKUP = pattern("BASE_BACKUP");
     private static final Pattern CHANGE = pattern("(ALTER|DROP)_REPLICATION_SLOT" + SLOT);
 
     private static Pattern pattern(String start) {
         return Pattern.compile("\\s*+" + start, Pattern.CASE_INSENSITIVE);
     }
 
-    /** Throws {@link SqlFailure} for a command of physical replication, and for one that names the node's own slot. */
+    /**
+     * For a connection of logical replication. Throws {@link SqlFailure} for a command of physical replication, and for one that names
+     * the node's own slot.
+     */
     static ReplicationCommand of(String query) {
         if (!RESTRICTED.matcher(query).lookingAt()) {
             return OTHER;
@@ -40,12 +48,28 @@ enum ReplicationCommand {
         throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "only commands of logical replication are supported");
     }
 
+    /** The same for a connection of physical replication. */
+    static ReplicationCommand ofPhysical(String query) {
+        if (matches(START_PHYSICAL, query)) {
+            return START;
+        }
+        if (!RESTRICTED.matcher(query).lookingAt()
+                || BACKUP.matcher(query).lookingAt()
+                || matches(CREATE_PHYSICAL, query)
+                || matches(CHANGE, query)) {
+            return OTHER;
+        }
+        throw new SqlFailure(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "this command is not supported on a connection of physical replication");
+    }
+
     private static boolean matches(Pattern command, String query) {
         Matcher found = command.matcher(query);
         if (!found.lookingAt()) {
             return false;
         }
-        if (found.group("slot").equalsIgnoreCase(PostgresServer.SYNCHRONOUS_STANDBY)) {
+        if (PostgresServer.SYNCHRONOUS_STANDBY.equalsIgnoreCase(found.group("slot"))) {
             throw new SqlFailure(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "replication slot \"" + PostgresServer.SYNCHRONOUS_STANDBY + "\" is OmniSQL's own");

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * An authenticated client's connection to a WAL sender of the primary. It ends with the term.
  *
  * <p>A WAL sender decodes WAL as soon as it is flushed, which is before it is decided. So its messages wait for a barrier that starts
- * after they have arrived. Keepalives need none: they carry no changes, and the WAL of each barrier would cause the next one.
+ * after they have arrived. Keepalives need none: they carry no changes, and the WAL of each barrier would cause the next one. A stream
+ * of WAL cannot avoid that, so it pauses between barriers while it has little to send. The pages of a base backup wait in the same way.
  *
  * <p>PostgreSQL takes any stream with the right application name for its synchronous standby, and SQL can change that name. So the
  * session asks for the name right before a stream starts. Event loop only.
@@ -40,6 +41,11 @@ public final class ReplicationSession {
     private static final Duration OPENING_MAX = Duration.ofSeconds(10);
     private static final int REQUEST_BYTES_MAX = 1 << 20;
     private static final int HELD_BYTES_MAX = 1 << 20;
+
+    /** A stream of WAL that holds fewer bytes starts a barrier only after this pause. */
+    private static final int IDLE_BYTES_MAX = 64 << 10;
+
+    private static final Duration IDLE_PAUSE = Duration.ofMillis(200);
 
     /** PostgreSQL's default. The server has none, because the node's own stream must wait for a majority. */
     private static final String DEFAULT_OPTIONS = "-c wal_sender_timeout=60s ";
@@ -79,6 +85,7 @@ public final class ReplicationSession {
     private @Nullable Link sender;
     private @Nullable BarrierSession barriers;
     private Future<Void> barrier = Future.succeededFuture();
+    private boolean isPausing;
     private boolean holdsChanges;
     private boolean hasFatalError;
     private boolean isClientWithinMessage;
@@ -89,7 +96,8 @@ public final class ReplicationSession {
         if (servers.replication().isReadReplica()) {
             throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "a read replica takes no replication connections");
         }
-        if (Names.MAINTENANCE_DATABASE.equals(startup.parameters().getOrDefault("database", startup.role()))) {
+        String database = startup.parameters().getOrDefault("database", startup.role());
+        if (!startup.isPhysicalReplication() && database.equals(Names.MAINTENANCE_DATABASE)) {
             // Barriers write their WAL there, so each would be a change that needs the next one.
             throw new SqlFailure(
                     SqlState.FEATURE_NOT_SUPPORTED,
@@ -183,7 +191,7 @@ public final class ReplicationSession {
             switch (requests.type()) {
                 case 'Q' -> {
                     String query = Messages.text(requests.bytes(), Frames.HEADER_BYTES);
-                    boolean isStart = ReplicationCommand.of(query) == ReplicationCommand.START;
+                    boolean isStart = command(query) == ReplicationCommand.START;
                     state = isStart ? new CheckingName(requests.bytes(), false) : new Busy(false);
                     link.write(isStart ? FrontendMessage.query("SHOW application_name") : requests.bytes());
                 }
@@ -192,6 +200,10 @@ public final class ReplicationSession {
                 default -> throw new ProtocolViolation("a replication connection takes only simple queries");
             }
         }
+    }
+
+    private ReplicationCommand command(String query) {
+        return startup.isPhysicalReplication() ? ReplicationCommand.ofPhysical(query) : ReplicationCommand.of(query);
     }
 
     private void takeAnswers(Buffer bytes) {
@@ -263,6 +275,9 @@ public final class ReplicationSession {
         }
         boolean isCut = !answers.isLast();
         if (holdsChanges && barriers != null) {
+            if (mustPause()) {
+                return;
+            }
             holdsChanges = false;
             Buffer changes = held.take();
             barrier = barriers.barrier(startup.settings().timeout());
@@ -273,6 +288,18 @@ public final class ReplicationSession {
         if (state instanceof Ending) {
             close();
         }
+    }
+
+    /** Begins the next pause if it returns false. */
+    private boolean mustPause() {
+        boolean isIdle =
+                startup.isPhysicalReplication() && state.equals(new Busy(true)) && held.size() < IDLE_BYTES_MAX;
+        if (!isIdle || isPausing) {
+            return isIdle;
+        }
+        isPausing = true;
+        long _ = Stages.schedule(loop, IDLE_PAUSE, () -> handle(() -> isPausing = false));
+        return false;
     }
 
     private void deliver(Buffer messages, boolean isCut) {

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,9 +31,14 @@ class ClusterBootstrapTest {
         final IdentityFile file;
 
         Candidate(long id, String disk, String nonce, SortedMap<Long, String> members) throws IOException {
+            this(id, disk, nonce, members, FirstData.EMPTY);
+        }
+
+        Candidate(long id, String disk, String nonce, SortedMap<Long, String> members, FirstData data)
+                throws IOException {
             var plan = new ClusterBootstrap.Plan(ClusterUid.of(nonce), id, members, null, null);
             file = IdentityFile.open(folder.resolve(disk));
-            bootstrap = new ClusterBootstrap(plan, file, ClusterBootstrapTest.this::ask);
+            bootstrap = new ClusterBootstrap(plan, file, ClusterBootstrapTest.this::ask, data);
             reachable.put(plan.address(id), this);
         }
 
@@ -70,6 +78,93 @@ class ClusterBootstrapTest {
         assertThat(created.get().id()).isEqualTo(1);
         assertThat(created.get().nextMemberId()).isEqualTo(4);
         assertThat(created.get().names(3, three.file.get().incarnation())).isTrue();
+    }
+
+    /** A backup whose restore succeeds once it is allowed to. */
+    private static final class Backup implements FirstData {
+        final List<String> calls = new ArrayList<>();
+        boolean isIntact = true;
+        private boolean isPrepared;
+
+        @Override
+        public boolean isRestored() {
+            return true;
+        }
+
+        @Override
+        public boolean isPrepared() {
+            return isPrepared;
+        }
+
+        @Override
+        public void prepare() {
+            calls.add("prepare");
+            isPrepared = isIntact;
+        }
+
+        @Override
+        public void adopt() {
+            calls.add("adopt");
+        }
+
+        @Override
+        public void abandon() {
+            calls.add("abandon");
+        }
+    }
+
+    @Test
+    void clusterExistsOnlyAfterItsFirstMemberHasRestored() throws IOException {
+        var first = new Backup();
+        var second = new Backup();
+        first.isIntact = false;
+        Candidate one = new Candidate(1, "1", "test", THREE, first);
+        Candidate two = new Candidate(2, "2", "test", THREE, second);
+        one.bootstrap.step();
+        assertThat(first.calls).as("a member is absent").isEmpty();
+
+        var _ = new Candidate(3, "3", "test", THREE, new Backup());
+        one.bootstrap.step();
+        assertThat(one.bootstrap.step()).as("the restore fails").isEmpty();
+
+        first.isIntact = true;
+        one.bootstrap.step();
+        assertThat(one.bootstrap.step()).isPresent();
+        two.bootstrap.step();
+        assertThat(first.calls).containsExactly("prepare", "prepare", "prepare", "adopt");
+        assertThat(second.calls).containsExactly("adopt");
+    }
+
+    @Test
+    void noClusterBeginsIfOnlySomeMembersExpectARestore() throws IOException {
+        Candidate one = start(1, "1");
+        start(2, "2");
+        var _ = new Candidate(3, "3", "test", THREE, new Backup());
+
+        assertThat(one.bootstrap.step()).isEmpty();
+    }
+
+    @Test
+    void emptiedMemberOfAnExistingClusterDoesNotRestore() throws IOException {
+        Candidate one = start(1, "1");
+        Candidate two = start(2, "2");
+        start(3, "3");
+        one.bootstrap.step();
+        two.bootstrap.step();
+
+        var backup = new Backup();
+        new Candidate(1, "1 emptied", "test", THREE, backup).bootstrap.step();
+
+        assertThat(backup.calls).containsExactly("abandon");
+    }
+
+    @Test
+    void answerWithoutARestoreIsThatOfEarlierReleases() throws IOException {
+        var request = new DiscoveryMessage(ClusterUid.of("test"), 2, UUID.randomUUID(), null);
+
+        assertThat(start(1, "1").bootstrap.answer(Json.write(request)))
+                .asString(StandardCharsets.UTF_8)
+                .doesNotContain("restores");
     }
 
     @Test

@@ -48,6 +48,25 @@ class ReplicationCommandTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"START_REPLICATION 0/0", "START_REPLICATION SLOT \"pg_basebackup_7\" 0/2000000 TIMELINE 1"})
+    void recognisesTheStartOfAStreamOfWal(String query) {
+        assertThat(ReplicationCommand.ofPhysical(query)).isEqualTo(ReplicationCommand.START);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "START_REPLICATION SLOT omnisql_log PHYSICAL 0/0",
+                "START_REPLICATION SLOT\"omnisql_log\" 0/0",
+                "START_REPLICATION SLOT \"omnisql_log\"0/0",
+                "CREATE_REPLICATION_SLOT OMNISQL_LOG PHYSICAL",
+                "DROP_REPLICATION_SLOT omnisql_log"
+            })
+    void physicalConnectionCannotUseTheSlotOfTheNode(String query) {
+        assertThatThrownBy(() -> ReplicationCommand.ofPhysical(query)).hasMessageMatching("(42501|0A000).*");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "DROP_REPLICATION_SLOT OmniSQL_log WAIT",

@@ -1,0 +1,53 @@
+package io.omnisql.node.api.backup;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.omnisql.backup.leader.Problem;
+import io.omnisql.backup.leader.Report.Summary;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The gauges of backups. Every node reports the leader's values, and NaN while it does not know them. */
+record BackupMetrics(MeterRegistry registry, Supplier<Optional<Summary>> summary) {
+
+    void bind() {
+        time("last.success", "End of the newest base backup", Summary::lastBackupAt);
+        time("next", "When the next base backup is due", Summary::nextBackupAt);
+        time("last.verification", "End of the last successful verification", Summary::lastVerifiedAt);
+        time("next.verification", "When the next verification is due", Summary::nextVerificationAt);
+        listed("last.size.bytes", "Stored size of the newest base backup", Summary::lastStoredBytes);
+        gauge("archive.lag.seconds", known -> known.wal().lagSeconds())
+                .description("Time since all decided WAL was last in the store")
+                .register(registry);
+        gauge("archive.lag.bytes", known -> known.wal().lagBytes())
+                .description("Decided WAL that is not in the store")
+                .register(registry);
+        for (Problem.Code code : Problem.Code.values()) {
+            gauge("problem", known -> known.problem() != null && known.problem().code() == code ? 1 : 0)
+                    .description("1 for the current problem of backups")
+                    .tag("code", code.toString())
+                    .register(registry);
+        }
+    }
+
+    private void time(String name, String description, Function<Summary, @Nullable Instant> time) {
+        listed(name + ".timestamp.seconds", description + "; 0 if there is none", known -> {
+            Instant at = time.apply(known);
+            return at == null ? 0 : at.getEpochSecond();
+        });
+    }
+
+    private void listed(String name, String description, Function<Summary, Number> value) {
+        gauge(name, known -> known.listed() ? value.apply(known) : null)
+                .description(description)
+                .register(registry);
+    }
+
+    private Gauge.Builder<Supplier<Number>> gauge(String name, Function<Summary, @Nullable Number> value) {
+        return Gauge.builder(
+                "omnisql.backup." + name, () -> summary.get().<Number>map(value).orElse(Double.NaN));
+    }
+}

@@ -1,0 +1,190 @@
+package io.omnisql.node.api.console;
+
+import io.omnisql.node.api.client.LocalClient;
+import io.omnisql.node.api.http.Login;
+import io.omnisql.node.api.http.RequestBodies;
+import io.omnisql.node.api.http.RequestRefused;
+import io.omnisql.node.api.http.ResultMemory;
+import io.omnisql.node.api.http.SqlService;
+import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.session.admission.ClientNetwork;
+import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+
+/** Answers the calls of the page while the node runs. Methods block. Thread-safe. */
+final class Console {
+    private static final int LOGIN_BYTES_MAX = 4 << 10;
+    private static final int BODY_BYTES_MAX = 1 << 20;
+    private static final int BODIES_BYTES_MAX = 8 << 20;
+    private static final int RESULT_BYTES_MAX = 64 << 20;
+    private static final Duration BODY_READ_MAX = Duration.ofSeconds(30);
+    private static final Duration OPENING_MAX = Duration.ofSeconds(15);
+
+    private final OwnNode own;
+    private final SqlService service;
+    private final ClusterWatch cluster;
+    private final RoleClients clients;
+    private final ServerActivity activity;
+    private final BrowserSessions sessions = new BrowserSessions();
+    /** Separate, so that clients without a password cannot take the memory of the others. */
+    private final RequestBodies logins = new RequestBodies(BODIES_BYTES_MAX, LOGIN_BYTES_MAX, BODY_READ_MAX);
+
+    private final RequestBodies bodies = new RequestBodies(BODIES_BYTES_MAX, BODY_BYTES_MAX, BODY_READ_MAX);
+
+    /** How a call confirms that the role of its session still has the same password. */
+    enum Check {
+        /** For calls that reach the database: PostgreSQL must confirm it now. */
+        STRICT,
+        /** For the others, which must work while PostgreSQL does not: every few seconds, if PostgreSQL answers at once. */
+        LENIENT;
+
+        Duration ageMax() {
+            return this == STRICT ? Duration.ZERO : Duration.ofSeconds(5);
+        }
+
+        Duration waitMax() {
+            return this == STRICT ? Duration.ofSeconds(10) : Duration.ofMillis(200);
+        }
+    }
+
+    /** The body of a login. */
+    record Credentials(String role, String password) {
+        Credentials {
+            Objects.requireNonNull(role, "role");
+            Objects.requireNonNull(password, "password");
+        }
+
+        @Override
+        public String toString() {
+            return "Credentials[role=" + role + "]"; // Passwords must not get into logs.
+        }
+    }
+
+    /** The script to cancel. */
+    record ScriptId(String id) {
+        ScriptId {
+            Objects.requireNonNull(id, "id");
+        }
+    }
+
+    Console(OwnNode own, SqlService service, ClusterWatch cluster) {
+        this.own = own;
+        this.service = service;
+        this.cluster = cluster;
+        this.clients = new RoleClients(own.facts().sqlServer());
+        this.activity = new ServerActivity(clients, own.facts().replicator());
+    }
+
+    /** This node's report for a peer. Does not block. */
+    byte[] report() {
+        return cluster.report();
+    }
+
+    /** Checks the password, and opens a session. Only this response contains the session's key. */
+    void login(Call call) throws Refusal, RequestRefused, IOException {
+        HttpServerRequest request = call.request();
+        Credentials credentials = call.read(Credentials.class, logins);
+        ClientNetwork network =
+                ClientNetwork.of(request.connection().remoteAddress().hostAddress());
+        Login login = service.login(credentials.role, credentials.password, network);
+        BrowserSession session = sessions.open(login, System.nanoTime());
+        SessionCookie.set(request, session.id());
+        Map<String, Object> answer = new HashMap<>(describe(session));
+        answer.put("key", session.key());
+        call.send(answer);
+    }
+
+    /** The session of a call. Refuses the call if it has none, or if the role's password or its right to log in has changed. */
+    BrowserSession authenticate(Call call, Check check) throws Refusal {
+        HttpServerRequest request = call.request();
+        long now = System.nanoTime();
+        String key = request.getHeader(BrowserRules.KEY_HEADER);
+        if (key == null) {
+            throw Refusal.noSession();
+        }
+        BrowserSession session =
+                sessions.use(SessionCookie.read(request), key, now).orElseThrow(Refusal::noSession);
+        try {
+            Blocking.await(session.check(service::isValid, check.ageMax(), now), check.waitMax(), "No verifier");
+        } catch (IOException e) {
+            if (check == Check.STRICT) {
+                throw new Refusal(Refusal.Reason.UNAVAILABLE, "this node's PostgreSQL does not answer");
+            }
+        }
+        if (session.hasEnded()) {
+            throw Refusal.noSession();
+        }
+        return session;
+    }
+
+    void session(Call call, BrowserSession session) throws IOException {
+        call.send(describe(session));
+    }
+
+    private Map<String, Object> describe(BrowserSession session) {
+        return Map.of(
+                "role", session.login().role(),
+                "node", own.id(),
+                "clusterId", own.facts().clusterId(),
+                "version", own.view().version(),
+                "defaultDatabase", Names.DATABASE,
+                "defaultReadLevel", service.defaultLevel().text());
+    }
+
+    void logout(Call call, BrowserSession session) throws IOException {
+        sessions.close(session);
+        SessionCookie.delete(call.request());
+        call.send(Map.of());
+    }
+
+    void cluster(Call call) throws IOException {
+        call.sendJson(cluster.state());
+    }
+
+    /** Runs a script in a new SQL session. The memory of its results counts until the browser has read them. */
+    void runScript(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
+        ScriptRequest request = call.read(ScriptRequest.class, bodies);
+        ReadLevel level = request.level().orElse(service.defaultLevel());
+        try (SqlService.Place _ = service.admit();
+                ResultMemory.Claim memory = service.claimMemory(RESULT_BYTES_MAX)) {
+            Script script = Script.parse(request.sql());
+            ScriptAnswer answer;
+            try (RunningScripts.Entry running = session.scripts().add(request.id());
+                    LocalClient client = clients.open(session.login(), request.database(), level, OPENING_MAX)) {
+                BooleanSupplier isCancelled = () -> running.isCancelled() || session.hasEnded() || call.isAbandoned();
+                answer = script.run(client, request.rowLimit(), memory::reserve, isCancelled);
+            }
+            call.send(answer);
+        }
+    }
+
+    void cancelScript(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
+        call.send(Map.of("cancelled", session.scripts().cancel(call.read(ScriptId.class, bodies).id)));
+    }
+
+    void activity(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
+        String database;
+        try {
+            database = call.request().getParam("database");
+        } catch (IllegalArgumentException malformed) {
+            throw Refusal.badRequest("the query of the address is malformed");
+        }
+        try (SqlService.Place _ = service.admit()) {
+            call.sendJson(activity.list(session.login(), database));
+        }
+    }
+
+    void signal(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
+        ServerActivity.Signal signal = call.read(ServerActivity.Signal.class, bodies);
+        try (SqlService.Place _ = service.admit()) {
+            call.send(Map.of("signalled", activity.signal(session.login(), signal)));
+        }
+    }
+}

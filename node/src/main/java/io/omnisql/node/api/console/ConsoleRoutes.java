@@ -1,0 +1,179 @@
+package io.omnisql.node.api.console;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.omnisql.node.api.admin.NodeFacts;
+import io.omnisql.node.api.admin.NodeView;
+import io.omnisql.node.api.console.Console.Check;
+import io.omnisql.node.api.http.RequestRefused;
+import io.omnisql.node.api.http.SqlService;
+import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.node.cluster.transport.Identity;
+import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.node.session.admission.HttpConnections;
+import io.quarkus.vertx.http.ManagementInterface;
+import io.vertx.core.Context;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.eclipse.microprofile.config.Config;
+import org.jspecify.annotations.Nullable;
+
+/** The paths of the console on the HTTP port. The pages are served at all times, the calls while the node runs. */
+@Singleton
+public class ConsoleRoutes {
+    private static final String ROOT = "/console/";
+    private static final String API = ROOT + "api/";
+    private static final int FOUND = 302;
+
+    /** The calls of the admin API that the page needs. All others, such as those for roles, stay on the management port. */
+    private static final Set<String> ADMIN_CALLS = Set.of(
+            "GET admin/v1/membership",
+            "GET admin/v1/backups",
+            "POST admin/v1/backups",
+            "POST admin/v1/leadership",
+            "POST admin/v1/priorities",
+            "POST admin/v1/drain",
+            "POST admin/v1/reconfigure");
+
+    private final HttpConnections connections;
+    private final NodeView view;
+    private final MeterRegistry registry;
+    private final int httpPort;
+    private final Pages pages = new Pages();
+    private volatile @Nullable Router management;
+    private volatile @Nullable Console console;
+
+    /** A call that needs a session. */
+    @FunctionalInterface
+    private interface Operation {
+        void answer(Console console, Call call, BrowserSession session) throws Refusal, RequestRefused, IOException;
+    }
+
+    @Inject
+    ConsoleRoutes(HttpConnections connections, NodeView view, MeterRegistry registry, Config config) {
+        this.connections = connections;
+        this.view = view;
+        this.registry = registry;
+        boolean isPlain = config.getOptionalValue("quarkus.http.insecure-requests", String.class)
+                .map("enabled"::equalsIgnoreCase)
+                .orElse(true);
+        this.httpPort = config.getValue(isPlain ? "quarkus.http.port" : "quarkus.http.ssl-port", Integer.class);
+    }
+
+    /** Answers calls for this node until the result is closed. Closing ends all sessions of the console. */
+    public AutoCloseable open(
+            NodeFacts facts,
+            Identity identity,
+            Supplier<ClusterMembership> configuration,
+            PeerTransport transport,
+            SqlService service) {
+        var own = new OwnNode(facts, view, identity, configuration, transport, httpPort);
+        var cluster = new ClusterWatch(own, new LoadHistory(registry));
+        var periodic = new Periodic();
+        periodic.start("console-watch", ClusterWatch.PERIOD, cluster::measure);
+        console = new Console(own, service, cluster);
+        return () -> {
+            console = null;
+            periodic.close();
+        };
+    }
+
+    /** A handler that answers the consoles of peers, and passes all other requests on. */
+    public PeerCalls.Handler answering(PeerCalls.Handler others) {
+        return (from, kind, payload) -> {
+            Console running = console;
+            return running != null && ClusterWatch.asksForReport(kind, payload)
+                    ? CompletableFuture.supplyAsync(running::report, Thread::startVirtualThread)
+                    : others.handle(from, kind, payload);
+        };
+    }
+
+    void managementPort(@Observes ManagementInterface port) {
+        management = port.router();
+    }
+
+    void register(@Observes Router router) {
+        router.route(ROOT + "*").handler(routing -> {
+            BrowserRules.protect(routing.response());
+            routing.next();
+        });
+        router.routeWithRegex("/|/console")
+                .method(HttpMethod.GET)
+                .method(HttpMethod.HEAD)
+                .handler(this::redirect);
+        router.post(API + "login")
+                .handler(routing -> Call.start(routing, call -> running(call).login(call)));
+        route(router.get(API + "session"), Check.LENIENT, Console::session);
+        route(router.post(API + "logout"), Check.LENIENT, Console::logout);
+        route(router.get(API + "cluster"), Check.LENIENT, (running, call, session) -> running.cluster(call));
+        route(router.post(API + "sql"), Check.STRICT, Console::runScript);
+        route(router.post(API + "sql/cancel"), Check.LENIENT, Console::cancelScript);
+        route(router.get(API + "activity"), Check.STRICT, Console::activity);
+        route(router.post(API + "activity/cancel"), Check.STRICT, Console::signal);
+        router.route(API + "*").handler(this::administer);
+        router.route(ROOT + "*").method(HttpMethod.GET).method(HttpMethod.HEAD).handler(routing -> {
+            String path = below(ROOT, routing);
+            Call.start(routing, call -> pages.serve(call, path));
+        });
+    }
+
+    /** The address is relative, so that it also holds behind a proxy that adds a prefix. */
+    private void redirect(RoutingContext routing) {
+        var _ = routing.response()
+                .setStatusCode(FOUND)
+                .putHeader(HttpHeaders.LOCATION, ROOT.substring(1))
+                .end();
+    }
+
+    private void route(Route route, Check check, Operation operation) {
+        route.handler(routing -> Call.start(routing, authenticated(check, operation)));
+    }
+
+    private Call.Handler authenticated(Check check, Operation operation) {
+        return call -> {
+            Console running = running(call);
+            BrowserSession session = running.authenticate(call, check);
+            connections.authenticated(call.request());
+            operation.answer(running, call, session);
+        };
+    }
+
+    private Console running(Call call) throws Refusal {
+        BrowserRules.checkOrigin(call.request());
+        Console running = console;
+        if (running == null) {
+            throw new Refusal(Refusal.Reason.UNAVAILABLE, "the node is starting, stopping, or belongs to no cluster");
+        }
+        return running;
+    }
+
+    /** Passes a call of a session to the routes of the management port, which check the admin token. */
+    private void administer(RoutingContext routing) {
+        Router admin = management;
+        Context loop = routing.vertx().getOrCreateContext();
+        if (admin == null || !ADMIN_CALLS.contains(routing.request().method() + " " + below(API, routing))) {
+            Call.start(routing, call -> {
+                throw new Refusal(Refusal.Reason.NOT_FOUND, "the console has no such call");
+            });
+            return;
+        }
+        Operation pass = (running, call, session) -> loop.runOnContext(ignored -> admin.handleContext(routing));
+        Call.start(routing, authenticated(Check.LENIENT, pass));
+    }
+
+    private static String below(String folder, RoutingContext routing) {
+        String path = routing.normalizedPath();
+        return path.startsWith(folder) ? path.substring(folder.length()) : "";
+    }
+}

@@ -1,0 +1,94 @@
+package io.omnisql.node.api.console;
+
+import io.omnisql.node.api.admin.NodeFacts;
+import io.omnisql.node.api.admin.NodeView;
+import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.node.cluster.membership.Member;
+import io.omnisql.node.cluster.transport.Identity;
+import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.replication.engine.Replicator;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.omnipaxos.Status;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The running node as the console sees it. No method waits for PostgreSQL or a peer. */
+record OwnNode(
+        NodeFacts facts,
+        NodeView view,
+        Identity identity,
+        Supplier<ClusterMembership> configuration,
+        PeerTransport transport,
+        int httpPort) {
+
+    long id() {
+        return identity.node().value();
+    }
+
+    List<Long> members() {
+        return configuration.get().members().stream().map(Member::memberId).toList();
+    }
+
+    /** The members, learners and read replicas to which this node is connected. */
+    List<Long> links() {
+        return transport.connectedPeers().stream().map(NodeId::value).toList();
+    }
+
+    @Nullable
+    Long leader() {
+        NodeId leader = status().leader();
+        return leader == null ? null : leader.value();
+    }
+
+    EventLog.Observation observe() {
+        Replicator replicator = facts.replicator();
+        return new EventLog.Observation(
+                leader(),
+                members(),
+                links(),
+                replicator.activity(),
+                replicator.problem().orElse(null),
+                view.isDraining());
+    }
+
+    NodeReport report(String history) {
+        Status status = status();
+        Replicator replicator = facts.replicator();
+        return new NodeReport(
+                role(status),
+                leader(),
+                identity.address(),
+                identity.incarnation(),
+                httpPort,
+                facts.location(),
+                view.version(),
+                Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime())
+                        .toSeconds(),
+                NodeReport.text(replicator.activity()),
+                replicator.problem().orElse(null),
+                view.isDraining(),
+                facts.progress().isCaughtUp(),
+                links(),
+                status.decidedIndex(),
+                replicator.appliedIndex(),
+                facts.progress().lagEntries(),
+                Math.max(0, replicator.decidedPosition() - replicator.appliedPosition()),
+                facts.sqlServer().sessions(),
+                history);
+    }
+
+    private String role(Status status) {
+        if (status.role() == Status.Role.LEARNER) {
+            return facts.replicator().isReadReplica() ? "reader" : "learner";
+        }
+        return status.isLeading() ? "leader" : "follower";
+    }
+
+    private Status status() {
+        return Objects.requireNonNull(facts.loop().status());
+    }
+}

@@ -1,0 +1,53 @@
+package io.omnisql.node.api.console;
+
+import io.omnisql.node.concurrent.Blocking;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+
+/** The body of a response. Writing blocks while the client does not read, so that a large body takes no memory. Not thread-safe. */
+final class ResponseStream extends OutputStream {
+    private static final int CHUNK_BYTES = 64 << 10;
+    private static final Duration WRITE_MAX = Duration.ofMinutes(2);
+
+    private final HttpServerResponse response;
+    private final long deadlineNanos = System.nanoTime() + WRITE_MAX.toNanos();
+    private Buffer pending = Buffer.buffer();
+
+    ResponseStream(HttpServerResponse response) {
+        this.response = response;
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        for (int done = 0; done < length; done += CHUNK_BYTES) {
+            pending.appendBytes(bytes, offset + done, Math.min(CHUNK_BYTES, length - done));
+            if (pending.length() >= CHUNK_BYTES) {
+                sendChunk();
+            }
+        }
+    }
+
+    private void sendChunk() throws IOException {
+        if (!response.headWritten()) {
+            response.setChunked(true);
+        }
+        Blocking.await(
+                response.write(pending).toCompletionStage(),
+                Duration.ofNanos(deadlineNanos - System.nanoTime()),
+                "The client does not read the response");
+        pending = Buffer.buffer();
+    }
+
+    /** Sends the rest. Closing does not, so a body whose writer has failed never looks complete. */
+    void end() {
+        var _ = response.end(pending);
+    }
+}

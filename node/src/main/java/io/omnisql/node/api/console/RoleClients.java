@@ -1,0 +1,65 @@
+package io.omnisql.node.api.console;
+
+import io.omnisql.node.api.client.LocalClient;
+import io.omnisql.node.api.http.ClientPool;
+import io.omnisql.node.api.http.Login;
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.session.PgServer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Opens SQL sessions as the role that has logged in. The console has no other way to PostgreSQL, so PostgreSQL checks all rights. */
+final class RoleClients {
+    private static final int NAME_BYTES_MAX = 63;
+    private static final Duration POOLED_LIFETIME = Duration.ofMinutes(1);
+
+    private final PgServer server;
+    private final ClientPool pool;
+
+    RoleClients(PgServer server) {
+        this.server = server;
+        this.pool = new ClientPool(server, POOLED_LIFETIME);
+    }
+
+    /** Opens a new session, without a name in the default database. Blocks for at most about {@code openingMax}. */
+    LocalClient open(Login login, @Nullable String database, ReadLevel level, Duration openingMax) throws Refusal {
+        try {
+            return LocalClient.open(server, startup(login, database, level), System.nanoTime() + openingMax.toNanos());
+        } catch (PostgresError refused) {
+            throw Refusal.of(refused.error());
+        }
+    }
+
+    /** Like {@link #open}, for a query that a page repeats: starting a process of PostgreSQL costs far more than the query. */
+    ClientPool.Lease borrow(Login login, @Nullable String database, ReadLevel level, Duration openingMax)
+            throws Refusal {
+        var key = new ClientPool.Key(login, startup(login, database, level));
+        try {
+            return pool.acquire(key, System.nanoTime() + openingMax.toNanos());
+        } catch (PostgresError refused) {
+            throw Refusal.of(refused.error());
+        }
+    }
+
+    private static Map<String, String> startup(Login login, @Nullable String database, ReadLevel level) throws Refusal {
+        String name = database == null ? Names.DATABASE : database;
+        if (name.isEmpty()
+                || name.indexOf('\0') >= 0
+                || name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
+            throw Refusal.badRequest("no database can have this name");
+        }
+        return Map.of(
+                "user",
+                login.role(),
+                "database",
+                name,
+                "application_name",
+                "omnisql-console",
+                "omnisql.read_level",
+                level.text());
+    }
+}

@@ -1,0 +1,144 @@
+package io.omnisql.node.api.console;
+
+import io.omnisql.node.api.client.Answer;
+import io.omnisql.node.api.client.LocalClient;
+import io.omnisql.node.api.client.Result;
+import io.omnisql.node.api.client.RowLimit;
+import io.omnisql.node.api.console.ScriptAnswer.Column;
+import io.omnisql.node.api.console.ScriptAnswer.Notice;
+import io.omnisql.node.api.console.ScriptAnswer.StatementError;
+import io.omnisql.node.api.console.ScriptAnswer.StatementResult;
+import io.omnisql.node.api.http.BuiltInType;
+import io.omnisql.node.postgres.protocol.ErrorFields;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.session.sql.Classifier;
+import io.omnisql.omnipaxos.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** The statements of a text. They run as in psql with ON_ERROR_STOP: one by one, each with its own commit unless a block is open. */
+final class Script {
+    static final int STATEMENTS_MAX = 1_000;
+    private static final Duration RUN_MAX = Duration.ofMinutes(10);
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    private final List<Part> parts;
+
+    /** A statement with the comments before it, which may set its read level. Offsets are in the script, in UTF-16 units. */
+    private record Part(String sql, int offset, int statementOffset) {
+        /** PostgreSQL counts code points from 1. */
+        int offsetOf(@Nullable String position) {
+            if (position == null) {
+                return statementOffset;
+            }
+            int codePoints = Math.clamp(Long.parseLong(position) - 1, 0, sql.codePointCount(0, sql.length()));
+            return offset + sql.offsetByCodePoints(0, codePoints);
+        }
+    }
+
+    private Script(List<Part> parts) {
+        this.parts = parts;
+    }
+
+    /** Splits a text. Refuses it if it has no statement, too many, or one that the console cannot run. */
+    static Script parse(String sql) throws Refusal {
+        byte[] text = sql.getBytes(StandardCharsets.UTF_8);
+        List<Classifier.Span> spans = Classifier.split(text, STATEMENTS_MAX + 1);
+        if (spans.isEmpty() || spans.size() > STATEMENTS_MAX) {
+            throw Refusal.badRequest("a script must have from 1 to " + STATEMENTS_MAX + " statements");
+        }
+        List<Part> parts = new ArrayList<>();
+        int endBytes = 0;
+        int end = 0;
+        for (Classifier.Span span : spans) {
+            if (span.head().getFirst().equals("copy")) {
+                throw Refusal.badRequest("the console cannot run COPY: use SELECT and export the result, or use psql");
+            }
+            int offset = end + decode(text, endBytes, span.commentsStart()).length();
+            int commentsLength =
+                    decode(text, span.commentsStart(), span.start()).length();
+            var part = new Part(decode(text, span.commentsStart(), span.end()), offset, offset + commentsLength);
+            parts.add(part);
+            endBytes = span.end();
+            end = offset + part.sql.length();
+        }
+        return new Script(parts);
+    }
+
+    private static String decode(byte[] text, int from, int to) {
+        return new String(text, from, to - from, StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Runs the statements until one fails, for at most ten minutes. The caller closes the client, which rolls an open block back.
+     *
+     * @param memory reserves bytes for the results; those that do not fit are cut
+     */
+    ScriptAnswer run(LocalClient client, int rowsMax, IntPredicate memory, BooleanSupplier isCancelled) {
+        long start = System.nanoTime();
+        BooleanSupplier isUnwanted = () -> isCancelled.getAsBoolean() || System.nanoTime() - start > RUN_MAX.toNanos();
+        List<StatementResult> results = new ArrayList<>();
+        for (Part part : parts) {
+            var limit = new RowLimit(rowsMax, memory);
+            long sent = System.nanoTime();
+            Answer answer = isUnwanted.getAsBoolean()
+                    ? new Answer.Failed(ErrorFields.error(SqlState.QUERY_CANCELED, "the script was cancelled"), 0)
+                    : client.execute(part.sql, limit, isUnwanted);
+            switch (answer) {
+                case Answer.Committed(List<Result> done) ->
+                    done.forEach(result -> results.add(describe(result, client.answeredBy(), sent, limit)));
+                case Answer.Failed(ErrorFields error, int _) -> {
+                    return new ScriptAnswer(
+                            results, describe(error, part, results.size()), client.isInBlock(), millisSince(start));
+                }
+                case Answer.Unknown(String reason) -> {
+                    return new ScriptAnswer(results, unknown(reason, part, results.size()), false, millisSince(start));
+                }
+                case Answer.TooLarge _ -> throw new IllegalStateException("A limit of rows cuts a large result");
+            }
+        }
+        return new ScriptAnswer(results, null, client.isInBlock(), millisSince(start));
+    }
+
+    private static StatementResult describe(Result result, @Nullable NodeId node, long sentNanos, RowLimit limit) {
+        var columns = result.columns();
+        return new StatementResult(
+                result.command(),
+                node == null ? null : node.value(),
+                millisSince(sentNanos),
+                columns == null
+                        ? null
+                        : columns.stream()
+                                .map(column -> new Column(column.name(), BuiltInType.name(column.type())))
+                                .toList(),
+                result.rows(),
+                limit.cut().map(NodeReport::text).orElse(null),
+                result.notices().stream()
+                        .map(notice -> new Notice(notice.severity(), notice.message()))
+                        .toList());
+    }
+
+    private static StatementError describe(ErrorFields error, Part part, int index) {
+        int offset = part.offsetOf(error.byCode().get('P'));
+        return new StatementError(error.sqlState(), error.message(), error.detail(), error.hint(), index, offset);
+    }
+
+    private static StatementError unknown(String reason, Part part, int index) {
+        return new StatementError(
+                SqlState.STATEMENT_COMPLETION_UNKNOWN,
+                "the outcome of the statement is unknown",
+                reason,
+                "It may have taken effect, or still do so. Check that before you repeat it.",
+                index,
+                part.statementOffset);
+    }
+
+    private static double millisSince(long startNanos) {
+        return (System.nanoTime() - startNanos) / NANOS_PER_MILLI;
+    }
+}

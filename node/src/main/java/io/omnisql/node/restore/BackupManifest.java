@@ -1,0 +1,56 @@
+package io.omnisql.node.restore;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the files of a base backup against PostgreSQL's {@code backup_manifest}, as {@code pg_verifybackup} does. */
+final class BackupManifest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Map<String, Entry> unseen = new HashMap<>();
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    private record Document(
+            @JsonProperty(value = "Files", required = true) List<Entry> files) {}
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    private record Entry(
+            @JsonProperty(value = "Path", required = true) String path,
+            @JsonProperty("Size") long bytes,
+            @JsonProperty("Checksum") @Nullable String checksum) {}
+
+    /** Reads the manifest, whose checksums must be CRC32C. */
+    BackupManifest(InputStream json) throws IOException {
+        for (Entry entry : JSON.readValue(json, Document.class).files()) {
+            unseen.put(entry.path(), entry);
+        }
+    }
+
+    /** Throws {@link IOException} unless the manifest has this file, and it was not checked before. */
+    void check(String path, long bytes, int crc32c) throws IOException {
+        Entry expected = unseen.remove(path);
+        if (expected == null) {
+            throw new IOException("the file " + path + " is not in the manifest");
+        }
+        // PostgreSQL prints the bytes in the order of the machine.
+        String checksum = HexFormat.of().toHexDigits(Integer.reverseBytes(crc32c));
+        if (expected.bytes() != bytes || !checksum.equals(expected.checksum())) {
+            throw new IOException("the file " + path + " has another size or checksum than in the manifest");
+        }
+    }
+
+    /** Throws {@link IOException} unless all files were checked. */
+    void checkComplete() throws IOException {
+        if (!unseen.isEmpty()) {
+            throw new IOException("the file " + unseen.keySet().iterator().next() + " of the manifest is missing");
+        }
+    }
+}

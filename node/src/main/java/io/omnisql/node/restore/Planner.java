@@ -1,0 +1,162 @@
+package io.omnisql.node.restore;
+
+import io.omnisql.backup.archive.Archive;
+import io.omnisql.backup.archive.BaseBackup;
+import io.omnisql.backup.archive.Catalog;
+import io.omnisql.backup.archive.RestorePoint;
+import io.omnisql.backup.archive.WalArchive;
+import io.omnisql.backup.archive.WalPosition;
+import io.omnisql.backup.archive.WalRange;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Chooses the base backup and the WAL for a target. It refuses a target that the archive cannot reach, and never picks an earlier one. */
+final class Planner {
+    private static final DateTimeFormatter POSTGRES_TIME = DateTimeFormatter.ofPattern(
+                    "uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
+    private final Archive archive;
+    private final Optional<WalArchive.Completeness> completeness;
+    private final Catalog catalog;
+    private final List<BaseBackup> backups;
+
+    /** Reads the catalog. {@code chosen} is the id or name of the only base backup that may be used. */
+    Planner(Archive archive, Optional<String> chosen) throws IOException {
+        this.archive = archive;
+        this.completeness = archive.wal().completeness(); // First, because the archive may be growing.
+        this.catalog = archive.catalog();
+        this.backups = catalog.backups().stream()
+                .filter(backup -> chosen.isEmpty()
+                        || chosen.get().equals(backup.id())
+                        || chosen.get().equals(backup.name()))
+                .toList();
+        if (backups.isEmpty()) {
+            throw new IOException("the archive " + archive.info().id() + " has no complete base backup"
+                    + chosen.map(name -> " " + name).orElse(""));
+        }
+    }
+
+    RestorePlan plan(Target target) throws IOException {
+        return switch (target) {
+            case Target.End _ -> until(lastKnownPosition(), "the end of the archive");
+            case Target.Index(long index) -> untilIndex(index);
+            case Target.Name(String name) -> untilName(name);
+            case Target.Time(Instant time) -> untilTime(time);
+        };
+    }
+
+    /** The newest backup, with all WAL that follows it without a gap. */
+    RestorePlan asFarAsPossible() throws IOException {
+        BaseBackup backup = backups.getLast();
+        return RestorePlan.until(backup, walOf(backup).end());
+    }
+
+    /** Other objects also prove that WAL was archived, so they reveal some losses at the end. */
+    private WalPosition lastKnownPosition() {
+        return Stream.of(
+                        catalog.wal().stream().map(WalRange::end),
+                        catalog.backups().stream().map(BaseBackup::endLsn),
+                        completeness.stream().map(WalArchive.Completeness::lsn),
+                        catalog.restorePoints().stream().map(RestorePoint::lsn))
+                .flatMap(positions -> positions)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    private RestorePlan untilIndex(long index) throws IOException {
+        String what = "log index " + index;
+        Optional<WalPosition> end = archive.wal().positionOf(index);
+        return until(end.orElseThrow(() -> new IOException(what + " is not in the archive")), what);
+    }
+
+    private RestorePlan untilName(String name) throws IOException {
+        String what = "restore point " + name;
+        for (RestorePoint point : catalog.restorePoints()) {
+            if (point.name().equals(name)) {
+                return until(point.lsn(), what);
+            }
+        }
+        // A superuser may have created it with SQL.
+        BaseBackup backup = backups.getLast();
+        WalRange wal = walOf(backup);
+        String missing = what + " is neither in the archive's list nor in the WAL after base backup " + backup.id()
+                + gapAfter(wal) + ". If it is older, set " + RestoreSettings.KEY + ".backup to an earlier one";
+        return search(backup, wal, Map.of("recovery_target_name", name), Optional.of(missing));
+    }
+
+    /** PostgreSQL reaches a time only by a later commit, which an idle cluster lacks. */
+    private RestorePlan untilTime(Instant time) throws IOException {
+        BaseBackup backup = newest(candidate -> !candidate.finishedAt().isAfter(time), time.toString());
+        WalRange wal = walOf(backup);
+        Optional<String> missing = isComplete(wal, time)
+                ? Optional.empty()
+                : Optional.of("the archive does not reach " + time
+                        + ": no later transaction is in its WAL, which ends at about " + wal.completeUntil()
+                        + gapAfter(wal));
+        return search(backup, wal, Map.of("recovery_target_time", POSTGRES_TIME.format(time)), missing);
+    }
+
+    /** Only the origin's own word counts. The store's times change with a copy, and say nothing of a lag. */
+    private boolean isComplete(WalRange wal, Instant time) {
+        return completeness
+                .filter(known -> known.lsn().compareTo(wal.end()) <= 0 && !time.isAfter(known.at()))
+                .isPresent();
+    }
+
+    private static RestorePlan search(
+            BaseBackup backup, WalRange wal, Map<String, String> settings, Optional<String> missing) {
+        return new RestorePlan(backup, wal.end(), Optional.of(new RestorePlan.Search(settings, missing)));
+    }
+
+    private RestorePlan until(WalPosition end, String what) throws IOException {
+        BaseBackup backup = newest(candidate -> candidate.endLsn().compareTo(end) <= 0, what);
+        WalRange wal = walOf(backup);
+        if (wal.end().compareTo(end) < 0) {
+            throw new IOException(lack(wal.end()) + ", so a restore cannot reach " + what + ". Base backup "
+                    + backup.id() + " can be restored to a time until about " + wal.completeUntil());
+        }
+        return RestorePlan.until(backup, end);
+    }
+
+    private BaseBackup newest(Predicate<BaseBackup> isBeforeTarget, String what) throws IOException {
+        BaseBackup first = backups.getFirst();
+        return backups.reversed().stream()
+                .filter(isBeforeTarget)
+                .findFirst()
+                .orElseThrow(() -> new IOException(what + " is before the end of base backup " + first.id()
+                        + ", which is at " + first.finishedAt()));
+    }
+
+    private WalRange walOf(BaseBackup backup) throws IOException {
+        WalPosition start = backup.startLsn();
+        WalPosition firstMissing = catalog.wal().stream()
+                .filter(range -> range.start().compareTo(start) <= 0 && start.compareTo(range.end()) < 0)
+                .map(WalRange::end)
+                .findFirst()
+                .orElse(start);
+        return catalog.walOf(backup)
+                .orElseThrow(
+                        () -> new IOException(lack(firstMissing) + ", which base backup " + backup.id() + " needs"));
+    }
+
+    private String gapAfter(WalRange wal) {
+        return wal.end().equals(lastKnownPosition()) ? "" : ", and " + lack(wal.end());
+    }
+
+    /** Names the objects that would have the WAL from this position on. */
+    static String lack(WalPosition from) {
+        String segment = WalFeed.name(from.segment());
+        return "the archive lacks the WAL from " + from + " on (wal/" + segment.substring(0, segment.length() / 2)
+                + "/*" + segment + ".*)";
+    }
+}

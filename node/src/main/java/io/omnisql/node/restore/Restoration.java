@@ -1,0 +1,226 @@
+package io.omnisql.node.restore;
+
+import io.omnisql.backup.archive.Archive;
+import io.omnisql.backup.archive.BaseBackup;
+import io.omnisql.backup.archive.WalObject;
+import io.omnisql.backup.archive.WalPosition;
+import io.omnisql.node.backup.JobProgress;
+import io.omnisql.node.postgres.ArchiveRecovery;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.replication.wal.InvalidWal;
+import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.node.replication.wal.RecordListener;
+import io.omnisql.node.replication.wal.WalParser;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.concurrent.locks.LockSupport;
+
+/** One run of a {@link RestorePlan} in the folder of a PostgreSQL server. Used by one thread; an interrupt cancels it. */
+final class Restoration implements AutoCloseable {
+    /** The phases that the progress names. */
+    static final String FETCHING = "fetching";
+
+    static final String REPLAYING = "replaying";
+
+    /** A verification shares the disk with a running node. */
+    private static final long FREE_BYTES_MIN = 256L << 20;
+
+    private static final long REPORT_BYTES = 8L << 20;
+    private static final Duration POLL = Duration.ofMillis(5);
+
+    /** Between two segments PostgreSQL may write a whole checkpoint. */
+    private static final Duration STANDSTILL_MAX = Duration.ofHours(1);
+
+    private static final String TARGET_MISSING = "recovery ended before configured recovery target was reached";
+
+    private final Archive archive;
+    private final RestorePlan plan;
+    private final PostgresServer server;
+    private final JobProgress progress;
+    private final ArchiveRecovery recovery;
+    private long reportedBytes;
+
+    /** Stops the server and deletes its data. */
+    Restoration(Archive archive, RestorePlan plan, PostgresServer server, JobProgress progress) throws IOException {
+        this.archive = archive;
+        this.plan = plan;
+        this.server = server;
+        this.progress = progress;
+        server.kill();
+        server.files().deleteAll();
+        this.recovery = new ArchiveRecovery(server);
+    }
+
+    /** Returns the position at which the recovery has ended. PostgreSQL runs as a primary then. */
+    WalPosition run() throws IOException {
+        SortedMap<String, byte[]> histories = archive.wal().histories();
+        Map<String, String> timeline = Map.of("recovery_target_timeline", targetTimeline(histories));
+        checkDisk(plan.backup().databaseBytes());
+        server.files().stage(folder -> unpack(folder, histories));
+        server.files().replaceByStaged();
+        try (var feed = new WalFeed(archive.wal(), recovery.spool(), plan)) {
+            if (plan.search().isPresent() && finds(plan.search().get(), timeline, feed)) {
+                return WalPosition.parse(recovery.end());
+            }
+            boolean isRecovered = recover(timeline, feed, true);
+            feed.checkFetches();
+            if (!isRecovered) {
+                throw recoveryFailure();
+            }
+            WalPosition end = WalPosition.parse(recovery.end());
+            checkNothingFollows(end, feed);
+            return end;
+        }
+    }
+
+    /** Without its history PostgreSQL would take the start of a timeline for the end of the WAL. */
+    private String targetTimeline(SortedMap<String, byte[]> histories) throws IOException {
+        int timeline = archive.wal().objects().stream()
+                .filter(object -> object.start().compareTo(plan.end()) < 0)
+                .mapToInt(WalObject::timeline)
+                .max()
+                .orElse(0);
+        if (timeline <= plan.backup().timeline()) {
+            return "current";
+        }
+        String file = String.format(Locale.ROOT, "%08X.history", timeline);
+        if (!histories.containsKey(file)) {
+            throw new IOException("the archive lacks timelines/" + file);
+        }
+        return Integer.toString(timeline);
+    }
+
+    private void unpack(Path folder, SortedMap<String, byte[]> histories) throws IOException {
+        BaseBackup backup = plan.backup();
+        progress.report(FETCHING, 0, backup.databaseBytes());
+        try (InputStream manifest = archive.readManifest(backup);
+                var extraction = new BaseExtraction(folder, new BackupManifest(manifest), this::fetched);
+                InputStream tar = archive.readBase(backup)) {
+            extraction.extract(tar);
+        } catch (IOException e) {
+            throw new IOException("base backup " + backup.id() + ": " + e.getMessage(), e);
+        }
+        for (Map.Entry<String, byte[]> history : histories.entrySet()) {
+            Files.write(
+                    folder.resolve("pg_wal").resolve(Path.of(history.getKey()).getFileName()), history.getValue());
+        }
+    }
+
+    private void fetched(long bytes) throws IOException {
+        if (bytes - reportedBytes >= REPORT_BYTES) {
+            reportedBytes = bytes;
+            checkDisk(0);
+            progress.report(FETCHING, bytes, Math.max(bytes, plan.backup().databaseBytes()));
+        }
+    }
+
+    private void checkDisk(long neededBytes) throws IOException {
+        long free = server.files().usableBytes();
+        if (free < neededBytes + FREE_BYTES_MIN) {
+            throw new IOException("the disk has " + (free >> 20) + " MiB free, and needs at least "
+                    + ((neededBytes + FREE_BYTES_MIN) >> 20) + " MiB");
+        }
+    }
+
+    /** Returns false if the WAL has ended first, and its end is as good as the target. WAL after the target may be damaged. */
+    private boolean finds(RestorePlan.Search search, Map<String, String> timeline, WalFeed feed) throws IOException {
+        var settings = new HashMap<>(timeline);
+        settings.putAll(search.settings());
+        if (recover(settings, feed, false)) {
+            return true;
+        }
+        feed.checkFetches();
+        if (!server.lastFailure().contains(TARGET_MISSING)) {
+            throw recoveryFailure();
+        }
+        if (search.ifMissing().isPresent()) {
+            throw new IOException(search.ifMissing().get());
+        }
+        return false;
+    }
+
+    /** Returns whether PostgreSQL has become a primary. */
+    private boolean recover(Map<String, String> target, WalFeed feed, boolean needsAllWal) throws IOException {
+        feed.advance();
+        recovery.start(target);
+        long taken = -1;
+        long takenNanos = System.nanoTime();
+        while (recovery.state() == ArchiveRecovery.State.RECOVERING) {
+            feed.advance();
+            if (needsAllWal) {
+                feed.checkFetches();
+            }
+            if (feed.taken() != taken) {
+                taken = feed.taken();
+                takenNanos = System.nanoTime();
+                checkDisk(0);
+                progress.report(REPLAYING, taken * Lsn.SEGMENT_BYTES, feed.total() * Lsn.SEGMENT_BYTES);
+            }
+            pause(takenNanos);
+        }
+        return recovery.state() == ArchiveRecovery.State.RECOVERED;
+    }
+
+    private static void pause(long progressNanos) throws IOException {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("the restore was cancelled");
+        }
+        if (System.nanoTime() - progressNanos > STANDSTILL_MAX.toNanos()) {
+            throw new IOException(
+                    "PostgreSQL's recovery has taken no WAL for " + STANDSTILL_MAX.toMinutes() + " minutes");
+        }
+        LockSupport.parkNanos(POLL.toNanos());
+    }
+
+    private IOException recoveryFailure() throws IOException {
+        return new IOException("PostgreSQL's recovery has failed. " + server.lastFailure());
+    }
+
+    /** PostgreSQL takes any invalid record for the end of the WAL. Only the beginning of one record may follow its end. */
+    private void checkNothingFollows(WalPosition end, WalFeed feed) throws IOException {
+        var parser = new WalParser(end.bytes(), 0, RecordListener.NONE);
+        String early = "PostgreSQL's recovery has ended at " + end + " instead of " + plan.end() + ", in WAL segment "
+                + WalFeed.name(end.segment());
+        try {
+            while (parser.position() < plan.end().bytes() && parser.end() == end.bytes()) {
+                long segment = new WalPosition(parser.position()).segment();
+                int offset = (int) (parser.position() % Lsn.SEGMENT_BYTES);
+                int length =
+                        (int) Math.min(Lsn.SEGMENT_BYTES - offset, plan.end().bytes() - parser.position());
+                parser.read(ByteBuffer.wrap(feed.read(segment), offset, length));
+            }
+        } catch (InvalidWal e) {
+            throw new IOException(early + ": " + e.getMessage(), e);
+        }
+        if (parser.end() != end.bytes()) {
+            throw new IOException(early);
+        }
+    }
+
+    /** See {@link ArchiveRecovery#stopWithoutHistory}. */
+    void stopWithoutHistory() throws IOException {
+        recovery.stopWithoutHistory();
+    }
+
+    /** Stops PostgreSQL if it still runs. Its data stay. */
+    @Override
+    public void close() throws IOException {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            recovery.close();
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.omnisql.node.restore;
+
+import io.omnisql.node.backup.StoreConfig;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The backup with which a new cluster begins. Without a target the restore goes to the end of the archive. */
+public interface RestoreConfig extends StoreConfig {
+    /** The id of the archive, or its beginning. Needed only if the location has several archives. */
+    Optional<String> archive();
+
+    /** The id or name of the base backup; by default the newest one before the target. */
+    Optional<String> backup();
+
+    /** Keeps the transactions that committed until this time, which must have an offset from UTC. */
+    Optional<String> targetTime();
+
+    /** Keeps the writes up to this index of the origin's log. */
+    OptionalLong targetIndex();
+
+    /** Keeps what happened before this restore point. */
+    Optional<String> targetName();
+}

@@ -1,0 +1,112 @@
+package io.omnisql.node.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Keeps the alert rules, their sections in the manual and their tests in step, and checks the structure of the dashboard. */
+class MonitoringFilesTest {
+    private static final String MANUAL = "docs/monitoring.md";
+    private static final Path TESTS = Path.of("src/test/java/io/omnisql/node/monitoring");
+    private static final int GRID_COLUMNS = 24;
+
+    private final AlertRules alerts = AlertRules.read();
+    private final Dashboard dashboard = Dashboard.read();
+    private final String manual = Files.readString(Path.of("..", MANUAL));
+
+    MonitoringFilesTest() throws IOException {}
+
+    @Test
+    void manualHasASectionForEachAlertAndForNoOther() {
+        assertThat(alerts.names()).isNotEmpty().doesNotHaveDuplicates();
+        assertThat(matches("### (OmniSql\\w+)\n\n\\*\\*Meaning:\\*\\*(?:.+\n)+\n\\*\\*What to do:", manual))
+                .isEqualTo(matches("### (OmniSql\\w+)", manual))
+                .isEqualTo(alerts.names());
+    }
+
+    @Test
+    void tableInTheManualHasTheSeverityAndTheDelayOfEachAlert() {
+        List<String> rows = alerts.rules().stream()
+                .map(rule -> "| [%s](%s) | %s | %s |"
+                        .formatted(
+                                rule.get("alert").asText(),
+                                anchor(rule),
+                                rule.at("/labels/severity").asText(),
+                                rule.get("for").asText()))
+                .toList();
+
+        assertThat(manual.lines().filter(line -> line.startsWith("| [OmniSql"))).containsExactlyElementsOf(rows);
+    }
+
+    @Test
+    void eachAlertLinksToItsSection() {
+        assertThat(alerts.rules())
+                .allSatisfy(rule ->
+                        assertThat(rule.at("/annotations/runbook").asText()).isEqualTo(MANUAL + anchor(rule)));
+    }
+
+    @Test
+    void eachAlertHasATestThatWaitsForIt() throws IOException {
+        String tests = Files.readString(TESTS.resolve("MonitoringIT.java"))
+                + Files.readString(TESTS.resolve("BackupAlertsIT.java"));
+
+        assertThat(matches("(?:awaitFiring|firingAt)\\(\"(\\w+)\"", tests)).hasSameElementsAs(alerts.names());
+    }
+
+    /** Otherwise a panel would show other clusters, or the heap of any Java program. */
+    @Test
+    void dashboardSelectsTheChosenClusterInEveryMetric() {
+        assertThat(dashboard.definition().findValuesAsText("expr"))
+                .flatMap(expression -> matches("\\b((?:omnisql_\\w+|jvm_\\w+|up)\\b(?:\\{[^}]*})?)", expression))
+                .isNotEmpty()
+                .allSatisfy(selector -> assertThat(selector)
+                        .contains(
+                                "job=\"omnisql\"",
+                                "namespace=~\"$namespace\"",
+                                "app_kubernetes_io_instance=~\"$cluster\""));
+    }
+
+    @Test
+    void dashboardUsesOnlyTheChosenDataSource() {
+        assertThat(dashboard.definition().findValues("datasource"))
+                .extracting(source -> source.get("uid").asText())
+                .containsOnly("${datasource}");
+    }
+
+    @Test
+    void panelsFitTheGridAndDoNotOverlap() {
+        List<List<Integer>> cells = new ArrayList<>();
+        for (JsonNode panel : dashboard.panels()) {
+            int left = panel.at("/gridPos/x").asInt();
+            int top = panel.at("/gridPos/y").asInt();
+            int width = panel.at("/gridPos/w").asInt();
+            assertThat(left + width).isLessThanOrEqualTo(GRID_COLUMNS);
+            for (int cell = 0; cell < width * panel.at("/gridPos/h").asInt(); cell++) {
+                cells.add(List.of(left + cell % width, top + cell / width));
+            }
+        }
+
+        assertThat(cells).isNotEmpty().doesNotHaveDuplicates();
+        assertThat(dashboard.panels()).extracting(panel -> panel.get("id")).doesNotHaveDuplicates();
+    }
+
+    private static String anchor(JsonNode rule) {
+        return "#" + rule.get("alert").asText().toLowerCase(Locale.ROOT);
+    }
+
+    private static List<String> matches(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+}

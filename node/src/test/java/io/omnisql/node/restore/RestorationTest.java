@@ -1,0 +1,153 @@
+package io.omnisql.node.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.omnisql.backup.archive.Archive;
+import io.omnisql.backup.archive.BaseBackup;
+import io.omnisql.backup.archive.WalObject;
+import io.omnisql.backup.archive.WalPosition;
+import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.backup.store.StoreSettings;
+import io.omnisql.node.postgres.PostgresBinaries;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.TestPostgres;
+import io.omnisql.node.postgres.TestSidecar;
+import io.omnisql.node.postgres.client.PostgresSession;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The origin commits the numbers 1 to 9, each in a segment of its own, and is idle after that. */
+class RestorationTest {
+    private static final Duration STEP_MAX = Duration.ofSeconds(90);
+    private static final int LAST = 9;
+
+    private static ObjectStore store;
+    private static Archive archive;
+    private static BaseBackup backup;
+    private static Instant afterTwo = Instant.MAX;
+    private static Instant idle;
+
+    @TempDir
+    Path folder;
+
+    @BeforeAll
+    static void archive(@TempDir Path location) throws IOException {
+        store = ObjectStore.open(StoreSettings.of(location.toString()));
+        try (TestPostgres origin = TestPostgres.start(Map.of("wal_keep_size", "1GB"));
+                PostgresSession session = origin.server().session(STEP_MAX)) {
+            session.deadline(STEP_MAX);
+            TestArchive writer = TestArchive.create(origin.server(), store);
+            archive = writer.archive();
+            session.execute("CREATE TABLE public.numbers (n int)");
+            backup = writer.backUp("20300131T120000Z-0001");
+            for (int n = 1; n <= LAST; n++) {
+                session.execute("SELECT pg_create_restore_point('before " + n + "'), pg_switch_wal()");
+                session.execute("INSERT INTO public.numbers VALUES (" + n + ")");
+                if (n == 2) {
+                    afterTwo = Instant.now();
+                }
+            }
+            // The archive ends within this record.
+            String last = session.single("SELECT pg_logical_emit_message(false, 'test', repeat('x', 20000), true)");
+            var end = new WalPosition(WalPosition.parse(last).bytes() - 100);
+            idle = Instant.now();
+            writer.storeWal(backup, end);
+            archive.wal().putCompleteness(end, idle);
+        }
+    }
+
+    @AfterAll
+    static void closeStore() throws IOException {
+        store.close();
+    }
+
+    /** Returns the highest number in the restored data, which a primary serves after a restart. */
+    private int restore(Target target) throws IOException {
+        RestorePlan plan = new Planner(archive, Optional.empty()).plan(target);
+        var settings = new PostgresServer.Settings(
+                folder, PostgresServer.defaultSocketFolder(folder), 10, Map.of("fsync", "off"));
+        try (var server = PostgresServer.embedded(
+                        settings, PostgresBinaries.unpackedIn(PostgresBinaries.defaultCache()));
+                var restoration = new Restoration(archive, plan, server, (_, _, _) -> {})) {
+            var _ = restoration.run();
+            restoration.stopWithoutHistory();
+            assertThat(server.files().walFiles()).allMatch(name -> name.startsWith("00000002"));
+            server.startPrimary();
+            server.awaitSessions(STEP_MAX);
+            try (PostgresSession session = server.session(STEP_MAX)) {
+                return Integer.parseInt(session.single("SELECT max(n) FROM public.numbers"));
+            }
+        }
+    }
+
+    /** Removes the segment with this number until the result is closed. */
+    private static Closeable withoutSegmentOf(int number) throws IOException {
+        WalObject object = archive.wal().objects().reversed().get(LAST - number);
+        byte[] bytes = store.get(object.key()).orElseThrow();
+        store.delete(object.key());
+        return () -> store.put(object.key(), bytes);
+    }
+
+    @Test
+    void timeAfterTheLastCommitIsReachedOnlyIfTheOriginWasIdleUntilThen() throws IOException {
+        assertThat(restore(new Target.Time(idle))).isEqualTo(LAST);
+        assertThatThrownBy(() -> restore(new Target.Time(idle.plusMillis(1))))
+                .hasMessageContaining("the archive does not reach");
+    }
+
+    @Test
+    void timeBeforeTheFirstBackupIsRefused() {
+        assertThatThrownBy(() -> restore(new Target.Time(backup.startedAt())))
+                .hasMessageContaining("is before the end of base backup " + backup.id());
+    }
+
+    @Test
+    void postgresFindsARestorePointThatTheArchiveDoesNotList() throws IOException {
+        assertThat(restore(new Target.Name("before 5"))).isEqualTo(4);
+        assertThatThrownBy(() -> restore(new Target.Name("it's absent"))).hasMessageContaining("is neither");
+    }
+
+    @Test
+    void missingSegmentIsNamedUnlessTheTargetIsBeforeIt() throws IOException {
+        String segment = WalFeed.name(
+                archive.wal().objects().reversed().get(LAST - 5).start().segment());
+        try (Closeable _ = withoutSegmentOf(5)) {
+            assertThatThrownBy(() -> restore(new Target.End())).hasMessageContaining(segment);
+            assertThatThrownBy(() -> restore(new Target.Time(idle))).hasMessageContaining(segment);
+            assertThat(restore(new Target.Time(afterTwo))).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void lossOfTheLastSegmentIsNoticed() throws IOException {
+        try (Closeable _ = withoutSegmentOf(LAST)) {
+            assertThatThrownBy(() -> restore(new Target.End())).hasMessageContaining("the archive lacks the WAL");
+        }
+    }
+
+    @Test
+    void sidecarVerifiesRepeatedly() throws IOException {
+        try (TestSidecar sidecar = TestSidecar.start(folder)) {
+            Path scratch = sidecar.dataFolder().resolve(ScratchVerifier.FOLDER);
+            var verifier = new ScratchVerifier(
+                    scratch,
+                    parameters -> PostgresServer.sidecar(
+                            new PostgresServer.Settings(scratch, folder.resolve("s/verify"), 10, parameters),
+                            sidecar.controlFolder().resolve(ScratchVerifier.FOLDER)));
+            for (int i = 0; i < 2; i++) {
+                assertThat(verifier.verify(archive, backup, (_, _, _) -> {})).contains("2 databases answer");
+                assertThat(scratch).doesNotExist();
+            }
+        }
+    }
+}
