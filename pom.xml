@@ -21,6 +21,7 @@
     <module>backup</module>
     <module>console</module>
     <module>node</module>
+    <module>cli</module>
   </modules>
 
   <properties>

@@ -3,9 +3,10 @@
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-# shellcheck source=scripts/jdk.sh
-. "$root/scripts/jdk.sh"
+# shellcheck source=scripts/programs.sh
+. "$root/scripts/programs.sh"
 
+me=${OMNISQL_SCRIPT_NAME:-./run-local-cluster.sh} # "omnisql demo" is this script too.
 initial_members=(1 2 3)
 nodes=()
 nodes_max=9
@@ -16,12 +17,15 @@ data=${OMNISQL_DATA:-$root/data}
 [[ $data == /* ]] || data=$PWD/$data # The nodes start in another folder.
 fresh=no
 programs_given=
+backup_given=
+restore_from=
+restore_until=
 ready_seconds=${OMNISQL_READY_SECONDS:-120}
 offset_max=46000 # The highest port stays below 65536.
 
 usage() {
-  cat <<'TEXT'
-Usage: ./run-local-cluster.sh [OPTION...] [COMMAND]
+  cat <<TEXT
+Usage: $me [OPTION...] [COMMAND]
 
 Runs a cluster of three nodes on this machine.
 
@@ -43,10 +47,13 @@ Commands
 
 Options
   --fresh            with start: delete the data of the cluster first
+  --backup FOLDER    with start: keep backups in this folder from now on, and wait for the first one
+  --restore FOLDER   with --fresh: begin with the data of the backups in this folder. The role app gets the password of this cluster
+  --until TIME       with --restore: restore to this time, such as 2026-05-01T12:00:00Z. Default: to the end
   --readers N        with start: also start N (0 to 4) read replicas, as nodes 4, 5, ... Existing ones stay
   --port-offset K    add K to every port, or set OMNISQL_PORT_OFFSET. Default ports of node N: SQL 1543N, HTTP 1808N,
                      management 1908N, peers 1700N
-  --data FOLDER      folder for the data of the nodes (default: ./data)
+  --data FOLDER      folder for the data of the nodes (default: $data)
   --postgres-programs FOLDER
                      with start: use the PostgreSQL 17 in this bin folder, for example /usr/lib/postgresql/17/bin, from now on.
                      The embedded PostgreSQL has no pg_rewind, so there a killed leader may have to fetch a snapshot
@@ -54,7 +61,7 @@ TEXT
 }
 
 fail() {
-  echo "run-local-cluster.sh: $*" >&2
+  echo "${me#./}: $*" >&2
   exit 1
 }
 
@@ -180,36 +187,6 @@ json_field() {
   sed -n 's/.*"'"$2"'"[[:space:]]*:[[:space:]]*"\{0,1\}\([^",}]*\)"\{0,1\}.*/\1/p' <<<"$(tr -d '\n' <<<"$1" | sed 's/,/,\n/g')" | head -n 1
 }
 
-build() {
-  local jar=$root/node/target/quarkus-app/quarkus-run.jar
-  check_checkout "$root"
-  if [ -f "$jar" ] && [ -z "$(find "$root/pom.xml" "$root/omnipaxos/pom.xml" "$root/node/pom.xml" \
-    "$root/omnipaxos/src/main" "$root/node/src/main" -newer "$jar" -print -quit)" ]; then
-    return
-  fi
-  command -v mvn >/dev/null || fail "Maven 3.8 or newer is needed to build (Debian: apt-get install maven)"
-  echo "Building the node (the first time downloads its libraries) ..."
-  local log started
-  log=$(mktemp)
-  started=$SECONDS
-  # Quarkus downloads with the threads of the common pool, which has only one on a machine with two cores.
-  local parallel_downloads="-Dmaven.artifact.threads=16 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8"
-  (cd "$root" && MAVEN_OPTS="$parallel_downloads ${MAVEN_OPTS:-}" mvn -B -pl node -am package -Dquick -DskipKubernetes) >"$log" 2>&1 &
-  local maven=$!
-  while kill -0 "$maven" 2>/dev/null; do
-    sleep 0.5
-    [ ! -t 1 ] || printf '\r  %3d s  %4d files downloaded  %-40s' $((SECONDS - started)) "$(grep -c 'Downloaded from' "$log")" \
-      "$(grep -oE 'Building OmniSQL[ :A-Za-z]*' "$log" | tail -n 1)"
-  done
-  [ ! -t 1 ] || printf '\n'
-  if ! wait "$maven"; then
-    tail -n 40 "$log" >&2
-    fail "the build failed; its log is $log"
-  fi
-  rm -f "$log"
-  touch "$jar"
-}
-
 # Writes the password of the first role to two files: alone, and in the format of curl. Arguments of commands are visible to all users.
 make_password() (
   umask 077
@@ -262,16 +239,19 @@ start_node() {
     done
   fi
   [ ! -f "$data/postgres-programs" ] || environment+=("OMNISQL_POSTGRES_PROGRAMS_FOLDER=$(read_text "$data/postgres-programs")")
+  [ ! -f "$data/backup-folder" ] || environment+=("OMNISQL_BACKUP_LOCATION=$(read_text "$data/backup-folder")")
+  [ -z "$restore_from" ] || environment+=("OMNISQL_RESTORE_LOCATION=$restore_from")
+  [ -z "$restore_until" ] || environment+=("OMNISQL_RESTORE_TARGET_TIME=$restore_until")
   ! is_reader "$n" || environment+=("OMNISQL_READER_MEMBERS=$(others_addresses "$n")")
   # The nodes share few cores. With less inlining the compiler ends sooner, and needs less memory.
   # The heap keeps its size after a collection, because giving memory back and faulting it in again costs processor time.
   local tuning=(-XX:FreqInlineSize=120 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=7 -XX:MaxHeapFreeRatio=100)
   # In the node's settings, a dollar sign needs a backslash.
   # shellcheck disable=SC2086 # Several options in one variable are several words.
-  (umask 077 && cd "$root" && exec env "${environment[@]//\$/\\\$}" setsid "$JAVA_HOME/bin/java" \
+  (umask 077 && cd "$root" && exec env "${environment[@]//\$/\\\$}" setsid "${java[@]}" \
     -XX:+UseSerialGC -Xms64m -Xmx256m -XX:MaxMetaspaceSize=128m -XX:+ExitOnOutOfMemoryError "${tuning[@]}" ${OMNISQL_JAVA_OPTS:-} \
     "-Dsmallrye.config.locations=$settings" \
-    -jar "$root/node/target/quarkus-app/quarkus-run.jar" >>"$folder/node.log" 2>&1 </dev/null & echo $! >"$folder/node.pid")
+    -jar "$jar" >>"$folder/node.log" 2>&1 </dev/null & echo $! >"$folder/node.pid")
   # For a moment the new process still has the command line of this script, and node_pid would not find it.
   local attempt
   for ((attempt = 0; attempt < 200; attempt++)); do
@@ -293,7 +273,7 @@ problem_of() {
 }
 
 wait_for_leader() {
-  local deadline=$((SECONDS + ready_seconds)) n leader known open problem
+  local deadline=$((SECONDS + ready_seconds)) n leader known open problem shown=
   while [ $SECONDS -lt $deadline ]; do
     open=0 leader=""
     for n in "$@"; do
@@ -311,7 +291,11 @@ wait_for_leader() {
         fi
       else
         problem=$(problem_of "$n")
-        [[ $problem != "Upgrade refused: "* ]] || fail "node $n: $problem"
+        case "$problem" in
+          "Upgrade refused: "* | "Restore failed: "*) fail "node $n: $problem" ;;
+          "Restore: waiting"* | "$shown") ;;
+          "Restore: "*) echo "$problem" && shown=$problem deadline=$((SECONDS + ready_seconds)) ;;
+        esac
       fi
     done
     if [ "$open" = $# ] && [ -n "$leader" ] && [ "$leader" != null ]; then
@@ -344,7 +328,7 @@ report() {
 address() { echo "postgresql://app@127.0.0.1:$(sql_port "$1")/omnisql"; }
 
 password() {
-  [ -f "$data/password" ] || fail "there is no cluster in $data yet. Start one with ./run-local-cluster.sh"
+  [ -f "$data/password" ] || fail "there is no cluster in $data yet. Start one with $me"
   read_text "$data/password"
 }
 
@@ -420,7 +404,7 @@ a_member() {
       return
     fi
   done
-  fail "no other member is running. Start the cluster with ./run-local-cluster.sh"
+  fail "no other member is running. Start the cluster with $me"
 }
 
 # await_membership N NAME VALUE: waits until the field of node N's membership has this value.
@@ -461,8 +445,7 @@ admit() {
   rm -rf "$(node_folder "$n")"
   mkdir -p "$(node_folder "$n")"
   touch "$(node_folder "$n")/joined-later"
-  find_jdk25
-  build
+  prepare_program node
   start_node "$n"
   await_membership "$n" state Joining
   known=$(membership_of "$via")
@@ -513,8 +496,7 @@ replace_node() {
     rm -rf "$(node_folder "$n")"
     mkdir -p "$(node_folder "$n")"
     touch "$(node_folder "$n")/reader"
-    find_jdk25
-    build
+    prepare_program node
     start_node "$n"
     wait_for_leader "$n"
     report
@@ -524,26 +506,50 @@ replace_node() {
   report
 }
 
+wait_for_backup() {
+  local deadline=$((SECONDS + ready_seconds)) n status
+  n=$(a_member)
+  echo "Waiting for the first backup ..."
+  while true; do
+    status=$(http_get "$(admin_port "$n")" /admin/v1/backups "$(admin_header "$n")")
+    [[ $status != *'"enabled":false'* ]] || fail "the nodes run without backups. Stop them with $me stop, and start them again"
+    [[ $status != *'"lastBackupAt":"'* ]] || return 0
+    [ $SECONDS -lt $deadline ] || fail "no backup after $ready_seconds s: $(json_field "$status" message). See: omnisql backup list"
+    sleep 0.5
+  done
+}
+
+# A restored cluster has the passwords of its origin, but the commands of this script use the one in the data folder.
+set_password() {
+  local answer
+  answer=$(admin_post "$(a_member)" /admin/v1/roles "{\"name\":\"app\",\"password\":\"$(password)\"}")
+  [[ $answer == "{"* && $answer != *'"error":'* ]] || fail "the data are restored, but the password of the role app was not set: $answer"
+}
+
 start_all() {
   local n
   if [ "$fresh" = yes ]; then
     for n in "${nodes[@]}"; do stop_node "$n"; done
-    rm -rf "${data:?}"/node-[1-9] "${data:?}/password" "${data:?}/netrc" "${data:?}/peer-secret" "${data:?}/port-offset" "${data:?}/postgres-programs"
+    rm -rf "${data:?}"/node-[1-9] "${data:?}/password" "${data:?}/netrc" "${data:?}/peer-secret" "${data:?}/port-offset" "${data:?}/postgres-programs" \
+      "${data:?}/backup-folder"
     choose_offset # The stored offset was deleted.
     find_nodes
   fi
-  find_jdk25
-  build
+  prepare_program node
   mkdir -p "$data"
   [ -z "$offset_given" ] || echo "$offset" >"$data/port-offset"
   [ -z "$programs_given" ] || echo "$programs_given" >"$data/postgres-programs"
+  [ -z "$backup_given" ] || echo "$backup_given" >"$data/backup-folder"
   [ -z "$readers" ] || make_readers
   make_password
   for n in "${nodes[@]}"; do start_node "$n"; done
   echo "Waiting for a leader ..."
   wait_for_leader "${nodes[@]}"
+  [ -z "$restore_from" ] || set_password
+  [ -z "$backup_given" ] || wait_for_backup
   report
-  echo "Connect with ./run-local-cluster.sh psql 1, or as role app with the password in $data/password. Stop with ./run-local-cluster.sh stop"
+  echo "Web console: http://127.0.0.1:$(http_port "${nodes[0]}")/console/"
+  echo "Connect with $me psql 1, or as role app with the password in $data/password. Stop with $me stop"
 }
 
 command=start
@@ -551,6 +557,19 @@ arguments=()
 while [ $# -gt 0 ]; do
   case "$1" in
     --fresh) fresh=yes ;;
+    --backup)
+      [ -n "${2:-}" ] || fail "--backup needs a folder"
+      backup_given=$(mkdir -p "$2" && cd "$2" && pwd) && shift
+      ;;
+    --restore)
+      [ -n "$(find -H "${2:-}" -mindepth 2 -maxdepth 2 -name archive.json -print -quit 2>/dev/null)" ] ||
+        fail "--restore needs a folder with backups, not '${2:-}'"
+      restore_from=$(cd "$2" && pwd) && shift
+      ;;
+    --until)
+      [[ ${2:-} =~ ^[0-9]{4}-[0-9]{2}-[0-9]{2}[T\ ][0-9:.]+(Z|[+-][0-9:]+)$ ]] || fail "--until needs a time such as 2026-05-01T12:00:00Z"
+      restore_until=$2 && shift
+      ;;
     --readers)
       [ -n "${2:-}" ] || fail "--readers needs a number from 0 to $readers_max"
       readers=$2 && shift
@@ -584,6 +603,12 @@ if [ -n "$readers" ]; then
   [ "$command$target" = start ] || fail "'--readers' can only be used with 'start' without a number"
 fi
 [ -z "$programs_given" ] || [ "$command$target" = start ] || fail "'--postgres-programs' can only be used with 'start' without a number"
+[ -z "$backup_given$restore_from" ] || [ "$command$target" = start ] || fail "'--backup' and '--restore' can only be used with 'start' without a number"
+[ -z "$restore_from" ] || [ "$fresh" = yes ] || fail "'--restore' needs '--fresh', which deletes the data of the cluster"
+[ -z "$restore_until" ] || [ -n "$restore_from" ] || fail "'--until' needs '--restore'"
+for folder in "$backup_given" "$restore_from"; do
+  [[ $folder/ != "$data"/node-[1-9]/* ]] || fail "backups must not be in the folder of a node, which --fresh deletes"
+done
 choose_offset
 find_nodes
 
@@ -593,8 +618,7 @@ case "$command" in
       start_all
     else
       number "$target"
-      find_jdk25
-      build
+      prepare_program node
       start_node "$target"
       wait_for_leader "$target"
       report

@@ -16,11 +16,12 @@ WHAT
   standard     lint, unit tests and cluster tests, without those that have the tag long (default)
   all          everything except e2e, compose, vm, upgrade and regression
   fast         lint and unit tests, without those that have the tag long
-  lint         format and style of the Java, shell, Python and Go files
+  lint         format and style of the Java, TypeScript, shell, Python and Go files
   simulate     random runs of the simulators of the protocol and of replication
   cluster      tests with three real nodes
   upgrade      upgrades from earlier releases, which it builds from the git history: with kills at every step, and rolling under load
   random-sql   random SQL on three real nodes; results and databases must be equal to those of a plain PostgreSQL
+  console      the web console in headless Chromium, on a local cluster; needs Node.js 20
   tour         the commands in README.md and in the manual
   applications [NAME...]
                real applications and libraries, such as Django and Hibernate, on a local cluster
@@ -54,7 +55,7 @@ TEXT
 what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
-  standard | all | fast | lint | simulate | cluster | upgrade | random-sql | e2e | terraform | helm | compose | vm | tour | applications | regression) what=$1 && shift ;;
+  standard | all | fast | lint | simulate | cluster | upgrade | random-sql | e2e | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
   -D* | "") ;;
   *)
     usage >&2
@@ -85,6 +86,7 @@ case "$what" in
   terraform) exec "$root/scripts/check-terraform.sh" ;;
   helm) exec "$root/scripts/check-helm.sh" ;;
   compose) exec "$root/scripts/check-compose.sh" ;;
+  console) exec "$root/scripts/check-console.sh" test ;;
   vm) exec "$root/gcp/vm/emulate.sh" check ;;
   regression) exec "$root/scripts/check-regression.sh" "$@" ;;
   applications) exec "$root/scripts/check-applications.sh" "$@" ;;
@@ -180,6 +182,8 @@ case "$what" in
     lint_and_test "$@"
     step "applications, Terraform, Helm and the commands of the documents"
     side_by_side scripts/check-applications.sh check_deployment scripts/tour.sh
+    step "web console"
+    scripts/check-console.sh test
     ;;
   fast) lint_and_test "${short[@]}" -DskipITs "$@" ;;
   lint) scripts/lint.sh ;;

@@ -62,6 +62,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <failIfNoSpecifiedTests>true</failIfNoSpecifiedTests>
           <skipITs>${e2e.skip}</skipITs>
           <excludedGroups>${e2e.excluded}</excludedGroups>
         </configuration>

@@ -13,7 +13,7 @@ from lib.environment import Environment, parser
 from lib.prerequisites import Prerequisites
 
 IMAGES = ("node", "postgres", "operator")
-IMAGE_SOURCES = ("pom.xml", "*/pom.xml", "*/src/main/**/*", "compose/prometheus/alerts.yml", "crds/*", "images/**/*", "scripts/java-runtime.sh")
+IMAGE_SOURCES = ("pom.xml", "*/*.xml", "*/src/main/**/*", "compose/prometheus/alerts.yml", "crds/*", "images/**/*", "scripts/java-runtime.sh")
 DEPLOY_ATTEMPTS = 20
 DEPLOY_PAUSE_SECONDS = 5
 

@@ -23,10 +23,14 @@ jdk_folders() {
   fi
 }
 
+# In an ASCII locale, Java cannot open a path with other characters.
+use_unicode_locale() {
+  [ "$(locale charmap 2>/dev/null)" != ANSI_X3.4-1968 ] || export LC_ALL=C.UTF-8
+}
+
 find_jdk25() {
   local folder version
-  # In an ASCII locale, Java cannot open a path with other characters.
-  [ "$(locale charmap 2>/dev/null)" != ANSI_X3.4-1968 ] || export LC_ALL=C.UTF-8
+  use_unicode_locale
   while IFS= read -r folder; do
     if version=$(jdk_version "$folder") && [ "$version" -ge 25 ]; then
       export JAVA_HOME=$folder

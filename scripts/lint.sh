@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Checks the links of the documents, and the format and style of all shell, Python, Go and Java files. A linter that is not installed is skipped with a message.
+# Checks the links of the documents, and the format and style of all shell, Python, Go, TypeScript and Java files.
+# A linter that is not installed is skipped with a message.
 # Usage: scripts/lint.sh
 set -euo pipefail
 
@@ -26,7 +27,7 @@ sources() {
 # The scripts of the images have no file name extension.
 shell_scripts() {
   sources '*.sh'
-  grep -rlE '^#!/(usr/bin/env bash|bin/sh)' .ci images --exclude='*.sh'
+  grep -rlE '^#!/(usr/bin/env bash|bin/sh)' .ci bin images --exclude='*.sh'
 }
 
 if has shellcheck 'Debian: shellcheck'; then
@@ -42,6 +43,7 @@ if has gofmt 'Debian: golang-go'; then
   differences=$(sources '*.go' | xargs -d '\n' gofmt -d) || status=1
   [ -z "$differences" ] || { echo "$differences" && status=1; }
 fi
+scripts/check-console.sh lint || status=1
 find_jdk25
 mvn -B -q -T 2 --fail-at-end spotless:check checkstyle:check || status=1
 

@@ -36,6 +36,10 @@ if [ -f node/target/quarkus-app/quarkus-run.jar ]; then
   cp -r node/target/quarkus-app "$fresh/node/target/"
   touch "$fresh/node/target/quarkus-app/quarkus-run.jar"
 fi
+if [ -f cli/target/omnisql-cli.jar ]; then
+  mkdir -p "$fresh/cli/target"
+  cp -r cli/target/omnisql-cli.jar cli/target/lib "$fresh/cli/target/"
+fi
 
 # Every user of the machine sees the arguments of commands: no document may put the password there.
 mkdir "$fresh/.bin"
@@ -50,7 +54,7 @@ exec '$(command -v "$program")' "\$@"
 TEXT
   chmod +x "$fresh/.bin/$program"
 done
-export PATH=$fresh/.bin:$PATH
+export PATH=$fresh/.bin:$fresh/bin:$PATH
 
 awk '/^```sh$/ { inside = 1; next } /^```$/ { inside = 0 } inside' "${documents[@]}" >"$fresh/.tour"
 [ -s "$fresh/.tour" ] || { echo "tour.sh: no block fenced as sh in ${documents[*]}" >&2; exit 1; }

@@ -5,8 +5,8 @@
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-# shellcheck source=scripts/jdk.sh
-. "$root/scripts/jdk.sh"
+# shellcheck source=scripts/programs.sh
+. "$root/scripts/programs.sh"
 # shellcheck source=scripts/java-runtime.sh
 . "$root/scripts/java-runtime.sh"
 
@@ -23,14 +23,8 @@ trap 'rm -rf "$work"' EXIT
 package=$work/omnisql-node
 mkdir "$package"
 
-find_jdk25
-jar=$root/node/target/quarkus-app/quarkus-run.jar
-if [ ! -f "$jar" ] || [ -n "$(find "$root/pom.xml" "$root/omnipaxos/pom.xml" "$root/node/pom.xml" \
-  "$root/omnipaxos/src/main" "$root/node/src/main" -newer "$jar" -print -quit)" ]; then
-  (cd "$root" && mvn -q -B -pl node -am package -Dquick)
-  touch "$jar"
-fi
-cp -r "$root/node/target/quarkus-app" "$package/app"
+prepare_program node
+cp -r "$(dirname "$jar")" "$package/app"
 rm "$package"/app/lib/main/io.zonky.test.postgres.*.jar # The embedded PostgreSQL.
 make_java_runtime "$package/runtime"
 cp "$root"/gcp/vm/{install.sh,omnisql-node.service,omnisql-journald.conf} "$package/"

@@ -378,6 +378,10 @@ public final class Installation implements AutoCloseable {
     }
 
     /** Deletes the namespace and waits until its pods are gone. Kubernetes removes the empty namespace up to a minute later. */
+    String namespace() {
+        return namespace;
+    }
+
     @Override
     public void close() {
         client.namespaces().withName(namespace).delete();

@@ -1,6 +1,7 @@
 package io.omnisql.e2e.support;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
@@ -110,6 +111,11 @@ public final class OnKubernetes implements BeforeAllCallback, AfterTestExecution
                 store().computeIfAbsent(Shared.class, key -> Shared.of(kubernetes()), Shared.class).installation;
         installation.awaitReady();
         return installation;
+    }
+
+    /** The command line for this installation, with a working folder. */
+    public KubectlPlugin plugin(Installation installation, Path folder) throws IOException {
+        return new KubectlPlugin(kubernetes().kubeconfig(), installation.namespace(), folder);
     }
 
     /** The machines. */

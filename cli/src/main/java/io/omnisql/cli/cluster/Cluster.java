@@ -1,0 +1,36 @@
+package io.omnisql.cli.cluster;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The nodes that the command line knows. They need not be all members, and need not run. */
+public interface Cluster extends AutoCloseable {
+    /** Says where the cluster is, for people. */
+    String description();
+
+    /** At least one node. */
+    List<Node> nodes();
+
+    /** The names of the nodes, for messages. */
+    default String names() {
+        return nodes().stream().map(Node::name).collect(Collectors.joining(", "));
+    }
+
+    /** Fails with advice if something else than the user manages the members. */
+    default void checkMembersAreUnmanaged() {}
+
+    /** Further texts for a support bundle, by file name. */
+    default Map<String, Supplier<String>> diagnostics() {
+        return Map.of();
+    }
+
+    /** Passwords and keys that this program can read, so that it can remove them from a support bundle. */
+    default List<String> secrets() {
+        return List.of();
+    }
+
+    @Override
+    default void close() {}
+}

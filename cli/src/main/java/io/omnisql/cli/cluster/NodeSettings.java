@@ -1,0 +1,96 @@
+package io.omnisql.cli.cluster;
+
+import io.omnisql.cli.system.ExitCode;
+import io.omnisql.cli.system.Failure;
+import io.omnisql.cli.system.TextFiles;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+
+/** The settings of a node on this machine, as far as they are needed to reach it. Expressions in values are not expanded. */
+public final class NodeSettings {
+    /** The settings file that {@code omnisql start} creates in its data folder. */
+    public static final String FILE = "node.properties";
+
+    /** The environment variable that names a node's file of settings. */
+    public static final String FILE_VARIABLE = "SMALLRYE_CONFIG_LOCATIONS";
+
+    private static final int ENVIRONMENT_ORDINAL = 300;
+
+    private final Map<String, String> values = new HashMap<>();
+
+    private NodeSettings(Map<String, String> given) {
+        given.forEach(
+                (key, value) -> values.put(variableName(key), value.strip().replace("\\$", "$")));
+    }
+
+    /** Settings with keys in the form of a file or of the environment. */
+    public static NodeSettings of(Map<String, String> values) {
+        return new NodeSettings(values);
+    }
+
+    /** The settings that a node would have with this file and this environment. */
+    public static NodeSettings of(Path file, Map<String, String> environment) {
+        var properties = new Properties();
+        try {
+            properties.load(new StringReader(TextFiles.read(file)));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new Failure(ExitCode.USAGE, file + " is not a file of settings: " + e.getMessage());
+        }
+        Map<String, String> stored = new HashMap<>();
+        properties.stringPropertyNames().forEach(key -> stored.put(key, properties.getProperty(key)));
+        var fromFile = new NodeSettings(stored);
+        var fromEnvironment = new NodeSettings(environment);
+        boolean fileWins = fromFile.number("config_ordinal", ENVIRONMENT_ORDINAL) >= ENVIRONMENT_ORDINAL;
+        return fileWins ? fromFile.over(fromEnvironment) : fromEnvironment.over(fromFile);
+    }
+
+    /** The value of a key such as {@code omnisql.sql.port}. */
+    public Optional<String> text(String key) {
+        return Optional.ofNullable(values.get(variableName(key))).filter(value -> !value.isEmpty());
+    }
+
+    /** The address of the node's web console. */
+    public String console() {
+        boolean isEncrypted = text("quarkus.http.tls-configuration-name").isPresent();
+        int port = isEncrypted ? number("quarkus.http.ssl-port", 8443) : number("omnisql.http.port", 18080);
+        return url(isEncrypted, "omnisql.http.host", port) + "/console/";
+    }
+
+    String url(boolean isEncrypted, String hostKey, int port) {
+        String host = host(hostKey);
+        return (isEncrypted ? "https://" : "http://") + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    Optional<Path> path(String key) {
+        return text(key).map(Path::of);
+    }
+
+    int number(String key, int usual) {
+        try {
+            return text(key).map(Integer::parseInt).orElse(usual);
+        } catch (NumberFormatException e) {
+            throw new Failure(ExitCode.USAGE, "The setting " + key + " must be a number");
+        }
+    }
+
+    /** The host at which programs on this machine reach a port whose listen address has this key. */
+    String host(String key) {
+        String host = text(key).orElse("127.0.0.1");
+        return host.equals("0.0.0.0") || host.equals("::") ? "localhost" : host;
+    }
+
+    private NodeSettings over(NodeSettings weaker) {
+        weaker.values.forEach(values::putIfAbsent);
+        return this;
+    }
+
+    private static String variableName(String key) {
+        return key.replaceAll("[^A-Za-z0-9]", "_").toUpperCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,85 @@
+package io.omnisql.cli.command;
+
+import io.omnisql.cli.output.Terminal;
+import io.omnisql.cli.system.ExitCode;
+import io.omnisql.cli.system.Failure;
+import io.omnisql.cli.system.Installation;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/** Parses the arguments, runs the command, and turns its outcome into an exit code. */
+public final class CommandTree {
+    private CommandTree() {}
+
+    /** Runs one command and returns its exit code. A command that hands over to another program does not return. */
+    public static int execute(Installation installation, Terminal terminal, String... arguments) {
+        try (var invocation = new Invocation(installation, terminal)) {
+            return tree(invocation).execute(arguments);
+        }
+    }
+
+    private static CommandLine tree(Invocation invocation) {
+        var root = new CommandLine(invocation.options());
+        root.setCommandName(invocation.installation().command());
+        root.getCommandSpec().version("omnisql " + Installation.version());
+        root.getCommandSpec()
+                .usageMessage()
+                .exitCodeListHeading("%nExit codes:%n")
+                .exitCodeList(exitCodes());
+        Stream.of(
+                        new DemoCommand(invocation),
+                        new StartCommand(invocation),
+                        new StatusCommand(invocation),
+                        new MembersCommand(invocation),
+                        new LeaderCommand(invocation),
+                        new DrainCommand(invocation),
+                        new PsqlCommand(invocation),
+                        new LogsCommand(invocation),
+                        new MetricsCommand(invocation),
+                        new SupportBundleCommand(invocation),
+                        new BackupCommand(invocation),
+                        new RestoreCommand(invocation),
+                        new ApiCommand(invocation),
+                        new CompletionCommand(invocation, root))
+                .forEach(root::addSubcommand);
+        Objects.requireNonNull(root.getSubcommands().get("psql"))
+                .setUnmatchedOptionsArePositionalParams(true)
+                .setStopAtPositional(true);
+        return root.setExpandAtFiles(false)
+                .setUsageHelpWidth(120)
+                .setOut(invocation.terminal().out())
+                .setErr(invocation.terminal().err())
+                .setParameterExceptionHandler((wrong, _) -> refuse(wrong, invocation))
+                .setExecutionExceptionHandler((cause, _, _) -> {
+                    if (cause instanceof Failure failure) {
+                        return invocation.report(failure);
+                    }
+                    throw cause;
+                });
+    }
+
+    private static int refuse(ParameterException wrong, Invocation invocation) {
+        CommandLine command = wrong.getCommandLine();
+        if (command.getParent() == null
+                && command.getParseResult().originalArgs().isEmpty()) {
+            command.usage(command.getErr());
+            return ExitCode.USAGE.number();
+        }
+        String advice = "\nSee: " + command.getCommandSpec().qualifiedName() + " --help";
+        int exitCode = invocation.report(new Failure(ExitCode.USAGE, wrong.getMessage() + advice));
+        CommandLine.UnmatchedArgumentException.printSuggestions(wrong, command.getErr());
+        return exitCode;
+    }
+
+    private static Map<String, String> exitCodes() {
+        Map<String, String> meanings = new LinkedHashMap<>();
+        for (ExitCode code : ExitCode.values()) {
+            meanings.put(Integer.toString(code.number()), code.meaning());
+        }
+        return meanings;
+    }
+}

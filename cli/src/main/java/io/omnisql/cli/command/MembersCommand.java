@@ -1,0 +1,160 @@
+package io.omnisql.cli.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.cli.admin.AdminClient;
+import io.omnisql.cli.admin.Membership;
+import io.omnisql.cli.cluster.Survey;
+import io.omnisql.cli.output.Progress;
+import io.omnisql.cli.report.MemberList;
+import io.omnisql.cli.system.ExitCode;
+import io.omnisql.cli.system.Failure;
+import io.omnisql.cli.system.Json;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "members", abbreviateSynopsis = true, description = "List the voting members, or change them.")
+final class MembersCommand implements Runnable {
+    private static final Duration CATCH_UP_MAX = Duration.ofDays(1);
+    private static final Duration CHANGE_MAX = Duration.ofMinutes(2);
+
+    private final Invocation invocation;
+
+    MembersCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public void run() {
+        Survey survey = invocation.survey();
+        Membership known = survey.best().membership();
+        MemberList members = MemberList.of(survey, known, known.currentConfiguration());
+        invocation.print(members, members.text());
+    }
+
+    @Command(
+            name = "join",
+            abbreviateSynopsis = true,
+            description = "On a new node: copy the database of a cluster and follow its log.")
+    void join(
+            @Option(
+                            names = "--cluster-uid",
+                            required = true,
+                            paramLabel = "UID",
+                            description = "As 'members' shows it at a member.")
+                    UUID clusterUid,
+            @Option(
+                            names = "--member-id",
+                            required = true,
+                            paramLabel = "ID",
+                            description = "The next member id, as 'members' shows it.")
+                    long memberId,
+            @Parameters(arity = "1..*", paramLabel = "HOST:PORT", description = "Peer addresses of members.")
+                    List<String> members) {
+        invocation.cluster().checkMembersAreUnmanaged();
+        if (invocation.cluster().nodes().size() > 1) {
+            throw new Failure(
+                    ExitCode.USAGE,
+                    "Name the new node with --config or --url. For the local cluster use: omnisql demo add-node N");
+        }
+        AdminClient admin = invocation.node(null).admin();
+        admin.post("join", Map.of("clusterUid", clusterUid, "memberId", memberId, "members", members));
+        Membership own = admin.membership();
+        try (Progress progress = invocation.progress(CATCH_UP_MAX)) {
+            while (!own.caughtUp()) {
+                progress.waitFor("The node copies the database and the log; it has applied %d entries"
+                        .formatted(own.appliedIndex()));
+                own = admin.membership();
+            }
+        }
+        invocation.print(
+                own,
+                "The node has caught up. To let it vote, run this at a member:%n  omnisql members add %d --incarnation %s --address %s"
+                        .formatted(memberId, own.incarnation(), own.address()));
+    }
+
+    @Command(name = "add", abbreviateSynopsis = true, description = "Make a node that has joined a voting member.")
+    void add(
+            @Parameters(paramLabel = "ID", description = "Its member id.") long memberId,
+            @Option(
+                            names = "--incarnation",
+                            required = true,
+                            paramLabel = "UUID",
+                            description = "As 'members join' has printed it.")
+                    UUID incarnation,
+            @Option(names = "--address", required = true, paramLabel = "HOST:PORT", description = "Its peer address.")
+                    String address,
+            @Option(names = "--replace", paramLabel = "MEMBER", description = "Remove this member in the same step.")
+                    @Nullable
+                    String replaced) {
+        invocation.cluster().checkMembersAreUnmanaged();
+        Survey survey = invocation.survey();
+        List<Membership.Member> members = replaced == null
+                ? survey.best().membership().currentConfiguration().members()
+                : without(survey, Survey.memberId(invocation.cluster(), replaced));
+        var added = new Membership.Member(memberId, incarnation.toString(), address, 0);
+        reconfigure(survey, Stream.concat(members.stream(), Stream.of(added)).toList());
+    }
+
+    @Command(
+            name = "remove",
+            abbreviateSynopsis = true,
+            description = "Remove a member. Its node keeps running, but never votes again.")
+    void remove(
+            @Parameters(paramLabel = "MEMBER", description = "Its member id, or the name of its node.") String member,
+            @Option(
+                            names = {"-y", "--yes"},
+                            description = "Do not ask.")
+                    boolean isConfirmed) {
+        invocation.cluster().checkMembersAreUnmanaged();
+        Survey survey = invocation.survey();
+        long memberId = Survey.memberId(invocation.cluster(), member);
+        List<Membership.Member> rest = without(survey, memberId);
+        if (!isConfirmed) {
+            invocation.terminal().confirm("This removes " + survey.describe(memberId) + " for good.");
+        }
+        reconfigure(survey, rest);
+    }
+
+    private static List<Membership.Member> without(Survey survey, long memberId) {
+        Membership.Configuration current = survey.best().membership().currentConfiguration();
+        if (!current.has(memberId)) {
+            throw new Failure(ExitCode.USAGE, "No member has the id " + memberId);
+        }
+        return current.members().stream()
+                .filter(member -> member.memberId() != memberId)
+                .toList();
+    }
+
+    private void reconfigure(Survey survey, List<Membership.Member> members) {
+        Membership known = survey.best().membership();
+        var request =
+                Map.of("expectedConfigurationId", known.currentConfiguration().id(), "members", members);
+        JsonNode answer = postWhenCaughtUp(survey.best().node().admin(), request);
+        var configuration = Json.convert(answer.path("configuration"), Membership.Configuration.class);
+        Survey after = invocation.survey();
+        MemberList list = MemberList.of(after, after.best().membership(), configuration);
+        invocation.print(list, list.text());
+    }
+
+    private JsonNode postWhenCaughtUp(AdminClient admin, Object request) {
+        try (Progress progress = invocation.progress(CHANGE_MAX)) {
+            while (true) {
+                try {
+                    return admin.post("reconfigure", request);
+                } catch (Failure refused) {
+                    if (!refused.code().equals("learner_not_ready")) {
+                        throw refused;
+                    }
+                    progress.waitFor(refused.getMessage());
+                }
+            }
+        }
+    }
+}

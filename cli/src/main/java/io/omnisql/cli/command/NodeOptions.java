@@ -1,0 +1,57 @@
+package io.omnisql.cli.command;
+
+import io.omnisql.cli.cluster.NodeSettings;
+import io.omnisql.cli.cluster.SingleNode;
+import io.omnisql.cli.system.ExitCode;
+import io.omnisql.cli.system.Failure;
+import io.omnisql.cli.system.Installation;
+import io.omnisql.cli.system.Program;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** Chooses the settings of a node that the command line runs. */
+final class NodeOptions {
+    @Option(
+            names = "--port-offset",
+            paramLabel = "K",
+            converter = Positive.class,
+            description =
+                    "For a new data folder: add K to the ports 15430 (SQL), 18080 (HTTP), 19080 (management) and 17000 (peers).")
+    int portOffset;
+
+    /** The file of the user, or that of a single node, which it creates if necessary. Empty if the environment has the settings. */
+    Optional<Path> settingsFile(Invocation invocation) {
+        GlobalOptions options = invocation.options();
+        Installation installation = invocation.installation();
+        options.checkThisMachine(installation);
+        if (options.config == null && (options.data != null || !hasSettings(installation))) {
+            Path folder = Objects.requireNonNullElse(options.data, installation.singleNode());
+            return Optional.of(SingleNode.prepare(folder.toAbsolutePath(), portOffset, invocation.terminal()));
+        }
+        if (portOffset != 0) {
+            throw new Failure(ExitCode.USAGE, "--port-offset is for a node without settings of its own");
+        }
+        return Optional.ofNullable(options.config);
+    }
+
+    static NodeSettings settings(Invocation invocation, Optional<Path> file) {
+        Map<String, String> environment = invocation.installation().environment();
+        return file.map(each -> NodeSettings.of(each, environment)).orElseGet(() -> NodeSettings.of(environment));
+    }
+
+    static Program program(Invocation invocation, Optional<Path> file) {
+        Program node = invocation.installation().script("scripts/run-node.sh");
+        // The node expects a list of URIs, in which a dollar sign begins an expression.
+        return file.map(each -> each.toUri().toString().replace(",", "%2C").replace("$", "%24"))
+                .map(uri -> node.with(Map.of(NodeSettings.FILE_VARIABLE, uri)))
+                .orElse(node);
+    }
+
+    private static boolean hasSettings(Installation installation) {
+        return installation.variable(NodeSettings.FILE_VARIABLE).isPresent()
+                || installation.variable("OMNISQL_NODE_DATA_FOLDER").isPresent();
+    }
+}

@@ -1,0 +1,86 @@
+package io.omnisql.cli.command;
+
+import io.omnisql.cli.system.ExitCode;
+import io.omnisql.cli.system.Failure;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "restore",
+        abbreviateSynopsis = true,
+        description = {
+            "Like start, but a new cluster begins with the data of a backup.",
+            "The node's log and 'status --wait' show the progress. Roles and passwords are those of the backup."
+        })
+final class RestoreCommand implements Runnable {
+    private final Invocation invocation;
+
+    @Mixin
+    NodeOptions node = new NodeOptions();
+
+    @Parameters(paramLabel = "LOCATION", description = "A folder, or an address such as s3://BUCKET/PREFIX.")
+    String location = "";
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "Restore to this time, such as 2026-05-01T12:00:00Z. Default: to the end.")
+    @Nullable
+    String time;
+
+    @Option(names = "--point", paramLabel = "NAME", description = "Restore to this restore point.")
+    @Nullable
+    String point;
+
+    @Option(
+            names = "--archive",
+            paramLabel = "ID",
+            description = "The archive, if the location has those of several clusters.")
+    @Nullable
+    String archive;
+
+    RestoreCommand(Invocation invocation) {
+        this.invocation = invocation;
+    }
+
+    @Override
+    public void run() {
+        if (time != null && point != null) {
+            throw new Failure(ExitCode.USAGE, "Use only one of --until and --point");
+        }
+        Map<String, String> settings = new HashMap<>();
+        set(
+                settings,
+                "LOCATION",
+                location.contains("://")
+                        ? location
+                        : Path.of(location).toAbsolutePath().toString());
+        set(settings, "TARGET_TIME", time);
+        set(settings, "TARGET_NAME", point);
+        set(settings, "ARCHIVE", archive);
+        Optional<Path> file = node.settingsFile(invocation);
+        NodeOptions.settings(invocation, file).text("omnisql.node.data-folder").ifPresent(RestoreCommand::checkEmpty);
+        invocation.handOver(NodeOptions.program(invocation, file).with(settings));
+    }
+
+    /** A node that belongs to a cluster would ignore the restore, and serve its old data. */
+    private static void checkEmpty(String folder) {
+        String[] names = Path.of(folder).toFile().list((_, name) -> !name.equals("lost+found"));
+        if (names != null && names.length > 0) {
+            throw new Failure(ExitCode.USAGE, "A restore needs an empty data folder, and " + folder + " is not empty");
+        }
+    }
+
+    private static void set(Map<String, String> settings, String name, @Nullable String value) {
+        if (value != null) {
+            settings.put("OMNISQL_RESTORE_" + name, value.replace("$", "\\$"));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.omnisql.cli.report;
+
+import io.omnisql.cli.admin.Membership;
+import io.omnisql.cli.admin.Metrics;
+import io.omnisql.cli.cluster.Survey;
+import io.omnisql.cli.output.Table;
+import io.omnisql.cli.system.ExitCode;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a cluster. Scripts read it as JSON, so the names must not change.
+ *
+ * @param leader its member id; null if there is none
+ * @param members ids of all voting members, also of those that were not asked
+ * @param disconnected ids of the members to which the best informed node has no connection
+ */
+public record ClusterReport(
+        Health health,
+        @Nullable String clusterUid,
+        @Nullable Long leader,
+        List<Long> members,
+        List<Long> disconnected,
+        List<NodeReport> nodes) {
+
+    /** Whether the cluster needs attention. */
+    public enum Health {
+        /** There is a leader, all members are connected, and all nodes that were asked are ready. */
+        healthy,
+        /** There is a leader, but a node is not ready or not connected. */
+        degraded,
+        /** No leader admits clients. */
+        unavailable
+    }
+
+    /** Asks the nodes that have answered the survey for their details. Fails if none has. */
+    public static ClusterReport of(Survey survey) {
+        Membership known = survey.best().membership();
+        List<NodeReport> nodes = survey.answers().stream().map(NodeReport::of).toList();
+        List<Long> members = known.configuration() == null
+                ? List.of()
+                : known.configuration().members().stream()
+                        .map(Membership.Member::memberId)
+                        .toList();
+        Metrics metrics = survey.best().node().admin().metrics();
+        // A node without a quorum may still remember a leader.
+        Long leader = Objects.equals(metrics.gauge("omnisql_happy"), 0L) ? null : known.leader();
+        List<Long> disconnected = members.stream()
+                .filter(id -> known.votes() && Objects.equals(metrics.gauge("omnisql_peer_connected", "peer", id), 0L))
+                .toList();
+        Health health = health(leader, known.reads(), nodes, disconnected);
+        return new ClusterReport(health, known.clusterUid(), leader, members, disconnected, nodes);
+    }
+
+    /** One sentence for each node that is not ready and each member that is not connected. */
+    public List<String> problems() {
+        return Stream.concat(
+                        nodes.stream()
+                                .filter(node -> !node.ready())
+                                .map(node -> node.name() + " is not ready: " + node.problem()),
+                        disconnected.stream().map(id -> "Member " + id + " is not connected"))
+                .toList();
+    }
+
+    /** The exit code of {@code status}. */
+    public ExitCode exitCode() {
+        return switch (health) {
+            case healthy -> ExitCode.OK;
+            case degraded -> ExitCode.DEGRADED;
+            case unavailable -> ExitCode.NO_LEADER;
+        };
+    }
+
+    /** One line for people. */
+    public String summary() {
+        return "%s, %d of %d nodes ready, %s"
+                .formatted(
+                        health,
+                        nodes.stream().filter(NodeReport::ready).count(),
+                        nodes.size(),
+                        leader == null ? "no leader is known" : "member " + leader + " leads");
+    }
+
+    /** The table for people, with the problems below it. */
+    public String text(String description) {
+        var table = new Table(
+                "NODE", "MEMBER", "ROLE", "READY", "POSTGRES", "CAN LEAD", "ACCEPTED", "LAG", "SESSIONS", "VERSION");
+        for (NodeReport node : nodes) {
+            table.add(
+                    node.name(),
+                    node.role().equals("reader") ? null : node.memberId(),
+                    node.role(),
+                    yesOrNo(node.ready()),
+                    node.postgres(),
+                    yesOrNo(node.canLead()),
+                    node.acceptedIndex(),
+                    node.lagEntries(),
+                    node.sessions(),
+                    node.version());
+        }
+        return "Status of %s: %s\nCluster uid %s, members %s\n\n%s%s"
+                .formatted(
+                        description,
+                        summary(),
+                        Objects.requireNonNullElse(clusterUid, "-"),
+                        members,
+                        table,
+                        problems().isEmpty() ? "" : "\n\n" + String.join("\n", problems()));
+    }
+
+    /** A read replica does not know the leader, so only its readiness counts when no member was asked. */
+    private static Health health(
+            @Nullable Long leader, boolean hasOnlyReaders, List<NodeReport> nodes, List<Long> disconnected) {
+        boolean leaderHasNoPrimary = nodes.stream()
+                .anyMatch(node -> Objects.equals(node.memberId(), leader) && !"primary".equals(node.postgres()));
+        if (!hasOnlyReaders && (leader == null || leaderHasNoPrimary)) {
+            return Health.unavailable;
+        }
+        return disconnected.isEmpty() && nodes.stream().allMatch(NodeReport::ready) ? Health.healthy : Health.degraded;
+    }
+
+    private static @Nullable String yesOrNo(@Nullable Boolean value) {
+        if (value == null) {
+            return null;
+        }
+        return value ? "yes" : "no";
+    }
+}

@@ -1,0 +1,31 @@
+package io.omnisql.cli.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RedactionTest {
+    private final Redaction redaction = new Redaction(List.of("known-value"));
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[7] STATEMENT:  INSERT INTO t\n\tVALUES ('hunter22')",
+                "[7] DETAIL:  Key (name)=(hunter22) already exists.",
+                "[7] LOG:  duration: 9 ms  statement: SELECT 'hunter22'",
+                "[7] ERROR:  invalid input syntax for type integer: \"hunter22\"",
+                "Authorization: Bearer hunter22",
+                "postgresql://app:hunter22@db1/omnisql",
+                "AWS_SECRET_ACCESS_KEY=hunter22",
+                "{\"name\": \"PGPASSWORD\",\n \"value\": \"hunter22\"}",
+                "-----BEGIN PRIVATE KEY-----\nhunter22\n-----END PRIVATE KEY-----",
+                "anywhere known-value"
+            })
+    void secretIsRemovedAndNextLineStays(String line) {
+        assertThat(redaction.apply(line + "\nLOG:  checkpoint complete"))
+                .doesNotContain("hunter22", "known-value")
+                .endsWith("\nLOG:  checkpoint complete");
+    }
+}
