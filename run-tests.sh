@@ -161,15 +161,26 @@ lint_and_test() {
   maven verify "$@"
 }
 
-check_deployment() { scripts/check-terraform.sh && scripts/check-helm.sh; }
-
-# side_by_side FIRST OTHER...: runs the first check beside the others. Each uses about one core, and their clusters have different ports.
+# side_by_side CHECK...: runs the scripts at once. Each uses about one core, and their clusters have different ports. The output of those that
+# fail comes last, because continuous integration keeps only the end.
 side_by_side() {
-  export OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} # Their nodes end before the optimising compiler pays off.
-  local check status=0
-  "$1" &
-  for check in "${@:2}"; do "$check" || status=$?; done
-  wait $! && return "$status"
+  local logs check failed=()
+  local -A processes
+  logs=$(mktemp -d)
+  for check in "$@"; do
+    # Their nodes end before the optimising compiler pays off.
+    OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} "scripts/$check" >"$logs/$check" 2>&1 &
+    processes[$check]=$!
+  done
+  for check in "$@"; do
+    if wait "${processes[$check]}"; then cat "$logs/$check"; else failed+=("$check"); fi
+  done
+  for check in "${failed[@]}"; do
+    cat "$logs/$check"
+    echo "run-tests.sh: scripts/$check has failed" >&2
+  done
+  rm -r "$logs"
+  [ ${#failed[@]} = 0 ]
 }
 
 # A class that is asked for by its name runs although it has the tag long.
@@ -180,8 +191,10 @@ case "$what" in
   standard) lint_and_test "${short[@]}" "$@" ;;
   all)
     lint_and_test "$@"
-    step "applications, Terraform, Helm and the commands of the documents"
-    side_by_side scripts/check-applications.sh check_deployment scripts/tour.sh
+    step "applications and the commands of the documents"
+    side_by_side check-applications.sh tour.sh
+    step "Terraform and Helm" # Their compilers would starve the nodes of a cluster.
+    side_by_side check-terraform.sh check-helm.sh
     step "web console"
     scripts/check-console.sh test
     ;;

@@ -15,6 +15,8 @@ sources=$root/e2e/applications
 export OMNISQL_SCRIPTS=$root/scripts
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/omnisql/applications
 seconds_max=180
+# As in the cluster tests: on a busy machine the default timeout causes elections, and each ends the applications' open transactions.
+export OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS=100
 
 fail() {
   echo "check-applications.sh: $*" >&2
