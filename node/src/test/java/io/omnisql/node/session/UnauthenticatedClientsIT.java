@@ -31,7 +31,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -48,9 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UnauthenticatedClientsIT {
     private static final String SELECT = "{\"sql\": \"SELECT 1\"}";
     private static final int PLACES = 500;
-
-    /** Less than the time after which the node closes an unauthenticated connection, at any port. */
-    private static final Duration SOON = Duration.ofSeconds(28);
+    private static final Duration SOON = Duration.ofSeconds(10);
 
     @TempDir
     static Path folder;
@@ -137,7 +134,7 @@ class UnauthenticatedClientsIT {
         socket.setSoTimeout(12_000);
         assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
 
-        socket.setSoTimeout(0);
+        socket.setSoTimeout((int) SOON.toMillis());
         socket.getOutputStream().write(startupPacket());
 
         assertThat(socket.getInputStream().read())
@@ -181,32 +178,26 @@ class UnauthenticatedClientsIT {
     @Test
     void passwordsCannotBeGuessedQuickly() throws Exception {
         var checked = new AtomicInteger();
-        var isOver = new AtomicBoolean();
+        long end = System.nanoTime() + Duration.ofSeconds(4).toNanos();
         try (ExecutorService attackers = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < 8; i++) {
                 var _ = attackers.submit(() -> {
-                    while (!isOver.get()) {
+                    while (System.nanoTime() < end) {
                         guess("127.0.0.3", "wrong" + checked.get(), checked);
                     }
                 });
             }
-            try {
-                Awaitility.await().atMost(TestCluster.TIMEOUT).until(() -> checked.get() >= 10);
-                try (Connection elsewhere = connectFrom("127.0.0.2", TestCluster.PASSWORD, 60)) {
-                    assertThat(TestCluster.query(elsewhere, "SELECT 1")).containsExactly("1");
-                }
-                Awaitility.await()
-                        .during(Duration.ofSeconds(4))
-                        .atMost(TestCluster.TIMEOUT)
-                        .until(() -> checked.get() <= 40);
-            } finally {
-                isOver.set(true);
+            try (Connection elsewhere = connectFrom("127.0.0.2", TestCluster.PASSWORD)) {
+                assertThat(System.nanoTime()).as("while others guess").isLessThan(end);
+                assertThat(TestCluster.query(elsewhere, "SELECT 1")).containsExactly("1");
             }
         }
+
+        assertThat(checked.get()).isBetween(10, 40);
     }
 
     private static void guess(String client, String password, AtomicInteger checked) {
-        try (Connection _ = connectFrom(client, password, 5)) { // The last guesses would wait for a minute.
+        try (Connection _ = connectFrom(client, password)) {
             throw new AssertionError(password + " is not the password");
         } catch (SQLException refused) {
             if ("28P01".equals(refused.getSQLState())) {
@@ -215,12 +206,12 @@ class UnauthenticatedClientsIT {
         }
     }
 
-    private static Connection connectFrom(String client, String password, int secondsMax) throws SQLException {
+    private static Connection connectFrom(String client, String password) throws SQLException {
         var properties = new Properties();
         properties.setProperty("user", "app");
         properties.setProperty("password", password);
         properties.setProperty("localSocketAddress", client);
-        properties.setProperty("socketTimeout", String.valueOf(secondsMax));
+        properties.setProperty("socketTimeout", "5"); // The last guesses would wait for half a minute.
         return DriverManager.getConnection(cluster.node(1).jdbcUrl(), properties);
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalClient implements AutoCloseable {
     /** Time after a deadline in which the session may report its own timeout, whose error is more precise than that of a cancel. */
-    private static final Duration CANCEL_DELAY = Duration.ofMillis(500);
+    private static final Duration CANCEL_DELAY = Duration.ofMillis(250);
     /** Time after a cancel in which the session must report the outcome. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 

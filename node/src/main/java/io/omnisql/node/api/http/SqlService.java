@@ -29,7 +29,7 @@ public final class SqlService implements AutoCloseable {
     private static final Duration SESSION_LIFETIME = Duration.ofSeconds(1);
 
     /** A session keeps its default timeout if that differs no more from the time that is left. It saves most requests a SET. */
-    private static final Duration TIMEOUT_ERROR_MAX = Duration.ofMillis(200);
+    private static final Duration TIMEOUT_TOLERANCE = Duration.ofMillis(100);
 
     private final Semaphore places = new Semaphore(REQUESTS_MAX);
     private final Passwords passwords;
@@ -165,7 +165,7 @@ public final class SqlService implements AutoCloseable {
         }
         // Only the time that is left, so that the session's more precise error comes before the cancel.
         Duration left = Duration.ofNanos(deadline - System.nanoTime());
-        if (left.minus(defaultTimeout).abs().compareTo(TIMEOUT_ERROR_MAX) > 0) {
+        if (left.minus(defaultTimeout).abs().compareTo(TIMEOUT_TOLERANCE) > 0) {
             set(client, "timeout", Math.max(1, left.toMillis()) + "ms", deadline);
         }
     }
