@@ -8,6 +8,7 @@ import type { Cluster, Session } from "./api/types";
 import { BackupsPage } from "./backups/BackupsPage";
 import { ClusterPage } from "./cluster/ClusterPage";
 import { healthOf, nameOf } from "./cluster/nodes";
+import { paceOf, QUICK } from "./cluster/pace";
 import { Outage } from "./Outage";
 import { SqlPage } from "./sql/SqlPage";
 import { Icon } from "./ui/Icon";
@@ -36,7 +37,10 @@ function usePage(): Page {
 export function Shell({ session, onLogout }: { session: Session; onLogout: () => void }) {
   const page = usePage();
   const main = useRef<HTMLElement>(null);
-  const { value: cluster, failure } = usePoll(loadCluster, page === "cluster" || page === "administration" ? 2000 : 5000);
+  const [pace, setPace] = useState(QUICK);
+  const pause = page === "administration" ? QUICK.cluster : page === "cluster" ? pace.cluster : pace.header;
+  const { value: cluster, failure } = usePoll(loadCluster, pause);
+  useEffect(() => setPace(cluster && !failure ? paceOf(cluster) : QUICK), [cluster, failure]);
   const [token, setToken] = useState<string>();
   const [database, setDatabase] = useState(session.defaultDatabase);
   const health = failure ? ({ tone: "bad", text: "No connection" } as const) : cluster && healthOf(cluster);
@@ -47,7 +51,7 @@ export function Shell({ session, onLogout }: { session: Session; onLogout: () =>
   const forgetToken = () => setToken(undefined);
   const content = () => {
     if (page === "sql") return null;
-    if (page === "activity") return <ActivityPage database={database} />;
+    if (page === "activity") return <ActivityPage database={database} pace={pace} />;
     if (page === "cluster") return cluster ? <ClusterPage cluster={cluster} /> : <Empty>Loading …</Empty>;
     if (token === undefined) return <TokenForm onToken={setToken} />;
     if (page === "backups") return <BackupsPage token={token} onForget={forgetToken} />;

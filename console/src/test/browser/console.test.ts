@@ -246,6 +246,24 @@ GROUP BY month ORDER BY month;`);
     await page.setViewportSize({ width: 1280, height: 860 });
   });
 
+  it("asks less often while the cluster is busy, and at once on request", async () => {
+    await page.route("**/api/cluster", async (route) => {
+      const response = await route.fetch({ headers: await route.request().allHeaders() });
+      const body = (await response.text()).replaceAll(/(?<="readsPerSecond":\[)[^\]]*/g, (rates) => rates.replaceAll(/[\d.]+/g, "1000"));
+      await route.fulfill({ response, body });
+    });
+    await open("Activity");
+    await button("Update now").waitFor();
+    await inspect("busy");
+    await Promise.all([page.waitForRequest("**/api/activity?*"), button("Update now").click()]);
+    await page.unrouteAll({ behavior: "wait" });
+    await open("Cluster");
+    await open("Activity");
+    await page.getByText("Running statements").waitFor();
+    await button("Update now").waitFor({ state: "detached" });
+    await open("Cluster");
+  });
+
   it("shows the leader die and another take over", async () => {
     const picture = await page.getByRole("img", { name: /: Leader/ }).getAttribute("aria-label");
     const leader = /Node ([13]): Leader/.exec(picture ?? "")?.[1];

@@ -3,7 +3,8 @@ import { request } from "../api/client";
 import { useAction, usePoll } from "../api/hooks";
 import type { Activity, Backend, Server } from "../api/types";
 import { nameOf } from "../cluster/nodes";
-import { formatCount, formatDuration } from "../format";
+import { SLOW, type Pace } from "../cluster/pace";
+import { formatClock, formatCount, formatDuration } from "../format";
 import { Confirmation, type Proposal } from "../ui/Confirmation";
 import { Badge, Card, Choice, DataTable, Empty, Figure, Notice } from "../ui/layout";
 
@@ -61,7 +62,7 @@ function SessionRow({ server, backend, onCancel, onEnd }: SessionRowProps) {
   );
 }
 
-function Locks({ servers }: Activity) {
+function Locks({ servers }: Pick<Activity, "servers">) {
   const locks = servers.flatMap((server) => server.locks.map((lock) => ({ server, lock })));
   if (locks.length === 0) return <Empty>No session holds a lock or waits for one.</Empty>;
   return (
@@ -83,9 +84,9 @@ function Locks({ servers }: Activity) {
 }
 
 /** Open transactions, slow statements and locks, at the primary and at this node. The tables of `database` are shown by name. */
-export function ActivityPage({ database }: { database: string }) {
+export function ActivityPage({ database, pace }: { database: string; pace: Pace }) {
   const load = useCallback(() => request<Activity>(`activity?database=${encodeURIComponent(database)}`), [database]);
-  const { value: activity, failure } = usePoll(load, 3000);
+  const { value: activity, failure, refresh } = usePoll(load, pace.activity);
   const [filter, setFilter] = useState<Filter>("All");
   const [proposal, setProposal] = useState<Proposal>();
   const [outcome, setOutcome] = useState<string>();
@@ -95,6 +96,7 @@ export function ActivityPage({ database }: { database: string }) {
   const signal = async ({ place }: Server, { pid, started }: Backend, terminate: boolean) => {
     const body = { place, pid, started, terminate, database };
     const { signalled } = await request<{ signalled: boolean }>("activity/cancel", { body });
+    refresh();
     if (!signalled) return `The statement of session ${pid} was already over.`;
     return terminate ? `Session ${pid} was ended.` : `The statement of session ${pid} was cancelled.`;
   };
@@ -119,6 +121,12 @@ export function ActivityPage({ database }: { database: string }) {
               The {server.place} cannot be asked: {server.error}
             </Notice>
           ),
+      )}
+      {pace === SLOW && (
+        <p class="muted">
+          The cluster is busy, so this page is updated every 30 s, last at {formatClock(new Date(activity.time))}.{" "}
+          <button onClick={refresh}>Update now</button>
+        </p>
       )}
       <dl class="figures">
         <Figure

@@ -9,8 +9,8 @@ export interface Polled<T> {
   readonly failure?: ApiError | undefined;
 }
 
-/** Loads a value again and again, one request at a time and only while the tab is visible. A new `load` and `refresh` start at once. */
-export function usePoll<T>(load: () => Promise<T>, pauseMillis: number): Polled<T> & { readonly refresh: () => void } {
+/** Loads a value again and again, one request at a time and only while the tab is visible. A new argument and `refresh` start at once. */
+export function usePoll<T>(load: () => Promise<T>, pauseMillis: () => number): Polled<T> & { readonly refresh: () => void } {
   const [round, setRound] = useState(0);
   const [polled, setPolled] = useState<Polled<T>>({});
   useEffect(() => {
@@ -24,7 +24,7 @@ export function usePoll<T>(load: () => Promise<T>, pauseMillis: number): Polled<
       } catch (failure) {
         if (!stopped) setPolled(({ value }) => ({ value, failure: asApiError(failure) }));
       } finally {
-        if (!stopped) timer = window.setTimeout(() => void poll(), document.hidden ? 500 : pauseMillis);
+        if (!stopped) timer = window.setTimeout(() => void poll(), document.hidden ? 500 : pauseMillis());
       }
     };
     void poll();

@@ -118,6 +118,7 @@ export interface SqlProblem {
 }
 
 export interface Activity {
+  readonly time: number;
   readonly servers: readonly Server[];
 }
 

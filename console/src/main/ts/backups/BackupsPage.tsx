@@ -3,8 +3,11 @@ import { administer } from "../api/client";
 import { useAction, usePoll } from "../api/hooks";
 import type { BackupJob, Backups, BaseBackup } from "../api/types";
 import { nameOf } from "../cluster/nodes";
+import { pauseOf } from "../cluster/pace";
 import { formatBytes, formatDuration, formatUtc } from "../format";
 import { Badge, Card, DataTable, Empty, Figure, Notice } from "../ui/layout";
+
+const PAUSE = pauseOf(3);
 
 const utc = (time: string) => formatUtc(new Date(time));
 const ago = (time: string | undefined) =>
@@ -96,7 +99,7 @@ function BackupRow({ backup }: { backup: BaseBackup }) {
 /** The backups, and the period that can be restored. */
 export function BackupsPage({ token, onForget }: { token: string; onForget: () => void }) {
   const load = useCallback(() => administer<Backups>(token, "backups"), [token]);
-  const { value: status, failure, refresh } = usePoll(load, 3000);
+  const { value: status, failure, refresh } = usePoll(load, PAUSE);
   const starting = useAction();
   const problem = starting.failure ?? failure ?? status?.problem;
   const notice = problem && (
