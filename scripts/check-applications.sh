@@ -70,14 +70,14 @@ install_application() {
   echo "$files" >"$folder/installed"
 }
 
-# Node 1 has the highest priority. If another node leads first, node 1 soon replaces it, and open transactions fail.
-await_leader() {
-  local deadline=$((SECONDS + 60)) seen=0
-  while [ "$seen" -lt 3 ]; do
-    [ $SECONDS -lt $deadline ] || fail "node 1 does not become the leader"
+# node_of_role ROLE: the first node that is a leader or a follower now. Only the first leader is fixed by the settings.
+node_of_role() {
+  local deadline=$((SECONDS + 60))
+  until [[ $(cluster status) =~ node\ ([0-9])\ \ $1\  ]]; do
+    [ $SECONDS -lt $deadline ] || fail "no node is a $1"
     sleep 0.5
-    if [[ $(cluster status) == *'node 1  leader '* ]]; then seen=$((seen + 1)); else seen=0; fi
   done
+  echo "${BASH_REMATCH[1]}"
 }
 
 # use_node N: for the programs started from now on.
@@ -89,16 +89,17 @@ use_node() {
 }
 
 failed=()
-# run NAME N ROLE
+# run NAME ROLE
 run() {
-  local log="$work/$1 at the $3" started=$SECONDS
-  use_node "$2"
+  local log="$work/$1 at the $2" started=$SECONDS node
+  node=$(node_of_role "$2")
+  use_node "$node"
   if psql -X -q -v ON_ERROR_STOP=1 -c 'SET client_min_messages = warning' -c 'DROP SCHEMA public CASCADE' -c 'CREATE SCHEMA public' \
     -c 'SELECT lo_unlink(oid) FROM pg_largeobject_metadata' >"$log" 2>&1 &&
     (cd "$cache/$1" && timeout --verbose -k 10 "$seconds_max" ./run.sh) >>"$log" 2>&1 </dev/null; then
-    echo "ok $1 at the $3 ($((SECONDS - started)) s)"
+    echo "ok $1 at the $2 ($((SECONDS - started)) s)"
   else
-    echo "FAILED $1 at the $3 ($((SECONDS - started)) s)"
+    echo "FAILED $1 at the $2 ($((SECONDS - started)) s)"
     failed+=("$log")
   fi
 }
@@ -129,8 +130,7 @@ for name in "${names[@]}"; do
 done
 names=("${installed[@]}")
 cluster --fresh --postgres-programs "$postgresql_17" start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; fail "the cluster does not start"; }
-await_leader
-for name in "${names[@]}"; do run "$name" 1 leader; done
-for name in "${names[@]}"; do run "$name" 2 follower; done
+for name in "${names[@]}"; do run "$name" leader; done
+for name in "${names[@]}"; do run "$name" follower; done
 [ ${#failed[@]} = 0 ] || report_failures
 echo "All applications work."

@@ -21,6 +21,7 @@ documents=("$@")
 [ $# -gt 0 ] || documents=(README.md docs/*.md)
 find_jdk25
 export PATH=$JAVA_HOME/bin:$PATH OMNISQL_PORT_OFFSET=${OMNISQL_PORT_OFFSET:-400}
+export OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS=60 # On a busy machine the default timeout causes elections that the documents do not expect.
 unset OMNISQL_DATA
 
 fresh=$(mktemp -d)

@@ -33,7 +33,8 @@ export class LocalCluster {
 
   /** Runs a command of the script, and returns its output. */
   async command(...words: string[]): Promise<string> {
-    const env = { ...process.env, OMNISQL_BACKUP_LOCATION: join(this.data, "backups") };
+    // On a busy machine the default timeout causes elections that the tests do not expect.
+    const env = { ...process.env, OMNISQL_BACKUP_LOCATION: join(this.data, "backups"), OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS: "60" };
     const { stdout } = await promisify(execFile)(SCRIPT, ["--data", this.data, ...words], { env, timeout: 600_000 });
     return stdout.trim();
   }
