@@ -234,6 +234,13 @@ class ReadReplicaIT {
         String reader = "127.0.0.1:" + cluster.node(READER).sqlPort();
         assertThat(inRecovery(member + "," + reader, "secondary")).isEqualTo("on");
         assertThat(inRecovery(reader + "," + member, "primary")).isEqualTo("off");
+        for (int id : cluster.ids()) {
+            try (Connection connection = cluster.connect(id, "leader")) {
+                assertThat(TestCluster.query(connection, "select pg_is_in_recovery()"))
+                        .as("what pgx asks node %d", id)
+                        .containsExactly(id == READER ? "t" : "f");
+            }
+        }
 
         assumeTrue(Program.isInstalled("psql"), "SKIPPED: psql is not installed");
         String memberPort = Integer.toString(cluster.node(1).sqlPort());

@@ -185,6 +185,11 @@ public final class TestCluster implements AutoCloseable {
         wires.stream().filter(wire -> wire.joins(a, b)).forEach(wire -> wire.proxy.cut());
     }
 
+    /** Cuts the connections that one node opens to another. */
+    void cutOneWay(int from, int to) {
+        wires.stream().filter(wire -> wire.from == from && wire.to == to).forEach(wire -> wire.proxy.cut());
+    }
+
     public void isolate(int node) {
         ids().stream().filter(other -> other != node).forEach(other -> cut(node, other));
     }

@@ -1,0 +1,43 @@
+package io.omnisql.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A ready member allows Kubernetes to evict the next one, so it must count for the quorum. */
+@Tag("long")
+class ReadinessIT {
+    /** After this time a member no longer waits for its peers. */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(40);
+
+    /** Like a new pod whose former address is still in the DNS. */
+    @Test
+    void restartedMemberIsNotReadyBeforeItsPeersReachIt(@TempDir Path folder) throws IOException {
+        try (var cluster = TestCluster.start(folder, 3)) {
+            TestNode restarted = cluster.followers().getFirst();
+            TestNode other = cluster.followers().getLast();
+            restarted.stop();
+            cluster.cutOneWay(other.id(), restarted.id());
+            long start = System.nanoTime();
+
+            restarted.start();
+            Awaitility.await()
+                    .atMost(TestCluster.TIMEOUT)
+                    .untilAsserted(() -> assertThat(restarted.get("/q/health/ready"))
+                            .containsIgnoringWhitespaces("\"postgres\":true", "\"caughtUp\":true", "\"sqlPort\":true"));
+
+            boolean isReady = restarted.isReady();
+            assumeTrue(System.nanoTime() - start < WAIT_MAX.toNanos(), "SKIPPED: the node took too long to start");
+            assertThat(isReady).isFalse();
+            cluster.heal();
+            cluster.awaitReady(restarted);
+        }
+    }
+}
