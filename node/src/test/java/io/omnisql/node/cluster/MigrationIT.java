@@ -33,8 +33,7 @@ class MigrationIT {
             data.store("INSERT INTO item (name) SELECT 'late' WHERE now() > '2000-01-01'");
             data.store("BEGIN", "INSERT INTO note (text) VALUES ('prepared')", "PREPARE TRANSACTION 'open'");
             List<TestNode> current = cluster.running();
-            awaitApplied(current);
-            current.forEach(TestNode::kill);
+            Upgrades.killWhenApplied(current);
 
             cluster.useProgram(null);
             cluster.ids().forEach(id -> cluster.node(id).start());

@@ -35,8 +35,7 @@ class UpgradeIT {
             data.store(
                     "CREATE TABLE late (at timestamptz DEFAULT now())",
                     "INSERT INTO item (name) SELECT 'late' WHERE now() > '2000-01-01'");
-            awaitApplied(cluster.running());
-            cluster.running().forEach(TestNode::kill);
+            Upgrades.killWhenApplied(cluster.running());
 
             cluster.useProgram(null);
             cluster.startAll();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
@@ -37,6 +38,16 @@ final class Upgrades {
                         .containsOnly(accepted);
             }
         });
+    }
+
+    /** Kills these nodes when all entries are applied on their disks. The old releases apply with asynchronous commits. */
+    static void killWhenApplied(List<TestNode> nodes) throws SQLException {
+        awaitApplied(nodes);
+        for (TestNode node : nodes) {
+            // Unlike a checkpoint, this flush leaves the entries to the crash recovery.
+            assertThat(node.queryPostgres("SELECT pg_switch_wal()")).hasSize(1);
+        }
+        nodes.forEach(TestNode::kill);
     }
 
     /** Waits until the node is unready with a problem that contains these texts. */
