@@ -523,6 +523,16 @@ class RoutingIT {
     }
 
     @Test
+    void errorArrivesWithoutSyncOrFlush() throws Exception {
+        try (var client = new RawClient(router.sqlPort())) {
+            client.send(FrontendMessage.run("SELECT 1 / 0", List.of()));
+            assertThat(client.readUntil('E')).endsWith("E");
+            client.send(FrontendMessage.SYNC);
+            assertThat(client.readUntil('Z')).isEqualTo("Z");
+        }
+    }
+
+    @Test
     void copyInTheExtendedProtocolEndsWithOneReadyForQuery() throws Exception {
         create("streamed", "");
         try (var client = new RawClient(router.sqlPort())) {

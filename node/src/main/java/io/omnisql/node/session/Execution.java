@@ -194,10 +194,13 @@ final class Execution {
                 && (isWithinMessage || exchange.takesInput());
     }
 
-    /** Passes on a later part. Its site is fixed, and PostgreSQL may be busy, so a refusal can only end the target. */
+    /** Passes on a later part. Its site is fixed, and PostgreSQL may be busy, so a refusal can only end the target or the session. */
     void resume(Request part) {
         Running running = (Running) step;
         Exchange exchange = running.exchange;
+        if (!exchange.effects().endsInBlock() && !exchange.hasFailed()) {
+            Router.refuseKeyedWrite(part, state.view(null));
+        }
         preparation.restartTimeout();
         Route route = part.executed().isEmpty() ? running.route : preparation.route(part, running.route.site());
         Route.Run run = route instanceof Route.Run next ? next : running.route;

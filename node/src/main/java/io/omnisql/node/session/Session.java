@@ -15,6 +15,7 @@ import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.RequestReader;
+import io.omnisql.node.session.routing.Router;
 import io.omnisql.node.session.routing.Router.ClusterView;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
@@ -38,6 +39,11 @@ final class Session implements Link.Listener, Target.Owner {
     private static final Duration OPENING_MAX = Duration.ofSeconds(10);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
+    /** A client that pauses so long within a request may be waiting for its effects. The retransmission of a lost packet is faster. */
+    private static final Duration PAUSE_MAX = Duration.ofMillis(500);
+
+    private static final long NO_TIMER = -1;
 
     /** PostgreSQL ignores these messages outside a request: the rest of a failed COPY or of a large message, and Flush. */
     private static final String IGNORED = "dcfH" + Message.CONTINUATION;
@@ -70,6 +76,7 @@ final class Session implements Link.Listener, Target.Owner {
     private State current = new Opening();
     private boolean isHandling;
     private boolean isClientGone;
+    private long pauseTimer = NO_TIMER;
 
     /** @param isLocal whether the client is a part of this process, which a drain does not affect */
     Session(Shared shared, Context loop, Link client, Startup startup, boolean isLocal) {
@@ -198,6 +205,16 @@ final class Session implements Link.Listener, Target.Owner {
         }
         targets.setPaused(client.isFull());
         client.setPaused(!takesInput() && reader.isFull());
+        if (pauseTimer == NO_TIMER && reader.isBetweenMessages()) {
+            pauseTimer = Stages.schedule(loop, PAUSE_MAX, () -> handle(this::clientPaused));
+        }
+    }
+
+    /** PostgreSQL runs a statement, and reports its error, without a Sync or Flush. Only an idempotency key needs the whole request. */
+    private void clientPaused() {
+        if (reader.isBetweenMessages() && !Router.hasKey(reader.waiting(), state.view(null))) {
+            reader.endPart();
+        }
     }
 
     private boolean endIfDue() {
@@ -274,6 +291,10 @@ final class Session implements Link.Listener, Target.Owner {
 
     @Override
     public void received(Buffer bytes) {
+        if (pauseTimer != NO_TIMER) {
+            loop.owner().cancelTimer(pauseTimer);
+            pauseTimer = NO_TIMER;
+        }
         handle(() -> reader.add(bytes));
     }
 

@@ -128,6 +128,26 @@ class IdempotencyKeysIT {
     }
 
     @Test
+    void keyCoversAPipelineWithAPause() throws IOException {
+        first.send(new Parse("", INSERT, List.of()), WireClient.bind(""), EXECUTE);
+        assertThat(first.isSilentFor(Duration.ofSeconds(1))).isTrue();
+
+        assertThat(first.exchange(SYNC)).isEqualTo("1 2 D[1] C[INSERT 0 1] Z[I]");
+        assertThat(second.value(INSERT)).isEqualTo("1");
+    }
+
+    @Test
+    void keyIsRefusedForAWriteAfterAFlush() {
+        first.send(new Parse("", INSERT, List.of()), WireClient.bind(""), new ClientMessage.Flush());
+        assertThat(first.answerUpTo("2")).isEqualTo("1 2");
+
+        first.send(EXECUTE, SYNC);
+
+        assertThat(first.answerUpTo("EZ")).contains("0A000");
+        assertThat(second.value("SELECT count(*) FROM t")).isEqualTo("0");
+    }
+
+    @Test
     void keyIsRefusedForCopy() {
         assertThat(first.query("COPY t FROM STDIN")).startsWith("E[0A000");
     }

@@ -143,6 +143,20 @@ class ProtocolIT {
     }
 
     @Test
+    void statementsRunWithoutSyncOrFlush() {
+        client.send(new Parse("", "INSERT INTO t VALUES ($1)", List.of()), bind("", "1"), EXECUTE);
+        CLUSTER.leader()
+                .awaitInPostgres(
+                        "count(*) = 1 FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND query ~ '^INSERT INTO t'");
+
+        client.send(bind("", "no number"), EXECUTE);
+
+        assertThat(client.answerUpTo("E")).startsWith("1 2 C[INSERT 0 1] E[22P02");
+        assertThat(client.exchange(SYNC)).isEqualTo("Z[I]");
+        assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("0");
+    }
+
+    @Test
     void requestsNeedNotWaitForEachOther() {
         client.send(
                 new Query("INSERT INTO t VALUES (1)"),

@@ -16,6 +16,7 @@ import io.omnisql.router.wire.Sql;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Session implements AutoCloseable {
     private static final Buffer PARSE_COMPLETE = Messages.end(Messages.begin('1'));
+    private static final Duration PAUSE_MAX = Duration.ofMillis(500);
     private static final Buffer BIND_COMPLETE = Messages.end(Messages.begin('2'));
     private static final Buffer CLOSE_COMPLETE = Messages.end(Messages.begin('3'));
     private static final int STATEMENTS_MAX = 100_000;
@@ -219,7 +221,7 @@ final class Session implements AutoCloseable {
             dispatcher.continueIn(
                     holder,
                     () -> client.write(holder.describe('P', inServer(name)).rows()));
-        } else if (peek().type == 'E' && peek().text(0).equals(name)) {
+        } else if (isNext('E') && peek().text(0).equals(name)) {
             execute(next(), true);
         } else {
             client.write(Types.inFormats(dispatcher.describe(portal.statement).rows(), portal.parameters));
@@ -235,7 +237,7 @@ final class Session implements AutoCloseable {
             dispatcher.continueIn(holder, () -> holder.resume(inServer(name), rowsMax));
             return;
         }
-        boolean isLast = peek().type == 'S';
+        boolean isLast = isNext('S');
         Action action = portal.statement.action();
         // Only the rows of data can be fetched in parts; all other statements have few.
         boolean mayStayOpen = rowsMax > 0 && (blocks.isOpen() || !isLast);
@@ -266,7 +268,11 @@ final class Session implements AutoCloseable {
         client.write(CLOSE_COMPLETE);
     }
 
-    /** A client cannot expect an answer before it has sent Sync or Flush, so this does not wait for ever. */
+    /** A client that pauses may be waiting for the effect of its last message, which in PostgreSQL needs no Sync or Flush. */
+    private boolean isNext(char type) throws IOException {
+        return (ahead != null || !client.isSilentFor(PAUSE_MAX)) && peek().type == type;
+    }
+
     private Message peek() throws IOException {
         if (ahead == null) {
             char type = client.next();

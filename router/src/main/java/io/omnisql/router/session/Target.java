@@ -63,7 +63,7 @@ final class Target {
         if (!backend.isClosed()
                 && backend.status() == 'I'
                 && trusted.isOver()
-                && !backend.channel().isSilent()) {
+                && !backend.channel().isSilentFor(Duration.ofMillis(1))) {
             backend.close();
         }
         trusted = Deadline.after(TRUSTED_IDLE);

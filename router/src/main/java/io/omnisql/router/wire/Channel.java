@@ -99,14 +99,14 @@ public final class Channel implements Closeable {
         }
     }
 
-    /** Whether a connection on which nothing is expected is still open and silent. Takes a millisecond. */
-    public boolean isSilent() {
-        if (socket == null) {
+    /** Whether the connection stays open and silent for this time. Over a Unix socket it does not wait. */
+    public boolean isSilentFor(Duration time) {
+        if (socket == null || input.hasRemaining()) {
             return !input.hasRemaining();
         }
         try {
             int before = socket.getSoTimeout();
-            socket.setSoTimeout(1);
+            setTimeout(time);
             try {
                 fill(1);
                 return false;

@@ -93,6 +93,21 @@ public final class RequestReader {
         }
     }
 
+    /** Whether messages wait for the end of their request, and no further one has begun to arrive. */
+    public boolean isBetweenMessages() {
+        return !messages.isEmpty() && input.unread() == 0;
+    }
+
+    /** The messages that wait for the end of their request. Requires {@link #isBetweenMessages}. */
+    public Request waiting() {
+        return Request.of(messages, false);
+    }
+
+    /** Lets {@link #next} return the waiting messages as a part. Requires {@link #isBetweenMessages}. */
+    public void endPart() {
+        isAnswerDue = true;
+    }
+
     /** Whether the last part has ended within a message other than CopyData. */
     public boolean isWithinMessage() {
         return !input.isLast() && input.type() != 'd';

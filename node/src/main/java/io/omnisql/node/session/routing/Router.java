@@ -85,6 +85,31 @@ public final class Router {
         }
     }
 
+    /** Whether the session or the request has an idempotency key. */
+    public static boolean hasKey(Request request, SessionView session) {
+        try {
+            return settings(request, session).idempotencyKey() != null;
+        } catch (SqlFailure invalidSetting) {
+            return false;
+        }
+    }
+
+    /** Throws {@link SqlFailure} if a later part of a request, outside a block, is a write with an idempotency key. */
+    public static void refuseKeyedWrite(Request laterPart, SessionView session) {
+        var executed = new Effects(false, laterPart.executed());
+        if (executed.mayCommit() && isKeyable(laterPart, executed) && hasKey(laterPart, session)) {
+            throw new SqlFailure(KEY_NEEDS_WHOLE_REQUEST);
+        }
+    }
+
+    /** A key has no effect on transaction blocks. */
+    private static boolean isKeyable(Request request, Effects executed) {
+        return !executed.has(Kind.BEGIN)
+                && !executed.has(Kind.COMMIT)
+                && !executed.has(Kind.ROLLBACK)
+                && request.last().type() != 'F';
+    }
+
     /** Whether the statements see no data. */
     public static boolean seesNoData(Effects effects) {
         return effects.hasOnly(WITHOUT_DATA);
@@ -175,13 +200,10 @@ public final class Router {
                 && !mentioned.has(Trait.RESOURCES);
     }
 
-    /** A key has no effect on transaction blocks. It covers a query that calls functions, because they may write. */
+    /** A key also covers a query that calls functions, because they may write. */
     private boolean needsKey() {
         return settings.idempotencyKey() != null
-                && !executed.has(Kind.BEGIN)
-                && !executed.has(Kind.COMMIT)
-                && !executed.has(Kind.ROLLBACK)
-                && request.last().type() != 'F'
+                && isKeyable(request, executed)
                 && (executed.mayCommit() || (executed.callsRoutines() && request.isOneTransaction()));
     }
 
