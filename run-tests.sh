@@ -18,6 +18,7 @@ WHAT
   fast         lint and unit tests, without those that have the tag long
   lint         format and style of the Java, TypeScript, shell, Python and Go files
   simulate     random runs of the simulators of the protocol and of replication
+  fuzz         coverage-guided fuzzing of the parsers of client messages, peer messages and WAL
   cluster      tests with three real nodes
   sharding     tests with real routers and groups
   upgrade      upgrades from earlier releases, which it builds from the git history: with kills at every step, and rolling under load
@@ -37,11 +38,11 @@ WHAT
 
 OPTIONS
   -Dtest=NAME      run one test class; for classes whose name ends with IT use -Dit.test=NAME
-  -Dseed=N         simulate, random-sql: repeat the run with this seed
+  -Dseed=N         simulate, random-sql: repeat the run with this seed. fuzz: select other inputs
   -Dseeds=N        simulate: number of runs
   -Dseed.base=HEX  simulate: select other seeds
   --hours N        simulate, random-sql: try new seeds for N hours (0.5 is half an hour). simulate stops at the first failure,
-                   random-sql continues
+                   random-sql continues. fuzz: the time for each parser
   --all            e2e: also run the tests that take long
   --turn N         e2e: run InstallIT, FailoverIT and a few of the other classes. Consecutive numbers select all classes in turn
 
@@ -56,7 +57,7 @@ TEXT
 what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
-  standard | all | fast | lint | simulate | cluster | sharding | upgrade | random-sql | e2e | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
+  standard | all | fast | lint | simulate | fuzz | cluster | sharding | upgrade | random-sql | e2e | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
   -D* | "") ;;
   *)
     usage >&2
@@ -66,7 +67,7 @@ case "${1:-}" in
 esac
 
 simulation=SimulationTest,ReplicationSimulationTest
-if { [ "$what" = simulate ] || [ "$what" = random-sql ]; } && [ "${1:-}" = --hours ]; then
+if [[ $what =~ ^(simulate|fuzz|random-sql)$ ]] && [ "${1:-}" = --hours ]; then
   [[ "${2:-}" =~ ^[0-9]+(\.[0-9]+)?$ ]] || { usage >&2 && exit 2; }
   simulation=CampaignTest
   set -- "-Dhours=$2" "${@:3}"
@@ -202,6 +203,7 @@ case "$what" in
   fast) lint_and_test "${short[@]}" -DskipITs "$@" ;;
   lint) scripts/lint.sh ;;
   simulate) maven -pl node -am test -Dtest="$simulation" "$@" ;;
+  fuzz) maven -pl node -am package '-Dtest=*FuzzTest' "$@" ;;
   cluster) select_postgresql && maven -pl node -am verify -DskipUnitTests=true "$@" ;;
   sharding) select_postgresql && maven -pl router -am verify -DskipUnitTests=true '-Dit.test=io/omnisql/router/*IT' "$@" ;;
   upgrade) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=MigrationIT,UpgradeIT -Dtest.upgrade=true "$@" ;;
