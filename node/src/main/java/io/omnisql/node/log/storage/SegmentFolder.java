@@ -18,8 +18,11 @@ import java.util.stream.Stream;
 record SegmentFolder(Path folder, SegmentFile.Opener opener) {
     private static final Pattern SEGMENT_NAME = Pattern.compile("\\d{16}\\.wal");
     private static final String SPARE_NAME = "spare.tmp";
-    private static final int ZERO_CHUNK_BYTES = 1 << 20;
-    private static final int ZERO_CHUNKS_PER_FORCE = 4;
+
+    /** Linux caches a file in pieces as large as its first writes, and each later small write and fsync works through a whole piece. */
+    private static final int ZERO_CHUNK_BYTES = 16 << 10;
+
+    private static final int ZERO_CHUNKS_PER_FORCE = 256;
 
     /** Creates the folder and its missing parents durably. */
     static void create(Path folder) throws IOException {
