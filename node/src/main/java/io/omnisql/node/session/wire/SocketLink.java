@@ -1,5 +1,7 @@
 package io.omnisql.node.session.wire;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.NetSocketInternal;
@@ -9,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A link over a TCP or Unix socket. */
 public final class SocketLink implements Link {
     private static final Logger LOG = Logger.getLogger(SocketLink.class);
+    private static final int WRITES_PER_FLUSH_MAX = 16;
 
     private final NetSocket socket;
     private final BusyPoll poll;
@@ -19,8 +22,10 @@ public final class SocketLink implements Link {
     /** Takes over the handlers of the socket. */
     public SocketLink(NetSocket socket) {
         this.socket = socket;
-        this.poll = new BusyPoll(
-                ((NetSocketInternal) socket).channelHandlerContext().channel().eventLoop());
+        ChannelHandlerContext context = ((NetSocketInternal) socket).channelHandlerContext();
+        this.poll = new BusyPoll(context.channel().eventLoop());
+        // Bytes leave after the loop has read all its sockets. Otherwise each peer that wakes up would interrupt it.
+        context.pipeline().addBefore(context.name(), null, new FlushConsolidationHandler(WRITES_PER_FLUSH_MAX, true));
         socket.handler(this::received);
         socket.drainHandler(ignored -> drained());
         socket.exceptionHandler(failure -> {
