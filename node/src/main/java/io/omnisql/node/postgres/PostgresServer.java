@@ -133,6 +133,15 @@ public final class PostgresServer implements AutoCloseable {
         return PostgresSession.open(socketAddress(), Names.SUPERUSER, database, Superuser.SETTINGS, timeout);
     }
 
+    /** Sets {@code commit_delay} until PostgreSQL stops. Any thread. */
+    public void setCommitDelay(Duration delay, Duration timeout) throws IOException {
+        try (PostgresSession session = session(timeout)) {
+            settings.writeCommitDelay(delay);
+            session.deadline(timeout);
+            session.execute("SELECT pg_reload_conf()");
+        }
+    }
+
     /** The bytes of WAL that the administrator lets a client's replication slot keep. */
     public long slotBytesMax() {
         return PostgresParameters.slotBytesMax(settings.chosen());

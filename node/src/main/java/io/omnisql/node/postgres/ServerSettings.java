@@ -2,8 +2,10 @@ package io.omnisql.node.postgres;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -19,6 +21,7 @@ record ServerSettings(
     private static final int INTERNAL_SESSIONS = 64;
 
     private static final int PREPARED_TRANSACTIONS_MAX = 200;
+    private static final String COMMIT_DELAY_FILE = "commit-delay.conf";
 
     /** The libpq connection string of the socket with this port. */
     static String connection(Path socketFolder, int port) {
@@ -43,6 +46,8 @@ record ServerSettings(
     void write(Map<String, String> overrides) throws IOException {
         var values = new LinkedHashMap<>(values());
         values.putAll(overrides);
+        values.put("include_if_exists", COMMIT_DELAY_FILE);
+        writeCommitDelay(Duration.ZERO);
         files.write("postgresql.conf", lines(values));
         files.write("postgresql.auto.conf", "");
         files.write("pg_hba.conf", """
@@ -50,6 +55,11 @@ record ServerSettings(
                 local all         all trust
                 local replication all trust
                 """);
+    }
+
+    /** The only setting that changes while a primary runs. */
+    void writeCommitDelay(Duration delay) throws IOException {
+        files.write(COMMIT_DELAY_FILE, "commit_delay = " + TimeUnit.MICROSECONDS.convert(delay) + "\n");
     }
 
     private void putGeneral(Map<String, String> values) {

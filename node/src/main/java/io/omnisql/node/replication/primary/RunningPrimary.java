@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.primary;
 
+import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.replication.Primary;
@@ -18,11 +19,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** One run of this node's PostgreSQL as the primary, over one or more epochs. Thread-safe. */
 public final class RunningPrimary implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(RunningPrimary.class);
     private static final Duration SESSION_MAX = Duration.ofSeconds(30);
+    private static final Duration GROUP_COMMIT_PERIOD = Duration.ofSeconds(1);
 
     /** Keeps the list of unchecked commits short while nobody asks. */
     private static final Duration VISIBILITY_PERIOD = Duration.ofMillis(500);
@@ -37,6 +41,8 @@ public final class RunningPrimary implements AutoCloseable {
 
     private final PostgresServer server;
     private final CommitVisibility visibility = new CommitVisibility();
+    private final GroupCommit groupCommit = new GroupCommit();
+    private final Periodic periodic = new Periodic();
     private final Rounds barriers;
     private final Rounds visibilityChecks;
     private final AtomicReference<@Nullable CompletableFuture<Void>> capacity = new AtomicReference<>();
@@ -46,6 +52,7 @@ public final class RunningPrimary implements AutoCloseable {
     private volatile Duration lag = Duration.ZERO;
     private volatile long waitsCutShort;
     private volatile boolean hasEnded;
+    private Duration commitDelay = Duration.ZERO; // Only its own thread uses it.
 
     /** Opens the node's sessions on a PostgreSQL that has ended its recovery. */
     public RunningPrimary(PostgresServer server) throws IOException {
@@ -61,12 +68,28 @@ public final class RunningPrimary implements AutoCloseable {
         this.barriers = new Rounds("barrier", first, Duration.ZERO, this::runBarrier);
         barriers.start();
         visibilityChecks.start();
+        periodic.start("group-commit", GROUP_COMMIT_PERIOD, this::adjustCommitDelay);
+    }
+
+    private void adjustCommitDelay() {
+        Duration wanted = groupCommit.endPeriod();
+        if (!wanted.equals(commitDelay)) {
+            try {
+                server.setCommitDelay(wanted, SESSION_MAX);
+                commitDelay = wanted;
+            } catch (IOException e) {
+                LOG.debugf("commit_delay stays as it is for now: cause=%s", e.getMessage());
+            }
+        }
     }
 
     /** Appends the WAL from this position on in this epoch, instead of the previous one. */
     public void stream(long epoch, long from, Consumer<LogEntry> log) throws IOException {
         closeStream();
-        WalStream opened = WalStream.open(server, epoch, from, log);
+        WalStream opened = WalStream.open(server, epoch, from, wal -> {
+            groupCommit.appended(wal.end(), System.nanoTime());
+            log.accept(wal);
+        });
         stream = opened;
         opened.start();
     }
@@ -109,6 +132,7 @@ public final class RunningPrimary implements AutoCloseable {
             return;
         }
         current.decidedUntil(stage.received());
+        groupCommit.decided(stage.received(), System.nanoTime());
         if (stage.point().end() > end) {
             synchronized (endChanged) {
                 end = Math.max(end, stage.point().end());
@@ -231,6 +255,7 @@ public final class RunningPrimary implements AutoCloseable {
     /** No answer leaves from now on. The stream goes on, so that the WAL of a shutdown is still decided. */
     public void endTerm() {
         hasEnded = true;
+        periodic.close();
         barriers.close();
         visibilityChecks.close();
         releaseCapacity();

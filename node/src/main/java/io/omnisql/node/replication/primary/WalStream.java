@@ -26,7 +26,7 @@ final class WalStream implements AutoCloseable {
 
     private final ReplicationConnection connection;
     private final long epoch;
-    private final Consumer<LogEntry> log;
+    private final Consumer<LogEntry.Wal> log;
     private final Thread thread =
             Thread.ofPlatform().name("wal-stream").daemon().unstarted(this::run);
     private volatile long decided;
@@ -35,7 +35,7 @@ final class WalStream implements AutoCloseable {
     private volatile boolean isClosed;
     private volatile @Nullable IOException failure;
 
-    private WalStream(ReplicationConnection connection, long epoch, long from, Consumer<LogEntry> log) {
+    private WalStream(ReplicationConnection connection, long epoch, long from, Consumer<LogEntry.Wal> log) {
         this.connection = connection;
         this.epoch = epoch;
         this.log = log;
@@ -44,7 +44,7 @@ final class WalStream implements AutoCloseable {
     }
 
     /** Connects to the primary. Nothing is appended before {@link #start}. */
-    static WalStream open(PostgresServer server, long epoch, long from, Consumer<LogEntry> log) throws IOException {
+    static WalStream open(PostgresServer server, long epoch, long from, Consumer<LogEntry.Wal> log) throws IOException {
         String slot = PostgresServer.SYNCHRONOUS_STANDBY;
         PostgresSession session = server.replicationSession(PostgresServer.SYNCHRONOUS_STANDBY, SESSION_MAX);
         try {

@@ -114,6 +114,21 @@ class RunningPrimaryTest {
         return done;
     }
 
+    @Test
+    void commitDelayReachesOpenSessionsAndEndsWithPostgres() throws IOException {
+        running.close();
+        postgres.server().setCommitDelay(Duration.ofMillis(1), SOON);
+        await().atMost(SOON).until(() -> observer.single("SHOW commit_delay"), "1000"::equals);
+
+        postgres.server().kill();
+        postgres.server().startPrimary();
+        postgres.server().awaitSessions(SOON);
+
+        try (PostgresSession next = postgres.session()) {
+            assertThat(next.single("SHOW commit_delay")).isEqualTo("0");
+        }
+    }
+
     private String waiting() throws IOException {
         return observer.single("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
     }
