@@ -20,6 +20,7 @@ WHAT
   simulate     random runs of the simulators of the protocol and of replication
   fuzz         coverage-guided fuzzing of the parsers of client messages, peer messages and WAL
   cluster      tests with three real nodes
+  soak         mixed load under random faults, also power cuts of the disks; needs root
   sharding     tests with real routers and groups
   upgrade      upgrades from earlier releases, which it builds from the git history: with kills at every step, and rolling under load
   random-sql   random SQL on three real nodes; results and databases must be equal to those of a plain PostgreSQL
@@ -38,11 +39,11 @@ WHAT
 
 OPTIONS
   -Dtest=NAME      run one test class; for classes whose name ends with IT use -Dit.test=NAME
-  -Dseed=N         simulate, random-sql: repeat the run with this seed. fuzz: select other inputs
+  -Dseed=N         simulate, soak, random-sql: repeat the run with this seed. fuzz: select other inputs
   -Dseeds=N        simulate: number of runs
   -Dseed.base=HEX  simulate: select other seeds
-  --hours N        simulate, random-sql: try new seeds for N hours (0.5 is half an hour). simulate stops at the first failure,
-                   random-sql continues. fuzz: the time for each parser
+  --hours N        simulate, soak, random-sql: try new seeds for N hours (0.5 is half an hour). Only random-sql continues after a
+                   failure. fuzz: the time for each parser
   --all            e2e: also run the tests that take long
   --turn N         e2e: run InstallIT, FailoverIT and a few of the other classes. Consecutive numbers select all classes in turn
 
@@ -57,7 +58,7 @@ TEXT
 what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
-  standard | all | fast | lint | simulate | fuzz | cluster | sharding | upgrade | random-sql | e2e | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
+  standard | all | fast | lint | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
   -D* | "") ;;
   *)
     usage >&2
@@ -67,7 +68,7 @@ case "${1:-}" in
 esac
 
 simulation=SimulationTest,ReplicationSimulationTest
-if [[ $what =~ ^(simulate|fuzz|random-sql)$ ]] && [ "${1:-}" = --hours ]; then
+if [[ $what =~ ^(simulate|fuzz|soak|random-sql)$ ]] && [ "${1:-}" = --hours ]; then
   [[ "${2:-}" =~ ^[0-9]+(\.[0-9]+)?$ ]] || { usage >&2 && exit 2; }
   simulation=CampaignTest
   set -- "-Dhours=$2" "${@:3}"
@@ -205,6 +206,7 @@ case "$what" in
   simulate) maven -pl node -am test -Dtest="$simulation" "$@" ;;
   fuzz) maven -pl node -am package '-Dtest=*FuzzTest' "$@" ;;
   cluster) select_postgresql && maven -pl node -am verify -DskipUnitTests=true "$@" ;;
+  soak) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=SoakIT -Dhours=0 "$@" ;;
   sharding) select_postgresql && maven -pl router -am verify -DskipUnitTests=true '-Dit.test=io/omnisql/router/*IT' "$@" ;;
   upgrade) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=MigrationIT,UpgradeIT -Dtest.upgrade=true "$@" ;;
   random-sql) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=RandomSqlIT "$@" ;;

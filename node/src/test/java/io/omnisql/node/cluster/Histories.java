@@ -1,0 +1,97 @@
+package io.omnisql.node.cluster;
+
+import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.client.connection.ReadLevel;
+import io.omnisql.client.connection.SessionSettings;
+import io.omnisql.client.connection.SessionSettings.LevelBy;
+import io.omnisql.client.connection.SessionSettings.Reconnect;
+import io.omnisql.client.connection.SessionSettings.WriteRetry;
+import io.omnisql.client.connection.Target;
+import io.omnisql.client.consistency.ConsistencyRun;
+import io.omnisql.client.consistency.ConsistencySettings;
+import io.omnisql.client.consistency.Verdict;
+import io.omnisql.client.consistency.WorkloadKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+
+/** One run of all consistency workloads, with linearizable reads at every node. */
+final class Histories {
+    private static final int PROGRESS = 10;
+
+    private final TestCluster cluster;
+    private final long seed;
+    private final List<ConsistencyRun> runs = new ArrayList<>();
+
+    Histories(TestCluster cluster, long seed) {
+        this.cluster = cluster;
+        this.seed = seed;
+    }
+
+    interface Faults {
+        void inject() throws Exception;
+    }
+
+    /** Runs the workloads during the faults. Then ends the faults, checks the histories, and compares the nodes. */
+    void checkDuring(WriteRetry retry, Faults faults) throws Exception {
+        for (WorkloadKind kind : WorkloadKind.values()) {
+            runs.add(new ConsistencyRun(kind, settings(retry)));
+        }
+        try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<Verdict>> verdicts =
+                    runs.stream().map(run -> executor.submit(run::run)).toList();
+            try {
+                awaitProgress();
+                faults.inject();
+                cluster.recover();
+                awaitProgress();
+            } finally {
+                runs.forEach(ConsistencyRun::stop);
+            }
+            for (Future<Verdict> verdict : verdicts) {
+                assertThat(verdict.get(3, TimeUnit.MINUTES).violations())
+                        .as("-Dseed=" + seed)
+                        .isEmpty();
+            }
+        }
+        cluster.assertEqualDumps();
+    }
+
+    /** Waits for further writes of every workload. */
+    void awaitProgress() {
+        Map<ConsistencyRun, Long> goals = new HashMap<>();
+        runs.forEach(run -> goals.put(run, run.acknowledgedWrites() + PROGRESS));
+        goals.forEach((run, goal) -> Awaitility.await("writes of every workload, -Dseed=" + seed)
+                .atMost(TIMEOUT)
+                .until(() -> run.acknowledgedWrites() >= goal));
+    }
+
+    private ConsistencySettings settings(WriteRetry retry) throws IOException {
+        List<Target> targets = cluster.ids().stream()
+                .map(id -> Target.parse(cluster.uri(id)).named("node " + id))
+                .toList();
+        var session = new SessionSettings(
+                targets,
+                Reconnect.NEXT,
+                ReadLevel.LINEARIZABLE,
+                Duration.ZERO,
+                LevelBy.SET,
+                Duration.ofSeconds(10),
+                retry,
+                Duration.ofSeconds(30));
+        Path output = Files.createTempDirectory(Files.createDirectories(Path.of("target", "histories")), "run-");
+        return new ConsistencySettings(session, 3, Duration.ofMinutes(10), 40, 50_000, seed, TIMEOUT, output);
+    }
+}

@@ -1,0 +1,189 @@
+package io.omnisql.node.cluster;
+
+import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.client.connection.SessionSettings.WriteRetry;
+import io.omnisql.node.postgres.Names;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the consistency workloads and larger writes for {@code -Dhours=N} under random faults. After each round of all faults it checks the
+ * histories, compares the nodes, and runs pg_amcheck on each. {@code -Dseed=N} repeats the choices from the round with that seed on.
+ */
+@EnabledIfSystemProperty(named = "hours", matches = ".+", disabledReason = "run ./run-tests.sh soak --hours N")
+class SoakIT {
+    private static final List<Integer> MEMBERS = List.of(1, 2, 3);
+    private static final int NEWCOMER = 4;
+
+    /** These write whole pages, create and truncate files, and make the log long enough to be trimmed. */
+    private static final List<String> BULK = List.of(
+            "INSERT INTO bulk SELECT n, repeat(md5(random()::text), 8) FROM generate_series(1, 5000) n ON CONFLICT (id) DO UPDATE SET text = excluded.text",
+            "DELETE FROM bulk WHERE id > 5000 * random()",
+            "VACUUM bulk",
+            "REINDEX TABLE bulk");
+
+    private enum Fault {
+        KILL,
+        KILL_NODE,
+        KILL_POSTGRES,
+        PAUSE,
+        ISOLATION,
+        POWER_CUT,
+        POWER_CUT_OF_ALL,
+        STALLED_DISK,
+        FULL_DISK,
+        HANDOVER,
+        CHANGE_OF_MEMBERS,
+        BACKUP
+    }
+
+    @TempDir
+    Path folder;
+
+    private final SmallDisks disks = new SmallDisks();
+    private final AtomicInteger bulkWrites = new AtomicInteger();
+    private TestCluster cluster;
+
+    @BeforeEach
+    void configureNodes() throws IOException {
+        Rewind.assumeAvailable();
+        cluster = TestCluster.configure(folder, MEMBERS.size(), settings());
+    }
+
+    @Test
+    void nothingIsLostOrDamaged() throws Exception {
+        try (disks;
+                TestCluster _ = cluster) {
+            disks.mountImages(cluster);
+            disks.assumeMounted();
+            cluster.startAll();
+            cluster.execute("CREATE TABLE bulk (id int PRIMARY KEY, text text, UNIQUE (text, id))");
+            try (Connection superuser = cluster.leader().connectToPostgres()) {
+                TestCluster.execute(superuser, "CREATE EXTENSION amcheck");
+            }
+            long until = System.nanoTime() + Math.round(Double.parseDouble(System.getProperty("hours")) * 3_600e9);
+            long seed = Long.getLong("seed", new Random().nextInt());
+            do {
+                round(seed++);
+                cluster.running().forEach(this::assertUndamaged);
+            } while (System.nanoTime() - until < 0);
+        }
+    }
+
+    private Map<String, String> settings() throws IOException {
+        Map<String, String> settings = new HashMap<>(TestCluster.PRODUCT_TIMING);
+        settings.putAll(Rewind.settings());
+        settings.put("OMNISQL_LOG_RETAINED_BYTES", Integer.toString(64 << 20));
+        settings.put("OMNISQL_POSTGRES_PARAMETERS_MAX_WAL_SIZE", "128MB");
+        settings.put(
+                "OMNISQL_BACKUP_LOCATION",
+                Files.createDirectory(folder.resolve("backups")).toString());
+        return settings;
+    }
+
+    private void round(long seed) throws Exception {
+        var random = new Random(seed);
+        var histories = new Histories(cluster, seed);
+        List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+        Collections.shuffle(faults, random);
+        int bulkWritesBefore = bulkWrites.get();
+        histories.checkDuring(random.nextBoolean() ? WriteRetry.NEVER : WriteRetry.WITH_KEY, () -> {
+            try (var writer = Executors.newSingleThreadScheduledExecutor()) {
+                var _ = writer.scheduleWithFixedDelay(this::writeBulk, 0, 500, TimeUnit.MILLISECONDS);
+                for (Fault fault : faults) {
+                    TestNode node =
+                            random.nextBoolean() ? cluster.leader() : cluster.node(1 + random.nextInt(MEMBERS.size()));
+                    System.out.printf("%s -Dseed=%d: %s at node %d%n", Instant.now(), seed, fault, node.id());
+                    inject(fault, node, random);
+                    histories.awaitProgress();
+                    cluster.recover();
+                }
+            }
+        });
+        assertThat(bulkWrites).hasValueGreaterThan(bulkWritesBefore);
+    }
+
+    private void inject(Fault fault, TestNode node, Random random) throws Exception {
+        switch (fault) {
+            case KILL -> node.kill();
+            case KILL_NODE -> node.killNodeOnly();
+            case KILL_POSTGRES -> node.killPostgres();
+            case PAUSE -> node.pause();
+            case ISOLATION -> cluster.isolate(node.id());
+            case POWER_CUT -> disks.cutPower(List.of(node));
+            case POWER_CUT_OF_ALL -> {
+                disks.cutPower(cluster.running());
+                cluster.recover();
+            }
+            case STALLED_DISK -> disks.stall(node, Duration.ofMillis(random.nextInt(10_000)));
+            case FULL_DISK -> {
+                disks.fillUntilUnready(node);
+                disks.free(node);
+            }
+            case HANDOVER -> untilAccepted(() -> new Administration(cluster).handOver(node.id()));
+            case CHANGE_OF_MEMBERS -> addAndRemoveMember();
+            case BACKUP -> untilAccepted(() -> new BackupClient(cluster.leader()).post("", "{}"));
+        }
+    }
+
+    /** A request is refused while the leader changes, which a busy machine can cause at any time. */
+    private static void untilAccepted(ThrowingRunnable request) {
+        Awaitility.await().atMost(TIMEOUT).untilAsserted(request);
+    }
+
+    private void addAndRemoveMember() throws IOException {
+        var administration = new Administration(cluster);
+        TestNode newcomer = cluster.addNode(NEWCOMER);
+        administration.join(NEWCOMER);
+        administration.reconfigure(1, cluster.ids());
+        administration.reconfigure(1, MEMBERS);
+        administration.awaitState(NEWCOMER, "Retired");
+        cluster.removeNode(NEWCOMER);
+        newcomer.emptyFolder();
+    }
+
+    private void writeBulk() {
+        int number = bulkWrites.get();
+        try (Connection connection = cluster.connect(MEMBERS.get(number % MEMBERS.size()), "leader")) {
+            TestCluster.execute(connection, BULK.get(number % BULK.size()));
+            bulkWrites.incrementAndGet();
+        } catch (SQLException byAFault) {
+            // The next run repeats it.
+        }
+    }
+
+    private void assertUndamaged(TestNode node) {
+        Program.Result result = Program.run(
+                node.postgresData(),
+                TIMEOUT,
+                Rewind.settings(),
+                "bash",
+                "-euc",
+                "$OMNISQL_POSTGRES_PROGRAMS_FOLDER/pg_amcheck --heapallindexed -h \"$(sed -n 5p postmaster.pid)\" -U $0 $1",
+                Names.SUPERUSER,
+                Names.DATABASE);
+        assertThat(result).as("pg_amcheck at node %d", node.id()).isEqualTo(new Program.Result(0, ""));
+    }
+}
