@@ -767,7 +767,7 @@ spec:
                         \ 'huge_pages', 'log_autovacuum_min_duration', 'log_checkpoints',\
                         \ 'log_line_prefix', 'log_lock_waits', 'log_min_duration_statement',\
                         \ 'log_temp_files', 'logical_decoding_work_mem', 'maintenance_work_mem',\
-                        \ 'max_locks_per_transaction', 'max_logical_replication_workers',\
+                        \ 'max_connections', 'max_locks_per_transaction', 'max_logical_replication_workers',\
                         \ 'max_parallel_apply_workers_per_subscription', 'max_parallel_maintenance_workers',\
                         \ 'max_parallel_workers', 'max_parallel_workers_per_gather',\
                         \ 'max_prepared_transactions', 'max_replication_slots', 'max_slot_wal_keep_size',\
@@ -785,15 +785,16 @@ spec:
                         \ 'effective_io_concurrency', 'huge_pages', 'log_autovacuum_min_duration',\
                         \ 'log_checkpoints', 'log_line_prefix', 'log_lock_waits',\
                         \ 'log_min_duration_statement', 'log_temp_files', 'logical_decoding_work_mem',\
-                        \ 'maintenance_work_mem', 'max_locks_per_transaction', 'max_logical_replication_workers',\
-                        \ 'max_parallel_apply_workers_per_subscription', 'max_parallel_maintenance_workers',\
-                        \ 'max_parallel_workers', 'max_parallel_workers_per_gather',\
-                        \ 'max_prepared_transactions', 'max_replication_slots', 'max_slot_wal_keep_size',\
-                        \ 'max_sync_workers_per_subscription', 'max_wal_senders',\
-                        \ 'max_wal_size', 'max_worker_processes', 'min_wal_size',\
-                        \ 'random_page_cost', 'seq_page_cost', 'shared_buffers', 'shared_preload_libraries',\
-                        \ 'temp_buffers', 'track_io_timing', 'wal_buffers', 'wal_compression',\
-                        \ 'wal_level', 'work_mem'] || (k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$')\
+                        \ 'maintenance_work_mem', 'max_connections', 'max_locks_per_transaction',\
+                        \ 'max_logical_replication_workers', 'max_parallel_apply_workers_per_subscription',\
+                        \ 'max_parallel_maintenance_workers', 'max_parallel_workers',\
+                        \ 'max_parallel_workers_per_gather', 'max_prepared_transactions',\
+                        \ 'max_replication_slots', 'max_slot_wal_keep_size', 'max_sync_workers_per_subscription',\
+                        \ 'max_wal_senders', 'max_wal_size', 'max_worker_processes',\
+                        \ 'min_wal_size', 'random_page_cost', 'seq_page_cost', 'shared_buffers',\
+                        \ 'shared_preload_libraries', 'temp_buffers', 'track_io_timing',\
+                        \ 'wal_buffers', 'wal_compression', 'wal_level', 'work_mem']\
+                        \ || (k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$')\
                         \ && (k.startsWith('pg_stat_statements.') || ('shared_preload_libraries'\
                         \ in self && self['shared_preload_libraries'].matches('(^|,)\
                         \ *(pg_)?' + k.find('^[^.]+') + ' *(,|$)')))))"
@@ -965,6 +966,10 @@ spec:
                         \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB': 1024.0,\
                         \ 'TB': 1073741824.0, 'kB': 1.0}[self['maintenance_work_mem'].find('[A-Za-z]+$')]\
                         \ <= 2147483647.0)"
+                    - message: "max_connections must be a number from 1 to 10000"
+                      rule: "!('max_connections' in self) || (self['max_connections'].matches('^(0|[1-9][0-9]{0,5})$')\
+                        \ && double(self['max_connections']) >= 1.0 && double(self['max_connections'])\
+                        \ <= 10000.0)"
                     - message: "max_locks_per_transaction must be a number from 10\
                         \ to 999999"
                       rule: "!('max_locks_per_transaction' in self) || (self['max_locks_per_transaction'].matches('^(0|[1-9][0-9]{0,5})$')\
@@ -1857,7 +1862,7 @@ spec:
         type: "object"
         x-kubernetes-validations:
         - message: "the name becomes a part of host names: at most 40 characters,\
-            \ small letters, digits and '-', from a letter"
+            \ lowercase letters, digits and '-', with a letter first"
           rule: "size(self.metadata.name) <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')"
         - message: "a name must not end in -ro, -rw, -readers or -peers: another cluster's\
             \ objects could have the same names"

@@ -521,7 +521,7 @@ spec:
                             \ 'huge_pages', 'log_autovacuum_min_duration', 'log_checkpoints',\
                             \ 'log_line_prefix', 'log_lock_waits', 'log_min_duration_statement',\
                             \ 'log_temp_files', 'logical_decoding_work_mem', 'maintenance_work_mem',\
-                            \ 'max_locks_per_transaction', 'max_logical_replication_workers',\
+                            \ 'max_connections', 'max_locks_per_transaction', 'max_logical_replication_workers',\
                             \ 'max_parallel_apply_workers_per_subscription', 'max_parallel_maintenance_workers',\
                             \ 'max_parallel_workers', 'max_parallel_workers_per_gather',\
                             \ 'max_prepared_transactions', 'max_replication_slots',\
@@ -541,7 +541,7 @@ spec:
                             \ 'huge_pages', 'log_autovacuum_min_duration', 'log_checkpoints',\
                             \ 'log_line_prefix', 'log_lock_waits', 'log_min_duration_statement',\
                             \ 'log_temp_files', 'logical_decoding_work_mem', 'maintenance_work_mem',\
-                            \ 'max_locks_per_transaction', 'max_logical_replication_workers',\
+                            \ 'max_connections', 'max_locks_per_transaction', 'max_logical_replication_workers',\
                             \ 'max_parallel_apply_workers_per_subscription', 'max_parallel_maintenance_workers',\
                             \ 'max_parallel_workers', 'max_parallel_workers_per_gather',\
                             \ 'max_prepared_transactions', 'max_replication_slots',\
@@ -728,6 +728,10 @@ spec:
                             \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
                             \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['maintenance_work_mem'].find('[A-Za-z]+$')]\
                             \ <= 2147483647.0)"
+                        - message: "max_connections must be a number from 1 to 10000"
+                          rule: "!('max_connections' in self) || (self['max_connections'].matches('^(0|[1-9][0-9]{0,5})$')\
+                            \ && double(self['max_connections']) >= 1.0 && double(self['max_connections'])\
+                            \ <= 10000.0)"
                         - message: "max_locks_per_transaction must be a number from\
                             \ 10 to 999999"
                           rule: "!('max_locks_per_transaction' in self) || (self['max_locks_per_transaction'].matches('^(0|[1-9][0-9]{0,5})$')\
@@ -1247,7 +1251,7 @@ spec:
         type: "object"
         x-kubernetes-validations:
         - message: "the name becomes a part of host names: at most 36 characters,\
-            \ small letters, digits and '-', from a letter"
+            \ lowercase letters, digits and '-', with a letter first"
           rule: "size(self.metadata.name) <= 36 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')"
         - message: "a name must not end in -ro, -rw, -readers, -peers or -gNUMBER:\
             \ the objects of a cluster could have the same names"

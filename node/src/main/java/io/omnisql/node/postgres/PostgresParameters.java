@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,6 +21,9 @@ public final class PostgresParameters {
     /** The node applies this limit itself, because PostgreSQL would also apply it to the node's own slot. */
     static final String SLOT_SIZE = "max_slot_wal_keep_size";
 
+    /** The sessions of clients. PostgreSQL gets a higher value, which includes the node's own. */
+    static final String CONNECTIONS = "max_connections";
+
     private static final String LIBRARIES = "shared_preload_libraries";
     private static final String SIZE = "(\\d{1,9}) ?(kB|MB|GB|TB)?";
     private static final String KEY = "omnisql.postgres.parameters.";
@@ -33,9 +37,10 @@ public final class PostgresParameters {
             max_parallel_workers_per_gather max_wal_size min_wal_size random_page_cost seq_page_cost shared_buffers
             temp_buffers track_io_timing wal_buffers wal_compression work_mem""".split("\\s+", -1)));
 
-    /** Settings for extensions and logical replication. Their values have rules of their own. */
+    /** Settings for connections, extensions and logical replication. Their values have rules of their own. */
     private static final Map<String, Rule> RULES = new TreeMap<>(Map.ofEntries(
             Map.entry(LIBRARIES, matching("(\\s*[\\w-]+\\s*(,\\s*[\\w-]+\\s*)*)?", "names of libraries, with commas")),
+            Map.entry(CONNECTIONS, matching("[1-9]\\d{0,3}|10000", "a number from 1 to 10000")),
             Map.entry("wal_level", matching("replica|logical", "replica or logical")),
             Map.entry(SLOT_SIZE, matching("-1|" + SIZE, "-1 or a size such as 10GB")),
             Map.entry("logical_decoding_work_mem", matching(SIZE, "a size such as 64MB")),
@@ -99,6 +104,11 @@ public final class PostgresParameters {
                 .orElseThrow(() -> new IllegalArgumentException(KEY + name
                         + ": not among the settings of PostgreSQL that may be chosen, " + ALLOWED + ", "
                         + RULES.keySet() + ", and those of pg_stat_statements and of preloaded libraries"));
+    }
+
+    /** The limit of clients in these checked settings; empty if they have none. */
+    public static Optional<Integer> connectionsMax(Map<String, String> parameters) {
+        return Optional.ofNullable(parameters.get(CONNECTIONS)).map(Integer::valueOf);
     }
 
     /** The bytes of WAL that a client's replication slot may keep, according to these checked settings. */

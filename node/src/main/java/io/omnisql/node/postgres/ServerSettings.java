@@ -37,6 +37,8 @@ record ServerSettings(
         putReplication(values);
         putLogging(values);
         values.putAll(chosen);
+        int clients = PostgresParameters.connectionsMax(chosen).orElse(clientConnectionsMax);
+        values.put(PostgresParameters.CONNECTIONS, Integer.toString(clients + INTERNAL_SESSIONS));
         values.remove(PostgresParameters.SLOT_SIZE);
         values.put("log_line_prefix", ServerLog.PREFIX + values.getOrDefault("log_line_prefix", "%m [%p] "));
         return values;
@@ -67,8 +69,7 @@ record ServerSettings(
         values.put("port", Integer.toString(PostgresServer.PORT));
         values.put("unix_socket_directories", '"' + socketFolder.toString().replace("\"", "\"\"") + '"');
         values.put("unix_socket_permissions", "0700");
-        // A standby refuses to run with lower values of these five than its primary has.
-        values.put("max_connections", Integer.toString(clientConnectionsMax + INTERNAL_SESSIONS));
+        // A standby refuses to run with lower values of these four, or of max_connections, than its primary has.
         values.put("max_prepared_transactions", Integer.toString(PREPARED_TRANSACTIONS_MAX));
         values.put("max_worker_processes", "8");
         values.put("max_wal_senders", "10");

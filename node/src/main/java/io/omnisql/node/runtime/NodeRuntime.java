@@ -22,6 +22,7 @@ import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;
 import io.omnisql.node.migration.Migration;
+import io.omnisql.node.postgres.PostgresParameters;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Term;
@@ -230,13 +231,15 @@ final class NodeRuntime implements AutoCloseable {
 
     private PgServer sqlServer(Replication replication) {
         NodeConfig.Sql sql = config.sql();
+        int clientsMax =
+                PostgresParameters.connectionsMax(settings.postgresParameters()).orElse(Limits.CLIENTS_MAX);
         var port = new PgServer.Settings(
                 sql.host(),
                 sql.port(),
                 sql.defaultReadLevel(),
                 sql.timeout(),
-                Limits.CLIENTS_MAX,
-                Limits.UNAUTHENTICATED_MAX,
+                clientsMax,
+                Math.max(clientsMax, Limits.UNAUTHENTICATED_MAX),
                 settings.routerSecret());
         return new PgServer(
                 parts.vertx(), port, parts.certificates().ofSqlPort().orElse(null), replication);

@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SingleNodeIT {
     private static final Set<PosixFilePermission> OPEN = PosixFilePermissions.fromString("---rw-rwx");
+    private static final int CONNECTIONS_MAX = 30;
 
     @TempDir
     static Path folder;
@@ -43,13 +45,45 @@ class SingleNodeIT {
 
     @BeforeAll
     static void startOneNode() throws IOException {
-        cluster = TestCluster.start(folder, 1, Map.of("OMNISQL_NODE_STOP_DELAY", "2s", "OMNISQL_LOGGING_JSON", "true"));
+        cluster = TestCluster.start(
+                folder,
+                1,
+                Map.of(
+                        "OMNISQL_NODE_STOP_DELAY",
+                        "2s",
+                        "OMNISQL_LOGGING_JSON",
+                        "true",
+                        "OMNISQL_POSTGRES_PARAMETERS_MAX_CONNECTIONS",
+                        Integer.toString(CONNECTIONS_MAX)));
         node = cluster.node(1);
     }
 
     @BeforeEach
     void nodeRuns() {
         cluster.recover();
+    }
+
+    @Test
+    void maxConnectionsCountsOnlyClients() throws SQLException {
+        List<Connection> open = new ArrayList<>();
+        try {
+            // The sessions of other tests may still be ending.
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .ignoreExceptionsInstanceOf(SQLException.class)
+                    .untilAsserted(() -> {
+                        while (open.size() < CONNECTIONS_MAX) {
+                            open.add(node.connect("leader"));
+                        }
+                    });
+
+            assertThatThrownBy(() -> open.add(node.connect("leader"))).hasFieldOrPropertyWithValue("SQLState", "53300");
+            assertThat(query(open.getLast(), "SHOW max_connections")).containsExactly("94");
+        } finally {
+            for (Connection connection : open) {
+                connection.close();
+            }
+        }
     }
 
     @Test

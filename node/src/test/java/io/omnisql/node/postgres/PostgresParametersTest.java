@@ -31,6 +31,8 @@ class PostgresParametersTest {
         "pg_stat_statements.a=b,        1,           not among the settings",
         "shared_preload_libraries,      ../tmp/code, expected names of libraries",
         "wal_level,                     minimal,     expected replica or logical",
+        "max_connections,               0,           from 1 to 10000",
+        "max_connections,               10001,       from 1 to 10000",
         "max_wal_senders,               3,           at least 4",
         "max_worker_processes,          010,         expected a number",
         "max_slot_wal_keep_size,        much,        expected -1 or a size"

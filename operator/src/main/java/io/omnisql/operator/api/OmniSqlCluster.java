@@ -35,7 +35,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
 @ValidationRule(
         value = "size(self.metadata.name) <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
         message =
-                "the name becomes a part of host names: at most 40 characters, small letters, digits and '-', from a letter")
+                "the name becomes a part of host names: at most 40 characters, lowercase letters, digits and '-', with a letter first")
 @ValidationRule(
         value = "oldSelf.hasValue() || !self.metadata.name.matches('-(ro|rw|readers|peers)$')",
         optionalOldSelf = true,

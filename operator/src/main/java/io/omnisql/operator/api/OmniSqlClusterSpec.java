@@ -267,8 +267,8 @@ public record OmniSqlClusterSpec(
                 'bgwriter_delay', 'bgwriter_lru_maxpages', 'checkpoint_completion_target', 'checkpoint_timeout', \
                 'effective_cache_size', 'effective_io_concurrency', 'huge_pages', 'log_autovacuum_min_duration', \
                 'log_checkpoints', 'log_line_prefix', 'log_lock_waits', 'log_min_duration_statement', \
-                'log_temp_files', 'logical_decoding_work_mem', 'maintenance_work_mem', 'max_locks_per_transaction', \
-                'max_logical_replication_workers', 'max_parallel_apply_workers_per_subscription', \
+                'log_temp_files', 'logical_decoding_work_mem', 'maintenance_work_mem', 'max_connections', \
+                'max_locks_per_transaction', 'max_logical_replication_workers', 'max_parallel_apply_workers_per_subscription', \
                 'max_parallel_maintenance_workers', 'max_parallel_workers', 'max_parallel_workers_per_gather', \
                 'max_prepared_transactions', 'max_replication_slots', 'max_slot_wal_keep_size', \
                 'max_sync_workers_per_subscription', 'max_wal_senders', 'max_wal_size', 'max_worker_processes', \

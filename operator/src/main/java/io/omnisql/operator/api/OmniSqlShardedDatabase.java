@@ -33,7 +33,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
 @ValidationRule(
         value = "size(self.metadata.name) <= 36 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
         message =
-                "the name becomes a part of host names: at most 36 characters, small letters, digits and '-', from a letter")
+                "the name becomes a part of host names: at most 36 characters, lowercase letters, digits and '-', with a letter first")
 @ValidationRule(
         value = "!self.metadata.name.matches('-(ro|rw|readers|peers|g[0-9]+)$')",
         message =

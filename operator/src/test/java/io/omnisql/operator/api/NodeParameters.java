@@ -17,7 +17,7 @@ public final class NodeParameters {
             Path.of("../node/src/main/java/io/omnisql/node/postgres/PostgresParameters.java");
 
     private static final Pattern LIST = Pattern.compile("ALLOWED = new TreeSet<>\\(Set\\.of\\(\"\"\"([^\"]*)");
-    private static final Pattern WITH_RULE = Pattern.compile("(?:Map\\.entry\\(|LIBRARIES = |SLOT_SIZE = )\"(\\w+)\"");
+    private static final Pattern WITH_RULE = Pattern.compile("(?:Map\\.entry\\(|String [A-Z_]+ = )\"(\\w+)\"");
     private static final Pattern NAME = Pattern.compile("(\\w+)");
 
     private NodeParameters() {}

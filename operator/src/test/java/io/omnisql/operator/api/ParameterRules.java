@@ -34,6 +34,7 @@ public final class ParameterRules {
     /** Parameters whose values the node checks itself. It accepts only whole numbers. */
     private static final String CHECKED_BY_THE_NODE = """
             logical_decoding_work_mem|whole|kB|64|2147483647|
+            max_connections|whole||1|10000|
             max_locks_per_transaction|whole||10|999999|
             max_logical_replication_workers|whole||0|262143|
             max_parallel_apply_workers_per_subscription|whole||0|1024|
