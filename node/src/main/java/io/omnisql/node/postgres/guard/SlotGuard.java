@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Drops the replication slots of clients that could fill the disk. On the primary a slot may keep as much WAL as the administrator allows,
- * and no more than the disk has free. On a standby nothing reads from a slot.
+ * and no more than the disk has free. On a standby nothing reads from a slot. The temporary slot with which the node takes a snapshot
+ * is limited only by the disk.
  */
 public record SlotGuard(PostgresServer server) {
     private static final Logger LOG = Logger.getLogger(SlotGuard.class);
@@ -17,16 +18,21 @@ public record SlotGuard(PostgresServer server) {
     private static final long KEPT_BYTES = 32L << 20;
 
     private static final String HARMFUL = """
-            SELECT slot_name, active_pid FROM pg_replication_slots
-             WHERE CASE WHEN pg_is_in_recovery() THEN true
-                        ELSE slot_name <> $1::text AND pg_current_wal_lsn() - restart_lsn > $2::numeric END""";
+            SELECT slot_name, active_pid FROM pg_replication_slots,
+                 LATERAL (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn()
+                                      ELSE pg_current_wal_lsn() END - restart_lsn) AS kept (bytes)
+            WHERE CASE WHEN temporary AND (SELECT pg_get_userbyid(usesysid) FROM pg_stat_get_activity(active_pid)
+                                           WHERE pid = active_pid) = session_user THEN bytes > $3::numeric
+                       WHEN pg_is_in_recovery() THEN true
+                       ELSE slot_name <> $1::text AND bytes > $2::numeric END""";
 
     /** Runs in a session of the superuser. */
     public void run(PostgresSession session) throws IOException {
-        long bytesMax = Math.min(
-                server.slotBytesMax(), Math.max(KEPT_BYTES, server.files().usableBytes()));
+        long freeBytes = Math.max(KEPT_BYTES, server.files().usableBytes());
+        long bytesMax = Math.min(server.slotBytesMax(), freeBytes);
         for (@Nullable
-        String[] slot : session.rows(HARMFUL, PostgresServer.SYNCHRONOUS_STANDBY, Long.toString(bytesMax))) {
+        String[] slot : session.rows(
+                HARMFUL, PostgresServer.SYNCHRONOUS_STANDBY, Long.toString(bytesMax), Long.toString(freeBytes))) {
             var _ = session.rows("SELECT pg_terminate_backend($1::int, 1000)", slot[1]);
             // A temporary slot has ended with its process.
             var _ = session.rows(

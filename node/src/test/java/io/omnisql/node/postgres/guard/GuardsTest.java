@@ -3,6 +3,7 @@ package io.omnisql.node.postgres.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.TestPostgres;
 import io.omnisql.node.postgres.client.PostgresSession;
 import java.io.IOException;
@@ -70,5 +71,31 @@ class GuardsTest {
                 "CREATE SUBSCRIPTION %s CONNECTION 'host=%s' PUBLICATION p WITH (connect = false, synchronous_commit = %s)"
                         .formatted(name, postgres.folder(), commit));
         session.execute("ALTER SUBSCRIPTION " + name + " ENABLE");
+    }
+
+    @Test
+    void slotOfASnapshotStaysOnAStandbyAndAboveTheLimitOfClients() throws IOException {
+        try (TestPostgres postgres = TestPostgres.start(Map.of("max_slot_wal_keep_size", "0"))) {
+            PostgresServer server = postgres.server();
+            assertOnlyTheSlotInUseStays(postgres);
+
+            assertThat(server.shutDown(Duration.ofMinutes(1))).isTrue();
+            server.kill();
+            server.startStandby();
+            server.awaitSessions(Duration.ofMinutes(1));
+            assertOnlyTheSlotInUseStays(postgres);
+        }
+    }
+
+    private static void assertOnlyTheSlotInUseStays(TestPostgres postgres) throws IOException {
+        try (PostgresSession session = postgres.session();
+                PostgresSession snapshot = postgres.server().replicationSession("test", Duration.ofMinutes(1))) {
+            snapshot.execute("CREATE_REPLICATION_SLOT snapshot_1 TEMPORARY PHYSICAL (RESERVE_WAL)");
+            session.execute("SELECT pg_create_physical_replication_slot('snapshot_2', true)");
+
+            new SlotGuard(postgres.server()).run(session);
+
+            assertThat(session.single(SLOTS)).isEqualTo("snapshot_1");
+        }
     }
 }
