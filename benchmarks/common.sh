@@ -10,6 +10,8 @@ work=$(mktemp -d "${TMPDIR:-/tmp}"/omnisql-bench.XXXXXX)
 chmod 755 "$work"
 # Command prefix for all databases.
 slowly=()
+# The process of PgBouncer, if it runs.
+bouncer=""
 
 fail() {
   echo "$(basename "$0"): $*" >&2
@@ -29,6 +31,16 @@ sql() { psql -X -qAt -v ON_ERROR_STOP=1 "$@"; }
 
 # bench OPTION...: runs pgbench. Its output goes to $work/out and is printed if it fails.
 bench() { pgbench "$@" >"$work/out" 2>&1 || fail "pgbench failed: $(tail "$work/out")"; }
+
+# The transactions per second of the last pgbench.
+last_rate() { awk '/^tps/ { print $3 }' "$work/out"; }
+
+# record WORK SYSTEM CONNECTIONS ROUND VALUE: prints a measurement on both outputs, and adds it to the file of targets.sh.
+record() {
+  echo "$1|$2|$3|$4|$5" >>"${RESULTS:-/dev/null}"
+  echo "$2|$3|$4|$5" >&2
+  echo "$2|$3|$4|$5"
+}
 
 machine() { echo "$(nproc) cores, $(awk '/MemTotal/ { print int($2 / 1048576) }' /proc/meminfo) GiB, $(uname -sr), $(postgres --version | cut -d ' ' -f 2- | tr -d '()')"; }
 
@@ -88,12 +100,31 @@ start_primary_with_standbys() {
   await 60 "the standbys did not connect" has_two_standbys "$1"
 }
 
+# start_pgbouncer PORT SERVER_PORT: in session mode. Does nothing if PgBouncer is not installed.
+start_pgbouncer() {
+  command -v pgbouncer >/dev/null || return 0
+  (umask 077 && echo "\"postgres\" \"$PGPASSWORD\"" >"$work/pgbouncer.users")
+  cat >"$work/pgbouncer.ini" <<INI
+[databases]
+postgres = host=$work port=$2 user=postgres pool_size=100
+[pgbouncer]
+listen_addr = 127.0.0.1
+listen_port = $1
+unix_socket_dir =
+auth_type = scram-sha-256
+auth_file = $work/pgbouncer.users
+INI
+  "${as_postgres[@]}" pgbouncer "$work/pgbouncer.ini" 2>"$work/pgbouncer.log" &
+  bouncer=$!
+}
+
 # A benchmark redefines this to end its own processes.
 end_processes() { :; }
 
 clean_up() {
   local status=$? folder
   end_processes || true
+  [ -z "$bouncer" ] || kill "$bouncer" 2>/dev/null || true
   cluster stop >/dev/null 2>&1 || true
   for folder in "$work"/postgres-*; do
     [ ! -f "$folder/postmaster.pid" ] || "${as_postgres[@]}" pg_ctl -s -D "$folder" -m immediate stop || true

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures large statements on a local cluster of three nodes and on a primary with two synchronous standbys, with fsync on everywhere: COPY,
-# INSERT … SELECT and CREATE INDEX. Meanwhile another client writes to another table 20 times a second. Prints the time of each statement, the longest
-# write of the other client, and the peak memory of the nodes. Fails if a write fails or a node lacks rows. Needs about 20 GiB of disk.
+# INSERT … SELECT, CREATE INDEX and a migration. Meanwhile another client writes to another table 20 times a second. Prints the time of each, the
+# longest write of the other client, and the peak memory of the nodes. Fails if a write fails or a node lacks rows. Needs about 20 GiB of disk.
 #
 # Environment variables and their defaults:
 #   MEGABYTES=1000   size of the input of COPY
@@ -65,6 +65,8 @@ await_standbys() { await 1800 "a standby did not catch up" has_replayed "$(sql "
 compare() {
   measure "$plain" "$2" await_standbys >"$work/figures"
   measure "$(address "$(node_of_role leader)")" "$2" await_nodes 'SELECT FROM other LIMIT 0' >>"$work/figures"
+  record "$1" PostgreSQL 1 1 "$(awk 'NR == 1 { print $1 }' "$work/figures")" &>/dev/null
+  record "$1" OmniSQL 1 1 "$(awk 'NR == 2 { print $1 }' "$work/figures")" &>/dev/null
   xargs <"$work/figures" | awk -v name="$1" '{ printf "| %s | %.1f | %.1f | %.1f | %.1f | %d | %d |\n", name, $1 / 1e3, $4 / 1e3, $4 / $1, $5 / 1e3, $3, $6 }'
 }
 
@@ -74,6 +76,13 @@ for url in "$plain" "$(address "$(node_of_role leader)")"; do
   sql "$url" -c 'CREATE TABLE other (n int); CREATE TABLE copied (id int PRIMARY KEY, v text); CREATE TABLE inserted (id int PRIMARY KEY, v text)'
 done
 head -c $((copied_rows * 744)) /dev/urandom | base64 -w 992 | awk '{ print NR "\t" $0 }' >"$work/input"
+{
+  echo 'BEGIN;'
+  for ((n = 1; n <= 250; n++)); do
+    echo "CREATE TABLE t$n (id serial PRIMARY KEY); ALTER TABLE t$n ADD v text; CREATE INDEX ON t$n (v); INSERT INTO t$n (v) VALUES ('a');"
+  done
+  echo 'COMMIT;'
+} >"$work/migration.sql"
 
 echo "| statement | primary with standbys, s | OmniSQL, s | ratio | until all nodes have it, s | longest other write: PostgreSQL, ms | OmniSQL, ms |"
 echo "|---|--:|--:|--:|--:|--:|--:|"
@@ -81,6 +90,7 @@ echo "|---|--:|--:|--:|--:|--:|--:|"
 compare "COPY of $((copied_rows / 1000)) MB" "\\copy copied FROM '$work/input'"
 [ -n "$only" ] || compare "CREATE INDEX on these rows" "CREATE INDEX ON copied (md5(v))"
 [ -n "$only" ] || compare "CREATE INDEX CONCURRENTLY" "CREATE INDEX CONCURRENTLY ON copied (md5(v || 'x'))"
+[ -n "$only" ] || compare "migration of 1,000 statements" "\\i '$work/migration.sql'"
 
 counts=$(await_nodes "SELECT (SELECT count(*) FROM copied), (SELECT count(*) FROM inserted)" | sort -u)
 [ "$counts" = "$copied_rows|$rows" ] || fail "the nodes have these numbers of rows: $counts"

@@ -2,6 +2,7 @@
 # Measures reads by primary key (pgbench's script select-only) at a follower of a local cluster, at each read level, and on a single PostgreSQL.
 # All clients connect by TCP. Prints the same table as writes.sh; the last column is relative to the single PostgreSQL.
 # If PgBouncer is installed, the script also measures it in front of that PostgreSQL: it shows what any process between client and server costs.
+# Each round ends with the rate of new connections at the leader.
 #
 # Environment variables and their defaults:
 #   CONNECTIONS="1 16 64"   numbers of connections to measure
@@ -18,8 +19,6 @@ read -r -a connections <<<"${CONNECTIONS:-1 16 64}"
 levels=(local leader linearizable)
 rival="PostgreSQL, alone"
 port=${BENCH_PORT:-25440}
-bouncer=""
-end_processes() { [ -z "$bouncer" ] || kill "$bouncer" 2>/dev/null; }
 
 # load URL CONNECTIONS SECONDS [OPTION...]
 load() { bench -n -S -M prepared -j 2 -c "$2" -T "$3" "${@:4}" "$1"; }
@@ -27,30 +26,22 @@ load() { bench -n -S -M prepared -j 2 -c "$2" -T "$3" "${@:4}" "$1"; }
 # measure NAME URL CONNECTIONS ROUND
 measure() {
   load "$2" "$3" "${SECONDS_PER_RUN:-5}" -l --sampling-rate=0.1 --log-prefix="$work/log"
-  echo "$1|$3|$4|$(awk '/^tps/ { print $3 }' "$work/out")" | tee -a "$work/rounds" >&2
+  record reads "$1" "$3" "$4" "$(last_rate)" >>"$work/rounds"
   awk '{ print $3 }' "$work"/log.* >>"$work/times-$1-$3"
   rm "$work"/log.*
+}
+
+# connect NAME URL ROUND: each read has a new connection, with a password.
+connect() {
+  bench -n -S -C -c 4 -j 4 -T "${SECONDS_PER_RUN:-5}" "$2"
+  record connections "$1" 4 "$3" "$(last_rate)" >>"$work/connections"
 }
 
 start_cluster
 start_single "$port"
 plain=$(plain_address "$port")
 bench -i "$plain"
-if command -v pgbouncer >/dev/null; then
-  (umask 077 && echo "\"postgres\" \"$PGPASSWORD\"" >"$work/pgbouncer.users")
-  cat >"$work/pgbouncer.ini" <<INI
-[databases]
-postgres = host=$work port=$port user=postgres pool_size=100
-[pgbouncer]
-listen_addr = 127.0.0.1
-listen_port = $((port + 1))
-unix_socket_dir =
-auth_type = scram-sha-256
-auth_file = $work/pgbouncer.users
-INI
-  "${as_postgres[@]}" pgbouncer "$work/pgbouncer.ini" 2>"$work/pgbouncer.log" &
-  bouncer=$!
-fi
+start_pgbouncer $((port + 1)) "$port"
 node=$(node_of_role follower)
 follower=$(address "$node")
 bench -i "$follower"
@@ -67,8 +58,11 @@ for ((round = 1; round <= ${ROUNDS:-3}; round++)); do
     measure "$rival" "$plain" "$c" "$round"
     [ -z "$bouncer" ] || measure PgBouncer "$(plain_address $((port + 1)))" "$c" "$round"
   done
+  connect OmniSQL "$(address "$(node_of_role leader)")" "$round"
+  [ -z "$bouncer" ] || connect PgBouncer "$(plain_address $((port + 1)))" "$round"
 done
 [ "$(node_of_role follower)" = "$node" ] || fail "the leader has changed"
 
 machine
 python3 "$root/benchmarks/report.py" "$work" "$rival"
+awk -F '|' '{ printf "%s, round %d: %d new connections a second\n", $1, $3, $4 }' "$work/connections"

@@ -9,12 +9,13 @@
 #   CONNECTIONS="1 16 64"   numbers of connections to measure
 #   ROUNDS=3                how often each system is measured
 #   SECONDS_PER_RUN=8       duration of one measurement
-#   WARM_UP=40              seconds of load for each system before the first round of a workload
+#   WARM_UP=40              seconds of load at the leader and at a follower before the first round of a workload
 #   RUN_IN=5                seconds of load on the same connections before each measurement, which do not count
 #   PGBENCH_MODE=prepared   query mode of pgbench
 #   SYSTEM=all              omnisql: measure only OmniSQL; replicated: leave out the single PostgreSQL
+#   FOLLOWER=yes            no: leave out the clients at a follower, and those of PgBouncer (if installed) in front of the primary
 #   FLUSH_MICROS            makes every fsync of every system take this many microseconds longer, like a disk behind a network. Needs a C compiler
-#   BENCH_PORT=25430        first of four ports for the plain PostgreSQL servers
+#   BENCH_PORT=25430        first of five ports for the plain PostgreSQL servers and PgBouncer
 set -euo pipefail
 
 port_offset=9000
@@ -29,11 +30,13 @@ read -r -a workloads <<<"${WORKLOAD:-upserts}"
 mode=${PGBENCH_MODE:-prepared}
 base_port=${BENCH_PORT:-25430}
 systems=${SYSTEM:-all}
+follower=${FOLLOWER:-yes}
 rival="PostgreSQL, ANY 1 of 2 standbys, remote_apply"
 single=$(plain_address "$base_port")
 primary=$(plain_address $((base_port + 1)))
 
 [[ $systems =~ ^(all|omnisql|replicated)$ ]] || { echo "SYSTEM is 'all', 'omnisql' or 'replicated'" >&2 && exit 2; }
+[[ $follower =~ ^(yes|no)$ ]] || { echo "FOLLOWER is 'yes' or 'no'" >&2 && exit 2; }
 for workload in "${workloads[@]}"; do
   [[ $workload =~ ^(upserts|transactions|tpcb)$ ]] || { echo "WORKLOAD is 'upserts', 'transactions' or 'tpcb'" >&2 && exit 2; }
 done
@@ -56,17 +59,22 @@ load() {
   bench -n -M "$mode" "${script[@]}" -c "$2" -j 2 -T "$3" "${@:4}" "$1"
 }
 
-# warm_up URL...: creates the tables at the first address, and runs the load at each. On few cores the Java compiler needs some time for the hot code.
-warm_up() {
-  local url
+# create_tables URL
+create_tables() {
   if [ "$workload" = tpcb ]; then
     bench -i -s 20 "$1"
   else
     sql "$1" -c 'CREATE TABLE IF NOT EXISTS bench_table (k bigint PRIMARY KEY, v bigint)'
   fi
-  for url in "$@"; do
-    load "$url" "${connections[-1]}" "${WARM_UP:-40}"
-  done
+}
+
+# warm_up URL: on few cores the Java compiler needs some time for the hot code.
+warm_up() { load "$1" "${connections[-1]}" "${WARM_UP:-40}"; }
+
+# prepare_rival URL: PostgreSQL only has to fill its caches.
+prepare_rival() {
+  create_tables "$1"
+  load "$1" "${connections[-1]}" 10
 }
 
 # measure URL CONNECTIONS: writes the microseconds of every transaction that ended in the last $seconds of a run to $work/times.
@@ -82,7 +90,7 @@ measure() {
 
 # keep NAME CONNECTIONS: stores the figures of the last measurement.
 keep() {
-  echo "$1|$2|$round|$(awk -v seconds="$seconds" 'END { print NR / seconds }' "$work/times")" | tee -a "$work/$workload/rounds" >&2
+  record "$label" "$1" "$2" "$round" "$(awk -v seconds="$seconds" 'END { print NR / seconds }' "$work/times")" >>"$work/$workload/rounds"
   cat "$work/times" >>"$work/$workload/times-$1-$2"
 }
 
@@ -111,7 +119,7 @@ measure_omnisql() {
 
 measure_ours() {
   measure_omnisql "OmniSQL, three nodes, clients at the leader" 0 "$1"
-  measure_omnisql "OmniSQL, three nodes, clients at a follower" 1 "$1"
+  [ "$follower" = no ] || measure_omnisql "OmniSQL, three nodes, clients at a follower" 1 "$1"
 }
 
 # The idle nodes keep running, which takes about 2 % of two cores. A pause would make them elect a leader and restart their PostgreSQL.
@@ -124,17 +132,29 @@ measure_rivals() {
     measure "$primary" "$1"
     keep "$rival" "$1"
   fi
+  if [ -n "$bouncer" ]; then
+    measure "$(plain_address $((base_port + 4)))" "$1"
+    keep PgBouncer "$1"
+  fi
 }
 
 start_cluster
 [ "$systems" != all ] || start_single "$base_port"
 [ "$systems" = omnisql ] || start_primary_with_standbys $((base_port + 1))
+[ "$systems" = omnisql ] || [ "$follower" = no ] || start_pgbouncer $((base_port + 4)) $((base_port + 1))
 for workload in "${workloads[@]}"; do
   mkdir "$work/$workload"
-  [ "$systems" != all ] || warm_up "$single"
-  [ "$systems" = omnisql ] || warm_up "$primary"
+  label=$workload${FLUSH_MICROS:+ with slow flushes}
+  [ "$systems" != all ] || prepare_rival "$single"
+  [ "$systems" = omnisql ] || prepare_rival "$primary"
   await 60 "the three nodes do not agree on a leader" find_leader
-  warm_up "$(address "$leader")" "$(address $((leader % 3 + 1)))"
+  create_tables "$(address "$leader")"
+  if [ "$workload" = "${workloads[0]}" ]; then
+    load "$(address "$leader")" "${connections[-1]}" 10
+    record "$label" "OmniSQL, first 10 s" "${connections[-1]}" "$rounds" "$(last_rate)" >/dev/null
+  fi
+  warm_up "$(address "$leader")"
+  [ "$follower" = no ] || warm_up "$(address $((leader % 3 + 1)))"
   for ((round = 1; round <= rounds; round++)); do
     for c in "${connections[@]}"; do
       # A system may still write to disk while the next one is measured. So the order changes with each round.
