@@ -36,6 +36,10 @@ fi
 if has ruff 'pip install ruff'; then
   sources '*.py' | xargs -d '\n' ruff check --quiet --no-cache || status=1
 fi
+if has mypy 'pip install mypy'; then
+  # The files that have type annotations.
+  sources '*.py' | xargs -d '\n' grep -lE '^ *def .*\) ->' | xargs -d '\n' mypy --strict --no-error-summary --cache-dir=target/mypy || status=1
+fi
 if has python3 'Debian: python3'; then
   scripts/check-links.py || status=1
 fi
