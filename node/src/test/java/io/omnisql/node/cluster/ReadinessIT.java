@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,24 @@ class ReadinessIT {
             assertThat(isReady).isFalse();
             cluster.heal();
             cluster.awaitReady(restarted);
+        }
+    }
+
+    /** Its PostgreSQL can start sooner than a handshake ends. */
+    @Test
+    void restartedMemberCountsAsAloneOnlyAfterItHasDialledItsPeers(@TempDir Path folder) throws IOException {
+        try (var cluster = TestCluster.start(folder, 3)) {
+            TestNode restarted = cluster.followers().getFirst();
+            restarted.stop();
+            cluster.isolate(restarted.id());
+            List<TestNode> peers = cluster.running();
+            int earlier = Files.readString(restarted.logFile()).length();
+
+            restarted.start();
+            Awaitility.await().atMost(TestCluster.TIMEOUT).until(restarted::isReady);
+
+            String log = Files.readString(restarted.logFile()).substring(earlier);
+            assertThat(peers).hasSize(2).allMatch(peer -> log.contains("Peer link refused: peer=node " + peer.id()));
         }
     }
 }

@@ -27,7 +27,11 @@ final class FirstContact {
     synchronized boolean isMade(int members, int reached, int reachedBack, Status.Phase phase, long nowNanos) {
         boolean expectsLeader = reached + 1 > members / 2;
         isMade |= reachedBack == reached && (phase == Status.Phase.ACCEPT || !expectsLeader);
-        isMade |= nowNanos - startNanos >= WAIT_MAX.toNanos();
-        return isMade;
+        return isSettled(nowNanos);
+    }
+
+    /** Whether contact was made earlier, or the time is over. Only this counts until the node knows which peers it can reach. */
+    synchronized boolean isSettled(long nowNanos) {
+        return isMade || nowNanos - startNanos >= WAIT_MAX.toNanos();
     }
 }

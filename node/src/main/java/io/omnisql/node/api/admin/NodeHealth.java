@@ -67,7 +67,6 @@ public class NodeHealth {
         boolean waits = facts.replicator().snapshots().progress().isFetching();
         boolean sqlPort = facts.sqlServer().isOpen();
         boolean member = status.role() != Status.Role.LEARNER;
-        // Before PostgreSQL runs, the node may not have dialled its peers yet.
         boolean waitsForPeers = postgres && member && !hasContact(watched, status);
         problem.ifPresent(reason -> response.withData("problem", reason));
         return response.withData("postgres", postgres)
@@ -88,6 +87,9 @@ public class NodeHealth {
     private static boolean hasContact(NodeView.Watched watched, Status status) {
         PeerTransport transport = watched.facts().transport();
         List<NodeId> others = watched.facts().peers().get();
+        if (!others.stream().allMatch(transport::hasDialled)) {
+            return watched.contact().isSettled(System.nanoTime());
+        }
         List<NodeId> reached =
                 transport.connectedPeers().stream().filter(others::contains).toList();
         int reachedBack = (int) reached.stream().filter(transport::isReachedBy).count();

@@ -29,6 +29,7 @@ final class PeerConnection implements PeerSocket.Events {
     private final Calls calls;
     private final AtomicBoolean hasGap = new AtomicBoolean();
     private volatile boolean closed;
+    private volatile boolean hasFailed;
     private volatile @Nullable PeerSocket link;
     private @Nullable NetSocket attempt; // The latest connection; event loop only.
     private int failures; // Event loop only.
@@ -54,6 +55,11 @@ final class PeerConnection implements PeerSocket.Events {
 
     boolean isUp() {
         return link != null;
+    }
+
+    /** Whether the first attempt to connect has ended. */
+    boolean hasDialled() {
+        return isUp() || hasFailed;
     }
 
     void open() {
@@ -146,6 +152,7 @@ final class PeerConnection implements PeerSocket.Events {
         long doubled = transport.settings().redialMin().toMillis() << Math.min(failures, DOUBLINGS_MAX);
         long pause = Math.min(most, doubled);
         failures++;
+        hasFailed = true;
         long jittered = pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1);
         if (!closed) {
             transport.vertx().setTimer(Math.max(1, jittered), due -> dial());

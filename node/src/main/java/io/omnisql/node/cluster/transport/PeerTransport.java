@@ -263,6 +263,12 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
                 .toList();
     }
 
+    /** Whether the first attempts of both connections to the peer have succeeded or failed. */
+    public boolean hasDialled(NodeId peer) {
+        Lines known = lines.get(peer);
+        return known != null && known.bulk.hasDialled() && known.urgent.hasDialled();
+    }
+
     /** Whether the peer has opened a connection to this node, without which it cannot send anything. */
     public boolean isReachedBy(NodeId peer) {
         PeerServer listening = server;
