@@ -86,7 +86,8 @@ final class Session implements Link.Listener, Target.Owner {
         this.startup = startup;
         this.isLocal = isLocal;
         var statements = new PreparedStatements(shared.statementMemory());
-        this.state = new SessionState(statements, shared.defaults());
+        this.state = new SessionState(
+                statements, shared.defaults(), shared.triggers().of(startup.database()));
         this.reader = new RequestReader(statements, shared.requestMemory(), shared.defaults());
         this.output = new ClientOutput(client, state, shared.replication());
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());

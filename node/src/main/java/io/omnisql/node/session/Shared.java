@@ -2,6 +2,7 @@ package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.Servers;
+import io.omnisql.node.session.backend.Triggers;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.MemoryBudget;
 import java.util.concurrent.atomic.AtomicReference;
@@ -11,6 +12,7 @@ record Shared(
         Servers servers,
         ClientSettings defaults,
         SessionRegistry registry,
+        Triggers.ByDatabase triggers,
         MemoryBudget statementMemory,
         MemoryBudget requestMemory,
         AtomicReference<RequestListener> listener) {
@@ -22,6 +24,7 @@ record Shared(
                 servers,
                 defaults,
                 registry,
+                new Triggers.ByDatabase(),
                 new MemoryBudget(HEAP_BYTES / 6),
                 new MemoryBudget(HEAP_BYTES / 10),
                 new AtomicReference<>(new RequestListener() {}));

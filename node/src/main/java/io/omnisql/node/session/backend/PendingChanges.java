@@ -1,6 +1,7 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.session.sql.Statement;
+import io.omnisql.node.session.sql.Statement.Kind;
 import io.omnisql.node.session.sql.Statement.Trait;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -11,7 +12,7 @@ import java.util.Set;
 
 /**
  * What the statements since the last {@link Survey} may have changed in the session. A function counts as a change when the session first
- * calls it, and from then on if it has changed something.
+ * calls it, and from then on if it has changed something or its source says that it may.
  */
 final class PendingChanges {
     private static final int NAMES_MAX = 1_000;
@@ -20,12 +21,18 @@ final class PendingChanges {
     private final Set<String> routines = new HashSet<>();
     private final Set<String> customNames = new HashSet<>();
     private final Map<String, Boolean> changesSession = new HashMap<>();
+    private boolean mayHaveWritten;
+    private boolean hasChangingTrigger;
     private boolean hasFailed;
     private boolean hasTooManyNames;
 
     void add(List<Statement> statements) {
         for (Statement statement : statements) {
             traits.addAll(statement.traits());
+            mayHaveWritten |= statement.kind() == Kind.WRITE
+                    || statement.kind() == Kind.COPY_IN
+                    || statement.has(Trait.OPAQUE)
+                    || !statement.routines().isEmpty();
             if (statement.has(Trait.SETTINGS)) {
                 statement.customSettings().forEach(this::addCustomName);
             }
@@ -50,9 +57,23 @@ final class PendingChanges {
         return traits.contains(trait);
     }
 
+    /** Whether a statement or a function may have changed rows, and so fired triggers. */
+    boolean mayHaveWritten() {
+        return mayHaveWritten;
+    }
+
+    /** A trigger may have changed the session. */
+    void addChangingTrigger() {
+        hasChangingTrigger = true;
+    }
+
+    boolean hasChangingTrigger() {
+        return hasChangingTrigger;
+    }
+
     /** Whether code has run of which the node knows nothing. */
     boolean hasUnknownCode() {
-        return !routines.isEmpty() || has(Trait.OPAQUE);
+        return !routines.isEmpty() || has(Trait.OPAQUE) || hasChangingTrigger;
     }
 
     /** Whether a statement itself says that it changes the session. */
@@ -62,6 +83,13 @@ final class PendingChanges {
 
     Set<String> routines() {
         return routines;
+    }
+
+    /** The routines about which no survey has told anything yet. */
+    List<String> newRoutines() {
+        return routines.stream()
+                .filter(routine -> !changesSession.containsKey(routine))
+                .toList();
     }
 
     /** The names that may belong to custom settings of the session. */
@@ -75,12 +103,14 @@ final class PendingChanges {
     }
 
     /** Learns from a survey of everything that was pending. */
-    void surveyed(boolean hasChanged) {
+    void surveyed(boolean hasChanged, boolean hasChangingRoutine) {
         if (changesSession.size() >= NAMES_MAX) {
             changesSession.clear();
         }
         boolean isConclusive = hasChanged ? !isExplicit() : !hasFailed;
-        if (isConclusive) {
+        if (hasChangingRoutine) {
+            routines.forEach(routine -> changesSession.put(routine, true));
+        } else if (isConclusive) {
             routines.forEach(routine -> changesSession.merge(routine, hasChanged, Boolean::logicalOr));
         }
         clear();
@@ -93,7 +123,12 @@ final class PendingChanges {
     }
 
     void clear() {
+        if (has(Trait.DEFINES_CODE)) {
+            changesSession.values().removeIf(changes -> !changes);
+        }
         traits.clear();
+        mayHaveWritten = false;
+        hasChangingTrigger = false;
         routines.clear();
         hasFailed = false;
     }

@@ -19,17 +19,7 @@ public final class Routines {
 
     private static final String FIND_VOLATILE = """
             SELECT true FROM pg_catalog.pg_proc WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[])
-            AND oid OPERATOR(pg_catalog.>=) 16384 AND provolatile OPERATOR(pg_catalog.=) 'v' LIMIT 1""".formatted(Survey.LIST);
-
-    /** Follows the calls in the sources of the client's functions. */
-    private static final String FIND_LOCK = """
-            WITH RECURSIVE calls (name) AS (
-              SELECT pg_catalog.lower(pg_catalog.unnest(%s)) COLLATE pg_catalog."C"
-              UNION
-              SELECT pg_catalog.lower(found.name[1]) COLLATE pg_catalog."C"
-              FROM calls, pg_catalog.pg_proc, pg_catalog.regexp_matches(%s, $$(\\w+)"?\\s*\\($$, 'g') AS found (name)
-              WHERE pg_catalog.lower(proname) OPERATOR(pg_catalog.=) calls.name AND oid OPERATOR(pg_catalog.>=) 16384)
-            SELECT true FROM calls WHERE name OPERATOR(pg_catalog.~) '^pg_(try_)?advisory_(xact_)?lock' LIMIT 1""".formatted(Survey.LIST, Survey.SOURCE);
+            AND oid OPERATOR(pg_catalog.>=) 16384 AND provolatile OPERATOR(pg_catalog.=) 'v' LIMIT 1""".formatted(FunctionSearch.LIST);
 
     private final Set<String> lockFree = new HashSet<>();
     private long sinceNanos = System.nanoTime();
@@ -47,7 +37,7 @@ public final class Routines {
         }
         Set<String> unknown = names(statements);
         unknown.removeIf(lockFree::contains);
-        return find(idle, FIND_LOCK, unknown, limit).onSuccess(takesLock -> {
+        return find(idle, FunctionSearch.TAKES_LOCK, unknown, limit).onSuccess(takesLock -> {
             if (!takesLock) {
                 lockFree.addAll(unknown);
             }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ public final class SessionState {
 
     private final PreparedStatements statements;
     private final ClientSettings defaults;
+    private final Triggers triggers;
     private final PendingChanges pending = new PendingChanges();
     private final Routines routines = new Routines();
     private Map<String, String> initialBasics = Map.of();
@@ -62,8 +64,9 @@ public final class SessionState {
     private long seenIndex;
 
     /** @param defaults the node's own defaults */
-    public SessionState(PreparedStatements statements, ClientSettings defaults) {
+    public SessionState(PreparedStatements statements, ClientSettings defaults, Triggers triggers) {
         this.statements = statements;
+        this.triggers = triggers;
         this.defaults = defaults;
         this.initial = defaults;
         this.settings = defaults;
@@ -274,6 +277,24 @@ public final class SessionState {
     public @Nullable Future<List<SqlError>> transactionEnded(Target target) {
         inTransaction = settings;
         reportedBeforeBlock.clear();
+        if (pending.has(Trait.DEFINES_CODE)) {
+            triggers.forget();
+        }
+        if (mayHaveFiredTriggers(target) && triggers.claimQuestion(System.nanoTime())) {
+            return triggers.ask(target, SURVEY_MAX)
+                    .compose(asked -> Objects.requireNonNullElse(survey(target), Future.succeededFuture(List.of())));
+        }
+        return survey(target);
+    }
+
+    private boolean mayHaveFiredTriggers(Target target) {
+        return pending.mayHaveWritten() && target.site() == Site.LEADER;
+    }
+
+    private @Nullable Future<List<SqlError>> survey(Target target) {
+        if (mayHaveFiredTriggers(target) && triggers.mayChangeSession()) {
+            pending.addChangingTrigger();
+        }
         boolean resets = pending.has(Trait.RESETS) && !changed.isEmpty();
         boolean forSettings = pending.has(Trait.SETTINGS)
                 || pending.hasUnknownCode()
@@ -287,7 +308,7 @@ public final class SessionState {
         }
         Script script = Survey.script();
         if (forSettings) {
-            Survey.addSettings(script, pending.customNames(), pending.routines());
+            Survey.addSettings(script, pending);
         }
         if (forResources) {
             Survey.addResources(script);
@@ -321,7 +342,7 @@ public final class SessionState {
         Site holderNow = !hasResources
                 ? holder
                 : survey.hasResources() ? target.site() : holder == target.site() ? null : holder;
-        pending.surveyed(!now.equals(changed) || holderNow != holder);
+        pending.surveyed(!nonEmpty(now).equals(nonEmpty(changed)) || holderNow != holder, survey.hasChangingRoutine());
         if (hasSettings) {
             pending.setCustomNames(survey.changed().keySet());
         }
@@ -350,6 +371,13 @@ public final class SessionState {
         isCommitSynchronous = WAITING_COMMIT_MODES.contains(basics.getOrDefault(Survey.COMMIT_MODE, ""));
         inTransaction = settings;
         return invalid;
+    }
+
+    /** A custom setting that was set only for a transaction stays defined, with an empty value. */
+    private static Map<String, String> nonEmpty(Map<String, String> values) {
+        Map<String, String> copy = new HashMap<>(values);
+        copy.values().removeIf(String::isEmpty);
+        return copy;
     }
 
     private static Map<String, String> with(Map<String, String> values, String name, String value) {

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param basics the settings {@code omnisql.*}, the role, and the settings that routing depends on
  * @param changed the other settings that the session has changed; complete only if they were asked for
  * @param hasResources whether the session has state that cannot be copied; known only if it was asked for
+ * @param hasChangingRoutine whether a function that was called for the first time may change the session at a later call
  */
-record Survey(Map<String, String> basics, Map<String, String> changed, boolean hasResources) {
+record Survey(
+        Map<String, String> basics, Map<String, String> changed, boolean hasResources, boolean hasChangingRoutine) {
     static final String ROLE = "role";
     static final String READ_ONLY = "default_transaction_read_only";
     static final String ISOLATION = "default_transaction_isolation";
@@ -58,22 +60,19 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
             FROM (%s) AS candidates (name)
             WHERE 'NO_SHOW_ALL' OPERATOR(pg_catalog.=) ANY (pg_catalog.pg_settings_get_flags(name))""";
 
-    /** The names in the parameter that {@link #list} makes. */
-    static final String LIST = "pg_catalog.string_to_array(pg_catalog.convert_from($1, 'UTF8'), ',')";
-    /** The source of a function in pg_proc. */
-    static final String SOURCE =
-            "coalesce(CASE WHEN prosqlbody IS NOT NULL THEN pg_catalog.pg_get_function_sqlbody(oid) END, prosrc)";
+    private static final String GIVEN_NAMES = "SELECT pg_catalog.unnest(" + FunctionSearch.LIST + ")";
 
-    private static final String GIVEN_NAMES = "SELECT pg_catalog.unnest(" + LIST + ")";
-
-    /** The custom settings that any function sets, if one of the given functions is the client's own. */
+    /** The custom settings that any function sets, if a condition holds. */
     private static final String NAMES_IN_FUNCTIONS = """
             SELECT DISTINCT found.name[1] FROM pg_catalog.pg_proc,
               pg_catalog.regexp_matches(%s,
                 $$(?:set_config\\s*\\(\\s*'|\\mset\\s+(?:session\\s+)?)(\\w+\\.[\\w.]+)$$, 'gi') AS found (name)
-            WHERE oid OPERATOR(pg_catalog.>=) 16384 AND EXISTS (SELECT FROM pg_catalog.pg_proc
-              WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[]) AND oid OPERATOR(pg_catalog.>=) 16384)
-            LIMIT 1000""".formatted(SOURCE, LIST);
+            WHERE oid OPERATOR(pg_catalog.>=) 16384 AND %%s LIMIT 1000""".formatted(FunctionSearch.SOURCE);
+
+    /** Whether one of the given functions is the client's own. */
+    private static final String IS_ANY_OWN = """
+            EXISTS (SELECT FROM pg_catalog.pg_proc WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[])
+              AND oid OPERATOR(pg_catalog.>=) 16384)""".formatted(FunctionSearch.LIST);
 
     private static final String FIND_RESOURCES = """
             SELECT true WHERE EXISTS (SELECT FROM pg_catalog.pg_listening_channels())
@@ -96,13 +95,19 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
     }
 
     /** Also asks for the changed settings. Custom ones are found by their names, or in the sources of functions. */
-    static void addSettings(Script script, Collection<String> customNames, Collection<String> routines) {
+    static void addSettings(Script script, PendingChanges pending) {
         script.add(READ_CHANGED);
-        if (!customNames.isEmpty()) {
-            script.add(READ_CUSTOM.formatted(GIVEN_NAMES), list(customNames));
+        if (!pending.customNames().isEmpty()) {
+            script.add(READ_CUSTOM.formatted(GIVEN_NAMES), list(pending.customNames()));
         }
-        if (!routines.isEmpty()) {
-            script.add(READ_CUSTOM.formatted(NAMES_IN_FUNCTIONS), list(routines));
+        if (pending.hasChangingTrigger()) {
+            script.add(READ_CUSTOM.formatted(NAMES_IN_FUNCTIONS.formatted("true")));
+        } else if (!pending.routines().isEmpty()) {
+            script.add(READ_CUSTOM.formatted(NAMES_IN_FUNCTIONS.formatted(IS_ANY_OWN)), list(pending.routines()));
+        }
+        List<String> newRoutines = pending.newRoutines();
+        if (!newRoutines.isEmpty()) {
+            script.add(FunctionSearch.CHANGES_SESSION, list(newRoutines));
         }
     }
 
@@ -116,6 +121,7 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
         Map<String, String> basics = new HashMap<>();
         Map<String, String> changed = new HashMap<>();
         boolean hasResources = false;
+        boolean hasChangingRoutine = false;
         for (List<byte @Nullable []> row : answer.rows()) {
             if (row.size() == BASICS.size()) {
                 for (int i = 0; i < row.size(); i++) {
@@ -123,12 +129,14 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
                 }
             } else if (row.size() == 2) {
                 changed.put(text(row.get(0)).toLowerCase(Locale.ROOT), text(row.get(1)));
+            } else if (row.isEmpty()) {
+                hasChangingRoutine = true;
             } else {
                 hasResources = true;
             }
         }
         changed.keySet().removeIf(name -> TRANSIENT.contains(name) || isCopiedAsBasic(name));
-        return new Survey(basics, changed, hasResources);
+        return new Survey(basics, changed, hasResources, hasChangingRoutine);
     }
 
     /** Whether only the basics tell if the session has changed this setting. */

@@ -62,6 +62,12 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
         return new Startup(role, parameters, settings);
     }
 
+    /** The database; by default that with the name of the role. */
+    public String database() {
+        String named = parameters.getOrDefault("database", "");
+        return named.isEmpty() ? role : named;
+    }
+
     /** Whether the client asks for a connection of logical or physical replication. */
     public boolean isReplication() {
         return LOGICAL.equals(parameters.get("replication")) || isPhysicalReplication();

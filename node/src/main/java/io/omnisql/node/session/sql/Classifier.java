@@ -22,6 +22,7 @@ public final class Classifier {
     private static final int STATEMENTS_MAX = 10_000;
     private static final int HEAD_TOKENS = 12;
     private static final int NAMES_MAX = 32;
+    private static final Set<String> DEFINITIONS = Set.of("create", "alter", "drop");
     private static final String HINT_MARK = "omnisql:";
     private static final Pattern HINT = Pattern.compile("(?<![^\\s,])(\\w++)=([^\\s,]*+)");
     private static final Pattern DOTTED_NAME = Pattern.compile("(?<![\\w.])[A-Za-z_]\\w{0,62}+\\.[\\w.]{1,127}+");
@@ -200,6 +201,7 @@ public final class Classifier {
             case "analyze", "analyse" -> mark(Clause.ANALYZE, head(0).equals("explain"));
             case "hold" -> mark(Clause.HOLD, previous.equals("with"));
             case "temp", "temporary" -> mark(Trait.RESOURCES, isTemporaryObject());
+            case "function", "procedure", "trigger" -> mark(Trait.DEFINES_CODE, DEFINITIONS.contains(head(0)));
             case "only" -> mark(Trait.READ_ONLY, previous.equals("read"));
             case "write" -> mark(Trait.NEEDS_PRIMARY, previous.equals("read"));
             case "serializable" -> mark(Trait.NEEDS_PRIMARY, previous.equals("level"));

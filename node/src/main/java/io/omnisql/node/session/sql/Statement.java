@@ -81,6 +81,8 @@ public record Statement(
         RESETS,
         /** It may drop what {@link #RESOURCES} creates. */
         RELEASES,
+        /** It may create, change or drop a function or a trigger. */
+        DEFINES_CODE,
         /** It runs code that has no name. */
         OPAQUE,
         /** The node has not read it, so it may even end a block. */

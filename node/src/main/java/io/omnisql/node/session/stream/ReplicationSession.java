@@ -96,7 +96,7 @@ public final class ReplicationSession {
         if (servers.replication().isReadReplica()) {
             throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "a read replica takes no replication connections");
         }
-        String database = startup.parameters().getOrDefault("database", startup.role());
+        String database = startup.database();
         if (!startup.isPhysicalReplication() && database.equals(Names.MAINTENANCE_DATABASE)) {
             // Barriers write their WAL there, so each would be a change that needs the next one.
             throw new SqlFailure(

@@ -1,0 +1,107 @@
+package io.omnisql.node.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.node.cluster.SharedCluster;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes of a session that no statement names must survive its move from the primary to the standby. */
+class HiddenChangesIT {
+    private static final String TENANT = "SELECT current_setting('app.tenant', true), pg_is_in_recovery()";
+
+    @RegisterExtension
+    static final SharedCluster CLUSTER = new SharedCluster();
+
+    private static WireClient open() throws IOException {
+        return WireClient.open(CLUSTER, CLUSTER.follower(), "omnisql.read_level=local");
+    }
+
+    /** Defines an empty table and a function that runs the statement for numbers above 0. */
+    private static void define(WireClient client, String statement) throws IOException {
+        client.run("""
+                DROP TABLE IF EXISTS visit;
+                CREATE TABLE visit (n int);
+                CREATE OR REPLACE FUNCTION "Enter"(n int) RETURNS int LANGUAGE plpgsql AS $$
+                BEGIN IF n > 0 THEN %s; END IF; RETURN n; END$$""".formatted(statement));
+    }
+
+    private static void defineTrigger(WireClient client) throws IOException {
+        client.run("""
+                CREATE OR REPLACE FUNCTION visited() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM "Enter"(NEW.n); RETURN NEW; END';
+                CREATE TRIGGER visited AFTER INSERT ON visit FOR EACH ROW EXECUTE FUNCTION visited()""");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "PERFORM set_config('app.tenant', n::text, false)",
+                "PERFORM set_config('app.tenant', n::text, false), set_config('app.other', '', true)",
+                "-- a comment\n set app.tenant = 7",
+                "EXECUTE format('SET SESSION app.tenant = %s', n)"
+            })
+    void functionChangesASettingOnlyAtALaterCall(String statement) throws IOException {
+        try (WireClient client = open()) {
+            define(client, statement);
+
+            client.run("INSERT INTO visit VALUES (\"Enter\"(0))", "INSERT INTO visit VALUES (\"Enter\"(7))");
+
+            assertThat(client.value(TENANT)).isEqualTo("7|t");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"INSERT INTO visit VALUES (%d)", "BEGIN; INSERT INTO visit VALUES (%d); COMMIT"})
+    void triggerChangesASetting(String write) throws IOException {
+        try (WireClient owner = open();
+                WireClient client = open()) {
+            define(owner, "PERFORM set_config('app.tenant', n::text, false)");
+            client.run(write.formatted(0));
+            defineTrigger(owner);
+
+            for (int tenant = 1; tenant <= 2; tenant++) {
+                client.run(write.formatted(0), write.formatted(tenant));
+                assertThat(client.value(TENANT)).isEqualTo(tenant + "|t");
+            }
+        }
+    }
+
+    @Test
+    void triggerCreatesATemporaryTable() throws IOException {
+        try (WireClient client = open()) {
+            define(client, "CREATE TEMP TABLE seen AS SELECT n");
+            defineTrigger(client);
+
+            client.run("INSERT INTO visit VALUES (0)", "INSERT INTO visit VALUES (7)");
+
+            assertThat(client.value("TABLE seen")).isEqualTo("7");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE visit -- all rows\n SET n = 0",
+                "SET  LOCAL app.tenant = 7",
+                "PERFORM set_config('app.tenant', lower(n::text), TRUE)",
+                "PERFORM pg_advisory_xact_lock(n)"
+            })
+    void changesWithinTheTransactionCauseNoSurvey(String statement) throws Exception {
+        try (WireClient client = open()) {
+            define(client, statement);
+            defineTrigger(client);
+            String write = "INSERT INTO visit VALUES (\"Enter\"(1)) RETURNING pg_backend_pid()";
+            String pid = client.value(write);
+
+            client.run(write);
+
+            assertThat(CLUSTER.leader().queryPostgres("SELECT query FROM pg_stat_activity WHERE pid = " + pid))
+                    .singleElement()
+                    .asString()
+                    .doesNotContain("pg_lock_status");
+        }
+    }
+}
