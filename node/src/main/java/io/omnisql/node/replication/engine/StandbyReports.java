@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.engine;
 
+import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.omnipaxos.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -22,7 +23,11 @@ final class StandbyReports {
     /** A query on a standby holds back vacuum on the primary for at most this long. */
     private static final long XMIN_AGE_MAX_NANOS = Duration.ofHours(1).toNanos();
 
-    private static final long HISTORY_NANOS = Duration.ofSeconds(10).toNanos();
+    /** A commit waits until a standby has the WAL from this long before it. This bounds the time of a failover. */
+    private static final long LAG_MAX_NANOS = Duration.ofSeconds(3).toNanos();
+
+    /** Covers a lag of more than a minute. */
+    private static final int SAMPLES_MAX = 1_000;
 
     private final Map<NodeId, Received> reports = new HashMap<>();
     private final Deque<Sample> ends = new ArrayDeque<>();
@@ -85,12 +90,12 @@ final class StandbyReports {
     }
 
     /**
-     * For how long the most advanced of these members has lacked decided WAL. Zero if none has a working standby: waiting would then
+     * The lag of the most advanced of these members. There is none if no member has a working standby: waiting would then
      * shorten no failover. Must be called regularly with the end of the log.
      */
-    synchronized Duration lag(Collection<NodeId> members, long end, long nowNanos) {
+    synchronized StandbyLag lag(Collection<NodeId> members, long end, long nowNanos) {
         ends.add(new Sample(end, nowNanos));
-        while (nowNanos - ends.element().nanos > HISTORY_NANOS) {
+        if (ends.size() > SAMPLES_MAX) {
             ends.remove();
         }
         long replayed = mostAdvanced(members, 1, nowNanos)
@@ -100,8 +105,20 @@ final class StandbyReports {
         return ends.stream()
                 .filter(sample -> sample.end > replayed)
                 .findFirst()
-                .map(oldest -> Duration.ofNanos(nowNanos - oldest.nanos))
-                .orElse(Duration.ZERO);
+                .map(oldest -> new StandbyLag(Duration.ofNanos(nowNanos - oldest.nanos), commitLimit(oldest)))
+                .orElse(StandbyLag.NONE);
+    }
+
+    /** The limit moves on with the replay, so a commit does not wait for the end of a long statement that keeps the standbys behind. */
+    private long commitLimit(Sample oldestLacking) {
+        long limit = 0;
+        for (Sample sample : ends) {
+            if (sample.nanos - oldestLacking.nanos > LAG_MAX_NANOS) {
+                return limit;
+            }
+            limit = sample.end;
+        }
+        return Long.MAX_VALUE;
     }
 
     /** The oldest transaction that queries on any standby need; 0 for none. */

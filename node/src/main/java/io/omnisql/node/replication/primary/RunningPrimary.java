@@ -31,10 +31,7 @@ public final class RunningPrimary implements AutoCloseable {
     /** Keeps the list of unchecked commits short while nobody asks. */
     private static final Duration VISIBILITY_PERIOD = Duration.ofMillis(500);
 
-    /** Commits wait while the most advanced standby is further behind. This bounds the time of a failover. */
-    private static final Duration LAG_MAX = Duration.ofSeconds(3);
-
-    /** COPY slows down earlier, so that it does not make the commits of others wait. */
+    /** COPY slows down before the commits of others must wait for the standbys. */
     private static final Duration COPY_LAG_MAX = Duration.ofSeconds(1);
 
     private static final long COPY_BACKLOG_BYTES_MAX = 4L << 20;
@@ -49,7 +46,7 @@ public final class RunningPrimary implements AutoCloseable {
     private final Object endChanged = new Object();
     private volatile @Nullable WalStream stream;
     private volatile long end;
-    private volatile Duration lag = Duration.ZERO;
+    private volatile StandbyLag lag = StandbyLag.NONE;
     private volatile long waitsCutShort;
     private volatile boolean hasEnded;
     private Duration commitDelay = Duration.ZERO; // Only its own thread uses it.
@@ -144,15 +141,11 @@ public final class RunningPrimary implements AutoCloseable {
     }
 
     private void acknowledge(WalStream current) {
-        synchronized (current) { // A later position must not be overtaken.
-            if (end > 0 && lag.compareTo(LAG_MAX) <= 0) {
-                current.acknowledge(end);
-            }
-        }
+        current.acknowledge(Math.min(end, lag.commitLimit()));
     }
 
     /** Takes the lag of the best working standby and the oldest transaction that queries need (or 0), several times a second. */
-    public void standbys(Duration lag, long xmin) {
+    public void standbys(StandbyLag lag, long xmin) {
         this.lag = lag;
         WalStream current = stream;
         if (current != null) {
@@ -187,7 +180,7 @@ public final class RunningPrimary implements AutoCloseable {
 
     private boolean hasCapacity() {
         WalStream current = stream;
-        return lag.compareTo(COPY_LAG_MAX) <= 0
+        return lag.time().compareTo(COPY_LAG_MAX) <= 0
                 && (current == null || current.backlogBytes() <= COPY_BACKLOG_BYTES_MAX);
     }
 

@@ -34,6 +34,7 @@ final class WalStream implements AutoCloseable {
     private volatile long flushed;
     private volatile boolean isClosed;
     private volatile @Nullable IOException failure;
+    private long acknowledged; // Guarded by this.
 
     private WalStream(ReplicationConnection connection, long epoch, long from, Consumer<LogEntry.Wal> log) {
         this.connection = connection;
@@ -115,10 +116,13 @@ final class WalStream implements AutoCloseable {
         return appended - decided > UNDECIDED_BYTES_MAX;
     }
 
-    /** Releases the commits up to this position. Does not block. */
-    void acknowledge(long end) {
+    /** Releases the commits up to this position, or repeats a later acknowledgement. Does not block. */
+    synchronized void acknowledge(long end) {
+        acknowledged = Math.max(acknowledged, end);
         try {
-            connection.acknowledge(end);
+            if (acknowledged > 0) {
+                connection.acknowledge(acknowledged);
+            }
         } catch (IOException e) {
             failure = e;
         }

@@ -3,9 +3,9 @@ package io.omnisql.node.replication.engine;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.omnipaxos.NodeId;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 
@@ -60,7 +60,7 @@ public final class EngineParts implements WalProgress.Events {
     }
 
     /** See {@link StandbyReports#lag}. */
-    public Duration lag(Collection<NodeId> members, long end, long nowNanos) {
+    public StandbyLag lag(Collection<NodeId> members, long end, long nowNanos) {
         return reports.lag(members, end, nowNanos);
     }
 

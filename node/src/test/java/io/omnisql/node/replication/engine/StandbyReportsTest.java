@@ -3,6 +3,7 @@ package io.omnisql.node.replication.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.replication.engine.StandbyReports.Report;
+import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.omnipaxos.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -36,18 +37,29 @@ class StandbyReportsTest {
         for (int time = 0; time < 5; time++) {
             reports.received(A, new Report(true, true, 100, 0), second(time));
             reports.received(B, new Report(true, true, 200, 0), second(time));
-            assertThat(reports.lag(MEMBERS, 100L * (time + 1), second(time)))
+            assertThat(reports.lag(MEMBERS, 100L * (time + 1), second(time)).time())
                     .isEqualTo(Duration.ofSeconds(Math.max(0, time - 2)));
         }
     }
 
     @Test
+    void commitsWaitOnlyForTheLagBeyondThreeSeconds() {
+        for (long time = 1; time < 60; time++) {
+            long oldestLacking = Math.max(1, time - 20);
+            reports.received(A, new Report(true, true, 100 * oldestLacking - 1, 0), second(time));
+
+            assertThat(reports.lag(MEMBERS, 100 * time, second(time)).commitLimit())
+                    .isEqualTo(time <= 4 ? Long.MAX_VALUE : 100 * (oldestLacking + 3));
+        }
+    }
+
+    @Test
     void commitsDoNotWaitForStandbysThatDoNotWork() {
-        assertThat(reports.lag(MEMBERS, 500, 0)).isZero();
+        assertThat(reports.lag(MEMBERS, 500, 0)).isEqualTo(StandbyLag.NONE);
         reports.received(A, new Report(true, false, 100, 0), second(5));
         reports.received(B, new Report(false, true, 0, 0), second(5));
 
-        assertThat(reports.lag(MEMBERS, 500, second(5))).isZero();
+        assertThat(reports.lag(MEMBERS, 500, second(5))).isEqualTo(StandbyLag.NONE);
     }
 
     @Test

@@ -69,7 +69,7 @@ class RunningPrimaryTest {
         running.barrier().get(SOON.toSeconds(), TimeUnit.SECONDS);
         primary = running.admit(new Term(SELF, 1));
         await().atMost(SOON).until(() -> {
-            running.standbys(Duration.ZERO, 0);
+            running.standbys(StandbyLag.NONE, 0);
             return observer.single(
                             "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'sync' AND state = 'streaming'")
                     .equals("1");
@@ -138,7 +138,7 @@ class RunningPrimaryTest {
     }
 
     /** Returns when the primary has processed all earlier acknowledgements: it handles the reports in their order. */
-    private void awaitReportsProcessed(Duration lag) throws IOException {
+    private void awaitReportsProcessed(StandbyLag lag) throws IOException {
         String xmin = observer.single("SELECT pg_snapshot_xmin(pg_current_snapshot())");
         running.standbys(lag, Long.parseLong(xmin));
         await().atMost(SOON)
@@ -150,7 +150,7 @@ class RunningPrimaryTest {
     void commitWaitsInvisibleUntilItsWalIsDecided() throws Exception {
         setMajority(false);
         CompletableFuture<Void> commit = waitingCommit("INSERT INTO t VALUES (1)");
-        awaitReportsProcessed(Duration.ZERO);
+        awaitReportsProcessed(StandbyLag.NONE);
         assertThat(waiting()).isEqualTo("1");
         assertThat(rows()).isEqualTo("0");
 
@@ -168,7 +168,7 @@ class RunningPrimaryTest {
 
         running.decided(new WalProgress.Stage(1_000, new LogPoint(1_000, EPOCH + 1, null, List.of(), far, 0), far));
 
-        awaitReportsProcessed(Duration.ZERO);
+        awaitReportsProcessed(StandbyLag.NONE);
         assertThat(waiting()).isEqualTo("1");
         assertThat(commit).isNotDone();
     }
@@ -185,7 +185,7 @@ class RunningPrimaryTest {
         assertThat(rows()).as("visible, although it is not decided").isEqualTo("1");
         assertThat(primary.mayAnswer()).isFalse();
         CompletableFuture<Void> barrier = primary.barrier().toCompletableFuture();
-        awaitReportsProcessed(Duration.ZERO);
+        awaitReportsProcessed(StandbyLag.NONE);
         assertThat(barrier).isNotDone();
         setMajority(true);
         assertThat(barrier).succeedsWithin(SOON);
@@ -203,7 +203,7 @@ class RunningPrimaryTest {
 
     @Test
     void laggingStandbysDelayCommitsAndCopy() throws Exception {
-        Duration lag = Duration.ofSeconds(5);
+        var lag = new StandbyLag(Duration.ofSeconds(5), 0);
         running.standbys(lag, 0);
         CompletableFuture<Void> commit = waitingCommit("INSERT INTO t VALUES (1)");
         running.barrier().get(SOON.toSeconds(), TimeUnit.SECONDS);
@@ -212,15 +212,17 @@ class RunningPrimaryTest {
         assertThat(waiting()).isEqualTo("1");
         assertThat(capacity).isNotDone();
 
-        running.standbys(Duration.ZERO, 0);
-
+        running.standbys(new StandbyLag(lag.time(), progress.decided().point().end()), 0);
         assertThat(commit).succeedsWithin(SOON);
+        assertThat(capacity).isNotDone();
+
+        running.standbys(StandbyLag.NONE, 0);
         assertThat(capacity).succeedsWithin(SOON);
     }
 
     @Test
     void decidedCommitCountsAsVisibleOnlyWhenItsSessionHasEndedIt() throws Exception {
-        Duration lag = Duration.ofSeconds(5);
+        var lag = new StandbyLag(Duration.ofSeconds(5), 0);
         running.standbys(lag, 0);
         var _ = waitingCommit("INSERT INTO t VALUES (1)");
         running.barrier().get(SOON.toSeconds(), TimeUnit.SECONDS);
@@ -229,7 +231,7 @@ class RunningPrimaryTest {
         awaitReportsProcessed(lag);
         assertThat(visible).isNotDone();
 
-        running.standbys(Duration.ZERO, 0);
+        running.standbys(StandbyLag.NONE, 0);
         assertThat(visible).succeedsWithin(SOON);
         assertThat(rows()).isEqualTo("1");
     }
@@ -242,7 +244,7 @@ class RunningPrimaryTest {
 
         await().atMost(SOON).until(() -> undecidedBytes() > 4 << 20);
         assertThat(primary.awaitCapacity().toCompletableFuture()).isNotDone();
-        awaitReportsProcessed(Duration.ZERO);
+        awaitReportsProcessed(StandbyLag.NONE);
         assertThat(undecidedBytes()).isLessThan(5 << 20);
         setMajority(true);
         assertThat(running.barrier()).as("a record larger than the bound").succeedsWithin(SOON);

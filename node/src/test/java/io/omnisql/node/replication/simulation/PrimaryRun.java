@@ -3,10 +3,10 @@ package io.omnisql.node.replication.simulation;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.primary.StandbyLag;
 import io.omnisql.node.replication.role.Database;
 import io.omnisql.omnipaxos.Ballot;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 final class PrimaryRun implements PostgresRun {
     /** Less than the largest record, so the stream must go on when the beginning of a record is decided. */
     private static final int UNDECIDED_BYTES_MAX = 16 << 10;
-
-    private static final Duration LAG_MAX = Duration.ofSeconds(3);
 
     private final Cluster cluster;
     private final NodeProcess process;
@@ -33,7 +31,7 @@ final class PrimaryRun implements PostgresRun {
     private @Nullable Stream stream;
     private @Nullable Term term;
     private long decidedEnd;
-    private Duration lag = Duration.ZERO;
+    private StandbyLag lag = StandbyLag.NONE;
     private long xmin;
 
     private record Waiter(long position, Runnable release) {}
@@ -169,20 +167,18 @@ final class PrimaryRun implements PostgresRun {
         }
         stream.decided = Math.max(stream.decided, stage.received());
         decidedEnd = Math.max(decidedEnd, stage.point().end());
-        release(barriers);
+        release(barriers, decidedEnd);
         standbys(lag, xmin);
     }
 
-    void standbys(Duration standbyLag, long standbyXmin) {
+    void standbys(StandbyLag standbyLag, long standbyXmin) {
         lag = standbyLag;
         xmin = standbyXmin;
-        if (lag.compareTo(LAG_MAX) <= 0) {
-            release(commits);
-        }
+        release(commits, Math.min(decidedEnd, lag.commitLimit()));
     }
 
-    private void release(Deque<Waiter> waiters) {
-        while (!waiters.isEmpty() && waiters.element().position <= decidedEnd) {
+    private void release(Deque<Waiter> waiters, long limit) {
+        while (!waiters.isEmpty() && waiters.element().position <= limit) {
             waiters.remove().release.run();
         }
     }
