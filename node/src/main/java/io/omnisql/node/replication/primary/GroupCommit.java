@@ -11,7 +11,8 @@ import java.util.Arrays;
  * machine causes one. Thread-safe.
  */
 final class GroupCommit {
-    static final Duration DELAY_MAX = Duration.ofMillis(2);
+    /** With a longer delay all of a few clients wait at once, and the processors are idle meanwhile. */
+    static final Duration DELAY_MAX = Duration.ofMillis(1);
 
     /** Each change makes all sessions read the settings again. So a delay falls only after so many periods that needed less. */
     static final int PERIODS = 10;
@@ -19,7 +20,7 @@ final class GroupCommit {
     /** With fewer rounds in a period, sharing them saves nothing. */
     static final int ROUNDS_MIN = 50;
 
-    private static final Duration DELAY_MIN = DELAY_MAX.dividedBy(8);
+    private static final Duration DELAY_MIN = DELAY_MAX.dividedBy(4);
     private static final int ROUNDS_MAX = 1_024;
 
     private final long[] roundNanos = new long[ROUNDS_MAX];

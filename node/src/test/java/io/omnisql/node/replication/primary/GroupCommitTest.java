@@ -23,7 +23,7 @@ class GroupCommitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"300, 500, 0", "60000, 60200, 0", "300, 600, 250", "500, 2000, 1000", "500, 900000, 2000"})
+    @CsvSource({"300, 500, 0", "60000, 60200, 0", "300, 600, 250", "500, 1400, 500", "500, 900000, 1000"})
     void delayFollowsTheQueueingTimeAndNotTheDistance(long fastest, long usual, long expected) {
         rounds(1, fastest);
         rounds(10_000, usual);
