@@ -64,9 +64,10 @@ memory() { awk -v field="$2:" '$1 == field { print int($2 / 1024) }' "/proc/$(ca
 # plain_address PORT
 plain_address() { echo "postgresql://postgres@127.0.0.1:$1/postgres"; }
 
-# Only this run knows the password, because all users of the machine can reach the port.
+# Only this run knows the password, because all users of the machine can reach the port. Checksums are on, as in OmniSQL: pg_rewind needs
+# them, or the same WAL from wal_log_hints.
 init_postgres() {
-  "${as_postgres[@]}" initdb -D "$work/postgres-$1" -U postgres -A scram-sha-256 --pwfile=<(echo "$PGPASSWORD") -E UTF8 --locale=C >/dev/null
+  "${as_postgres[@]}" initdb -D "$work/postgres-$1" -U postgres -A scram-sha-256 --pwfile=<(echo "$PGPASSWORD") -E UTF8 --locale=C -k >/dev/null
 }
 
 # run_postgres NAME PORT [SETTING...]

@@ -73,7 +73,9 @@ compare() {
 start_cluster
 start_primary_with_standbys "$port"
 for url in "$plain" "$(address "$(node_of_role leader)")"; do
-  sql "$url" -c 'CREATE TABLE other (n int); CREATE TABLE copied (id int PRIMARY KEY, v text); CREATE TABLE inserted (id int PRIMARY KEY, v text)'
+  # Autovacuum of one system would run while the other is measured, and do a part of its own next statement's work.
+  columns='(id int PRIMARY KEY, v text) WITH (autovacuum_enabled = off)'
+  sql "$url" -c "CREATE TABLE other (n int); CREATE TABLE copied $columns; CREATE TABLE inserted $columns"
 done
 head -c $((copied_rows * 744)) /dev/urandom | base64 -w 992 | awk '{ print NR "\t" $0 }' >"$work/input"
 {
