@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the consistency workloads and larger writes for {@code -Dhours=N} under random faults. After each round of all faults it checks the
- * histories, compares the nodes, and runs pg_amcheck on each. {@code -Dseed=N} repeats the choices from the round with that seed on.
+ * histories, compares the nodes, and runs pg_amcheck on each. At the end it restores the backups. {@code -Dseed=N} repeats the
+ * choices from the round with that seed on.
  */
 @EnabledIfSystemProperty(named = "hours", matches = ".+", disabledReason = "run ./run-tests.sh soak --hours N")
 class SoakIT {
@@ -43,6 +45,13 @@ class SoakIT {
             "DELETE FROM bulk WHERE id > 5000 * random()",
             "VACUUM bulk",
             "REINDEX TABLE bulk");
+
+    /** The classes of SQLSTATE that a fault may cause: connection, rollback, resources, intervention and I/O. */
+    private static final String CAUSED_BY_FAULT = "(08|40|53|57|58)...";
+
+    private static final String TABLE_DIGESTS = """
+            SELECT format('SELECT %1$L, count(*), sum(hashtextextended(t::text, 0)) FROM %1$s t', relid::regclass)
+            FROM pg_stat_user_tables WHERE schemaname = 'public'""";
 
     private enum Fault {
         KILL,
@@ -62,8 +71,12 @@ class SoakIT {
     @TempDir
     Path folder;
 
+    @TempDir
+    Path restoreFolder;
+
     private final SmallDisks disks = new SmallDisks();
     private final AtomicInteger bulkWrites = new AtomicInteger();
+    private final Map<String, SQLException> bulkErrors = new ConcurrentHashMap<>();
     private TestCluster cluster;
 
     @BeforeEach
@@ -89,6 +102,7 @@ class SoakIT {
                 round(seed++);
                 cluster.running().forEach(this::assertUndamaged);
             } while (System.nanoTime() - until < 0);
+            assertBackupsRestore();
         }
     }
 
@@ -123,6 +137,7 @@ class SoakIT {
             }
         });
         assertThat(bulkWrites).hasValueGreaterThan(bulkWritesBefore);
+        bulkErrors.forEach((state, error) -> assertThat(state).as("%s", error).matches(CAUSED_BY_FAULT));
     }
 
     private void inject(Fault fault, TestNode node, Random random) throws Exception {
@@ -169,8 +184,19 @@ class SoakIT {
         try (Connection connection = cluster.connect(MEMBERS.get(number % MEMBERS.size()), "leader")) {
             TestCluster.execute(connection, BULK.get(number % BULK.size()));
             bulkWrites.incrementAndGet();
-        } catch (SQLException byAFault) {
-            // The next run repeats it.
+        } catch (SQLException e) { // The next run repeats it.
+            bulkErrors.put(String.valueOf(e.getSQLState()), e);
+        }
+    }
+
+    private void assertBackupsRestore() throws IOException, SQLException {
+        var _ = new BackupClient(cluster.leader()).awaitRestorable();
+        String digests = String.join(" UNION ALL ", cluster.query(TABLE_DIGESTS));
+        Map<String, String> settings = new HashMap<>(Rewind.settings());
+        settings.put("OMNISQL_RESTORE_LOCATION", folder.resolve("backups").toString());
+        try (TestCluster restored = TestCluster.start(restoreFolder, 1, settings)) {
+            assertThat(restored.query(digests)).containsExactlyInAnyOrderElementsOf(cluster.query(digests));
+            assertUndamaged(restored.leader());
         }
     }
 
