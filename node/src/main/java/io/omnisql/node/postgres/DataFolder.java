@@ -170,9 +170,14 @@ public final class DataFolder {
         Files.deleteIfExists(data().resolve(name));
     }
 
-    /** Writes new data durably beside the current ones, which stay as they are. */
+    /** Writes new data durably beside the current ones, which stay as they are. If the filling fails, its files are deleted. */
     public void stage(Filling filling) throws IOException {
-        stageBaseBackup(filling);
+        try {
+            stageBaseBackup(filling);
+        } catch (IOException e) {
+            Folders.delete(incoming());
+            throw e;
+        }
         try (Stream<Path> paths = Files.walk(incoming())) {
             for (Path path : paths.toList()) {
                 DurableFile.force(path);

@@ -5,18 +5,25 @@ import io.omnisql.node.concurrent.Blocking;
 import io.omnisql.node.replication.snapshot.SnapshotCodec.ReadAnswer;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/** Downloads one snapshot from one peer. It repeats a failed request, and gives up after ten failures in a row. */
-final class Download {
+/**
+ * The bytes of one snapshot, as they arrive from one peer. It repeats a failed request, and gives up after ten failures in a row, or when
+ * this node's disk is nearly full.
+ */
+final class Download extends InputStream {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
     private static final long NOT_YET_MILLIS = 20;
     private static final long RETRY_MILLIS = 500;
@@ -33,6 +40,13 @@ final class Download {
     private final CountDownLatch closed;
     private final MessageDigest digest = SnapshotFolder.sha256();
     private final AtomicLong bytes = new AtomicLong();
+    private long id;
+    private ByteBuffer part = ByteBuffer.allocate(0);
+
+    /** The next part is on its way while the caller writes this one. */
+    private @Nullable CompletionStage<byte[]> readAhead;
+
+    private @Nullable SnapshotContents contents;
 
     Download(SnapshotFolder folder, PeerCalls peers, NodeId peer, long minimumIndex, CountDownLatch closed) {
         this.folder = folder;
@@ -46,79 +60,102 @@ final class Download {
         return bytes.get();
     }
 
-    /** Returns when the part file is complete and its checksum is correct. */
-    SnapshotContents run() throws IOException, InterruptedException {
-        byte[] opened = call(PeerCalls.Kind.SNAPSHOT_OPEN, SnapshotCodec.encodeNumber(minimumIndex));
-        long id = SnapshotCodec.decodeNumber(opened);
-        try (OutputStream part = Files.newOutputStream(folder.part())) {
-            return check(readAll(id, part));
+    /** Asks the peer for the snapshot. Must be called before the first read. */
+    void open() throws IOException {
+        id = SnapshotCodec.decodeNumber(await(
+                peers.call(peer, PeerCalls.Kind.SNAPSHOT_OPEN, SnapshotCodec.encodeNumber(minimumIndex), ANSWER_MAX)));
+    }
+
+    @Override
+    public int read() throws IOException {
+        return hasMore() ? Byte.toUnsignedInt(part.get()) : -1;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+        if (length > 0 && !hasMore()) {
+            return -1;
+        }
+        int count = Math.min(length, part.remaining());
+        part.get(into, offset, count);
+        return count;
+    }
+
+    /** Skips the remaining bytes, and throws unless the snapshot is complete and its checksum is correct. */
+    void verify() throws IOException {
+        transferTo(OutputStream.nullOutputStream());
+        SnapshotContents whole = contents();
+        if (whole.bytes() != bytes.get()
+                || !whole.sha256().equals(HexFormat.of().formatHex(digest.digest()))) {
+            throw new IOException("The received snapshot is damaged: bytes=" + bytes.get() + " of " + whole.bytes());
+        }
+        if (whole.mark().index() < minimumIndex) {
+            throw new IOException("The snapshot covers " + whole.mark().index() + " entries, not " + minimumIndex);
         }
     }
 
-    private SnapshotContents readAll(long id, OutputStream part) throws IOException, InterruptedException {
-        long lastReceivedNanos = System.nanoTime();
-        int failures = 0;
-        while (System.nanoTime() - lastReceivedNanos < SILENCE_MAX.toNanos()) {
-            ReadAnswer answer;
+    /** Known after the last byte. */
+    SnapshotContents contents() {
+        return Objects.requireNonNull(contents);
+    }
+
+    private boolean hasMore() throws IOException {
+        long sinceNanos = System.nanoTime();
+        while (!part.hasRemaining() && contents == null) {
+            if (System.nanoTime() - sinceNanos > SILENCE_MAX.toNanos()) {
+                throw new IOException("No data received for " + SILENCE_MAX.toSeconds() + " s");
+            }
+            switch (nextAnswer()) {
+                case ReadAnswer.Part(ByteBuffer next) -> take(next);
+                case ReadAnswer.NotYet() -> pause(NOT_YET_MILLIS);
+                case ReadAnswer.End(SnapshotContents whole) -> contents = whole;
+            }
+        }
+        return part.hasRemaining();
+    }
+
+    private ReadAnswer nextAnswer() throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            CompletionStage<byte[]> answer = readAhead == null ? requestPart() : readAhead;
+            readAhead = null;
             try {
-                answer = read(id);
-                failures = 0;
+                return SnapshotCodec.decodeAnswer(await(answer));
             } catch (IOException e) {
-                failures++;
-                if (failures >= FAILURES_MAX) {
+                if (attempt == FAILURES_MAX) {
                     throw e;
                 }
                 pause(RETRY_MILLIS);
-                continue;
-            }
-            switch (answer) {
-                case ReadAnswer.Part(ByteBuffer next) -> {
-                    take(next, part);
-                    lastReceivedNanos = System.nanoTime();
-                }
-                case ReadAnswer.NotYet() -> pause(NOT_YET_MILLIS);
-                case ReadAnswer.End(SnapshotContents contents) -> {
-                    return contents;
-                }
             }
         }
-        throw new IOException("No data received for " + SILENCE_MAX.toSeconds() + " s");
     }
 
-    private void pause(long millis) throws InterruptedException {
-        if (closed.await(millis, TimeUnit.MILLISECONDS)) {
-            throw new InterruptedException("The node stops");
-        }
-    }
-
-    private ReadAnswer read(long id) throws IOException {
-        byte[] answer = call(
-                PeerCalls.Kind.SNAPSHOT_READ, SnapshotCodec.encode(new SnapshotCodec.ReadRequest(id, bytes.get())));
-        return SnapshotCodec.decodeAnswer(answer);
-    }
-
-    private void take(ByteBuffer next, OutputStream part) throws IOException {
-        long before = bytes.get();
-        if (before == 0 || before / SPACE_CHECK_BYTES != (before + next.remaining()) / SPACE_CHECK_BYTES) {
+    private void take(ByteBuffer next) throws IOException {
+        long before = bytes.getAndAdd(next.remaining());
+        if (before == 0 || before / SPACE_CHECK_BYTES != bytes.get() / SPACE_CHECK_BYTES) {
             folder.requireSpace();
         }
-        part.write(next.array(), next.arrayOffset() + next.position(), next.remaining());
-        bytes.addAndGet(next.remaining());
-        digest.update(next);
+        readAhead = requestPart();
+        digest.update(next.duplicate());
+        part = next;
     }
 
-    private SnapshotContents check(SnapshotContents contents) throws IOException {
-        String sha256 = HexFormat.of().formatHex(digest.digest());
-        if (contents.bytes() != bytes.get() || !contents.sha256().equals(sha256)) {
-            throw new IOException("The received snapshot is damaged: bytes=" + bytes.get() + " of " + contents.bytes());
-        }
-        if (contents.mark().index() < minimumIndex) {
-            throw new IOException("The snapshot covers " + contents.mark().index() + " entries, not " + minimumIndex);
-        }
-        return contents;
+    private CompletionStage<byte[]> requestPart() {
+        byte[] request = SnapshotCodec.encode(new SnapshotCodec.ReadRequest(id, bytes.get()));
+        return peers.call(peer, PeerCalls.Kind.SNAPSHOT_READ, request, ANSWER_MAX);
     }
 
-    private byte[] call(PeerCalls.Kind kind, byte[] request) throws IOException {
-        return Blocking.await(peers.call(peer, kind, request, ANSWER_MAX), ANSWER_MAX.multipliedBy(2), "No answer");
+    private void pause(long millis) throws InterruptedIOException {
+        try {
+            if (!closed.await(millis, TimeUnit.MILLISECONDS)) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        throw new InterruptedIOException("The node stops");
+    }
+
+    private static byte[] await(CompletionStage<byte[]> answer) throws IOException {
+        return Blocking.await(answer, ANSWER_MAX.multipliedBy(2), "No answer");
     }
 }

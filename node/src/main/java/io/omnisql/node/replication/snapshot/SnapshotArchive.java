@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.snapshot;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -10,16 +10,13 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /** Unpacks a snapshot. It accepts only plain files and folders below the target. */
 final class SnapshotArchive {
-    private static final int BUFFER_BYTES = 256 << 10;
-
     private SnapshotArchive() {}
 
-    static void extract(Path archive, Path target) throws IOException {
-        try (var tar =
-                new TarArchiveInputStream(new BufferedInputStream(Files.newInputStream(archive), BUFFER_BYTES))) {
-            for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
-                extract(tar, entry, target);
-            }
+    /** Does not close the stream. */
+    static void extract(InputStream archive, Path target) throws IOException {
+        var tar = new TarArchiveInputStream(archive);
+        for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+            extract(tar, entry, target);
         }
     }
 

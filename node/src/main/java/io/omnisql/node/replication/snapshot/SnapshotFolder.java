@@ -9,10 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/**
- * The snapshot files in the node's data folder.
- * <p>{@code ID.tar}: a snapshot that this node has taken for its peers. {@code incoming.tar.part}: a snapshot that is being fetched.
- */
+/** The folder for the snapshot that this node has taken for its peers, {@code ID.tar}. */
 record SnapshotFolder(Path folder) {
     private static final long SPARE_BYTES_MIN = 256L << 20;
 
@@ -33,10 +30,6 @@ record SnapshotFolder(Path folder) {
 
     Path taken(long id) {
         return folder.resolve(String.format(Locale.ROOT, "%016x.tar", id));
-    }
-
-    Path part() {
-        return folder.resolve("incoming.tar.part");
     }
 
     /** Throws {@link IOException} if the disk is nearly full: the log and PostgreSQL need the rest. */

@@ -5,7 +5,7 @@ import io.omnisql.node.postgres.DataFolder;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,16 +48,16 @@ public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
      * Asks each member once for a snapshot of at least this many entries, and stages the first one beside PostgreSQL's data. Returns
      * empty, after a pause, if none has provided one.
      */
-    public Optional<SnapshotContents> fetch(long minimumIndex, Status status, DataFolder target) throws IOException {
+    public Optional<SnapshotContents> fetch(long minimumIndex, Status status, DataFolder target) {
         List<String> problems = new ArrayList<>();
         try {
             for (NodeId peer : candidates(status)) {
                 try {
                     return Optional.of(fetchFrom(peer, minimumIndex, target));
+                } catch (InterruptedIOException nodeStops) {
+                    return Optional.empty();
                 } catch (IOException e) {
                     problems.add(peer + ": " + e.getMessage());
-                } finally {
-                    Files.deleteIfExists(folder.part());
                 }
             }
             pauseAfter(problems.isEmpty() ? "no peer is known" : String.join("; ", problems));
@@ -69,12 +69,15 @@ public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
         return Optional.empty();
     }
 
-    private SnapshotContents fetchFrom(NodeId peer, long minimumIndex, DataFolder target)
-            throws IOException, InterruptedException {
+    private SnapshotContents fetchFrom(NodeId peer, long minimumIndex, DataFolder target) throws IOException {
         var current = new Download(folder, peers, peer, minimumIndex, closed);
         download = current;
-        SnapshotContents contents = current.run();
-        target.stage(staged -> SnapshotArchive.extract(folder.part(), staged));
+        current.open();
+        target.stage(staged -> {
+            SnapshotArchive.extract(current, staged);
+            current.verify();
+        });
+        SnapshotContents contents = current.contents();
         LOG.infof(
                 "Snapshot fetched: peer=%s bytes=%d index=%d",
                 peer, contents.bytes(), contents.mark().index());
