@@ -38,7 +38,7 @@ public final class ArchiveRecovery implements AutoCloseable {
         RECOVERING,
         /** It has ended the recovery and accepts sessions. */
         RECOVERED,
-        /** It has failed; {@link PostgresServer#lastFailure} says why. */
+        /** It has failed; {@link PostgresServer#endCause} says why. */
         FAILED
     }
 

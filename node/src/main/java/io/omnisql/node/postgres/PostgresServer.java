@@ -204,6 +204,7 @@ public final class PostgresServer implements AutoCloseable {
     private void start(Map<String, String> overrides) throws IOException {
         settings.write(overrides);
         files.delete("postmaster.pid");
+        log.restart();
         programs.start();
     }
 
@@ -221,14 +222,22 @@ public final class PostgresServer implements AutoCloseable {
     public void awaitSessions(Duration timeout) throws IOException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!acceptsSessions()) {
-            if (!isRunning() || isOver(deadline)) {
-                throw new IOException("PostgreSQL did not start: " + lastFailure());
+            if (!isRunning()) {
+                throw new IOException("PostgreSQL did not start: " + endCause());
+            }
+            if (isOver(deadline)) {
+                throw new IOException("PostgreSQL did not start in time. " + lastFailure());
             }
             LockSupport.parkNanos(POLL.toNanos());
         }
     }
 
-    /** The last message with which PostgreSQL ended one of its processes. */
+    /** Why PostgreSQL no longer runs. */
+    public String endCause() throws IOException {
+        return log.endCause();
+    }
+
+    /** The last message with which PostgreSQL ended one of its processes since its start. */
     public String lastFailure() throws IOException {
         return log.lastFailure();
     }
@@ -272,6 +281,7 @@ public final class PostgresServer implements AutoCloseable {
         // The checkpoints must not remove the WAL that it needs afterwards.
         settings.write(Map.of("wal_keep_size", "1TB", "autovacuum", "off"));
         files.delete("postmaster.pid");
+        log.restart();
         programs.start();
         awaitSessions(RECOVERY_MAX);
         if (!shutDown(RECOVERY_MAX)) {

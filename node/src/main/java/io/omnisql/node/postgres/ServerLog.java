@@ -33,6 +33,10 @@ public final class ServerLog implements AutoCloseable {
     private static final String CUT_SHORT = "wait for synchronous replication";
     private static final Pattern SEVERITY = Pattern.compile("(LOG|WARNING|ERROR|FATAL|PANIC): {2}");
 
+    /** The start of a line that ends the server, not only one process. A line from before the settings are read has no type. */
+    private static final Pattern ENDS_SERVER =
+            Pattern.compile("(<postmaster>|<startup>|(?!<)).*FATAL: |<postmaster>.* was terminated by signal ");
+
     private final RandomAccessFile pipe;
     private final FileInputStream in;
     private final Sink sink;
@@ -40,6 +44,7 @@ public final class ServerLog implements AutoCloseable {
     private volatile boolean isReading;
     private volatile long waitsCutShort;
     private volatile String lastFailure = "";
+    private volatile String endCause = "";
 
     // Guarded by this.
     private final byte[] buffer = new byte[READ_BYTES];
@@ -106,6 +111,19 @@ public final class ServerLog implements AutoCloseable {
         return lastFailure;
     }
 
+    /** Why the server has ended. */
+    String endCause() throws IOException {
+        passOn();
+        return endCause.isEmpty() ? "It has logged no error, and may have been killed or stopped" : endCause;
+    }
+
+    /** Forgets the failures of the server's previous run. */
+    void restart() throws IOException {
+        passOn();
+        lastFailure = "";
+        endCause = "";
+    }
+
     private void passOn() throws IOException {
         synchronized (sink) {
             write(unfinishedLine + takeUnwritten());
@@ -140,6 +158,10 @@ public final class ServerLog implements AutoCloseable {
                     && !line.startsWith("<logical replication ");
             if (name.equals("FATAL") || name.equals("PANIC")) {
                 lastFailure = line.substring(severity.start());
+            }
+            if (endCause.isEmpty()
+                    && (name.equals("PANIC") || ENDS_SERVER.matcher(line).lookingAt())) {
+                endCause = line.substring(severity.start());
             }
         }
         return !isDropping;

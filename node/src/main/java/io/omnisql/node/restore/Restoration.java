@@ -139,7 +139,7 @@ final class Restoration implements AutoCloseable {
             return true;
         }
         feed.checkFetches();
-        if (!server.lastFailure().contains(TARGET_MISSING)) {
+        if (!server.endCause().contains(TARGET_MISSING)) {
             throw recoveryFailure();
         }
         if (search.ifMissing().isPresent()) {
@@ -182,7 +182,7 @@ final class Restoration implements AutoCloseable {
     }
 
     private IOException recoveryFailure() throws IOException {
-        return new IOException("PostgreSQL's recovery has failed. " + server.lastFailure());
+        return new IOException("PostgreSQL's recovery has failed. " + server.endCause());
     }
 
     /** PostgreSQL takes any invalid record for the end of the WAL. Only the beginning of one record may follow its end. */

@@ -66,7 +66,25 @@ class EmbeddedPostgresTest {
             ProcessHandle.of(session.pid()).orElseThrow().destroyForcibly();
 
             await().atMost(SOON).until(() -> !postgres.server().isRunning());
-            assertThat(postgres.server().acceptsSessions()).isFalse();
+            assertThatThrownBy(() -> postgres.server().awaitSessions(SOON))
+                    .hasMessageContaining("terminated by signal 9");
+        }
+    }
+
+    @Test
+    void errorOfASessionIsNotGivenAsTheReasonForALaterEnd() throws IOException {
+        try (var postgres = TestPostgres.start();
+                PostgresSession session = postgres.session()) {
+            PostgresServer server = postgres.server();
+            assertThatThrownBy(() -> session.execute("SELECT pg_terminate_backend(pg_backend_pid())"))
+                    .isInstanceOf(IOException.class);
+            assertThat(server.lastFailure()).contains("administrator command");
+
+            server.kill();
+
+            assertThatThrownBy(() -> server.awaitSessions(SOON)).hasMessageContaining("may have been killed");
+            server.startPrimary();
+            assertThat(server.lastFailure()).isEmpty();
         }
     }
 

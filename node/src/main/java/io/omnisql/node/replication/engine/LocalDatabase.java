@@ -164,7 +164,7 @@ final class LocalDatabase implements Database {
     @Override
     public void checkRunning() throws IOException {
         if (!server.isRunning()) {
-            throw new IOException("PostgreSQL has ended. " + server.lastFailure());
+            throw new IOException("PostgreSQL has ended. " + server.endCause());
         }
         if (isHung) {
             throw new IOException("PostgreSQL has not answered for too long");
