@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import io.omnisql.node.postgres.Names;
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -38,13 +40,21 @@ import org.junit.jupiter.api.io.TempDir;
 class SoakIT {
     private static final List<Integer> MEMBERS = List.of(1, 2, 3);
     private static final int NEWCOMER = 4;
+    private static final int OVERLAPPING_FAULTS = 12;
+
+    /** About as long as a restart with a rewind takes. */
+    private static final Duration RECOVERY_TIME = Duration.ofSeconds(5);
+
+    /** About as long as a handover or a change of members takes. */
+    private static final Duration REQUEST_TIME = Duration.ofMillis(400);
 
     /** These write whole pages, create and truncate files, and make the log long enough to be trimmed. */
     private static final List<String> BULK = List.of(
             "INSERT INTO bulk SELECT n, repeat(md5(random()::text), 8) FROM generate_series(1, 5000) n ON CONFLICT (id) DO UPDATE SET text = excluded.text",
             "DELETE FROM bulk WHERE id > 5000 * random()",
             "VACUUM bulk",
-            "REINDEX TABLE bulk");
+            "REINDEX TABLE bulk",
+            "VACUUM FULL bulk");
 
     /** The classes of SQLSTATE that a fault may cause: connection, rollback, resources, intervention and I/O. */
     private static final String CAUSED_BY_FAULT = "(08|40|53|57|58)...";
@@ -65,7 +75,8 @@ class SoakIT {
         FULL_DISK,
         HANDOVER,
         CHANGE_OF_MEMBERS,
-        BACKUP
+        BACKUP,
+        SEVERAL
     }
 
     @TempDir
@@ -141,6 +152,7 @@ class SoakIT {
     }
 
     private void inject(Fault fault, TestNode node, Random random) throws Exception {
+        var overlapping = new OverlappingFaults(cluster, disks, MEMBERS, random);
         switch (fault) {
             case KILL -> node.kill();
             case KILL_NODE -> node.killNodeOnly();
@@ -157,9 +169,16 @@ class SoakIT {
                 disks.fillUntilUnready(node);
                 disks.free(node);
             }
-            case HANDOVER -> untilAccepted(() -> new Administration(cluster).handOver(node.id()));
-            case CHANGE_OF_MEMBERS -> addAndRemoveMember();
+            case HANDOVER -> {
+                untilAccepted(() -> new Administration(cluster).handOver(node.id()));
+                interrupt(overlapping, () -> node.order("/admin/v1/leadership", "{}"));
+            }
+            case CHANGE_OF_MEMBERS -> addAndRemoveMember(overlapping);
             case BACKUP -> untilAccepted(() -> new BackupClient(cluster.leader()).post("", "{}"));
+            case SEVERAL -> {
+                overlapping.inject(OVERLAPPING_FAULTS, RECOVERY_TIME);
+                cluster.recover();
+            }
         }
     }
 
@@ -168,12 +187,30 @@ class SoakIT {
         Awaitility.await().atMost(TIMEOUT).untilAsserted(request);
     }
 
-    private void addAndRemoveMember() throws IOException {
+    /** Injects faults while the request runs. It may fail or get no answer. */
+    private void interrupt(OverlappingFaults overlapping, Callable<?> request) {
+        try (var client = Executors.newSingleThreadExecutor()) {
+            var _ = client.submit(request);
+            overlapping.inject(2, REQUEST_TIME);
+            cluster.recover(MEMBERS);
+        }
+    }
+
+    private void reconfigure(OverlappingFaults overlapping, List<Integer> members) {
+        var administration = new Administration(cluster);
+        String order = administration.reconfiguration(1, members);
+        Callable<HttpResponse<String>> request = () -> cluster.node(1).order("/admin/v1/reconfigure", order);
+        interrupt(overlapping, request);
+        untilAccepted(() -> Administration.accepted(request.call()));
+        members.forEach(member -> administration.awaitState(member, "Voting"));
+    }
+
+    private void addAndRemoveMember(OverlappingFaults overlapping) throws IOException {
         var administration = new Administration(cluster);
         TestNode newcomer = cluster.addNode(NEWCOMER);
         administration.join(NEWCOMER);
-        administration.reconfigure(1, cluster.ids());
-        administration.reconfigure(1, MEMBERS);
+        reconfigure(overlapping, cluster.ids());
+        reconfigure(overlapping, MEMBERS);
         administration.awaitState(NEWCOMER, "Retired");
         cluster.removeNode(NEWCOMER);
         newcomer.emptyFolder();

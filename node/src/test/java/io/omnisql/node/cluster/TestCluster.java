@@ -281,6 +281,11 @@ public final class TestCluster implements AutoCloseable {
 
     /** Ends all faults, starts the nodes that do not run, and waits until all are ready. */
     public void recover() {
+        recover(ids());
+    }
+
+    /** The same, but waits only for these nodes. */
+    void recover(List<Integer> awaited) {
         assertThat(isBroken)
                 .as("the cluster did not recover from an earlier fault")
                 .isFalse();
@@ -292,7 +297,7 @@ public final class TestCluster implements AutoCloseable {
                 node.start();
             }
         }
-        nodes.values().forEach(this::awaitReady);
+        awaited.forEach(id -> awaitReady(node(id)));
         isBroken = false;
     }
 
