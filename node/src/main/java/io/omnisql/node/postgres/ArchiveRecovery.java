@@ -24,10 +24,7 @@ public final class ArchiveRecovery implements AutoCloseable {
             Map.entry("hot_standby", "off"),
             Map.entry("primary_conninfo", ""),
             Map.entry("synchronous_standby_names", ""),
-            Map.entry("wal_keep_size", "0"),
-            Map.entry("autovacuum", "off"),
-            Map.entry("max_logical_replication_workers", "0"),
-            Map.entry("shared_preload_libraries", ""));
+            Map.entry("wal_keep_size", "0"));
 
     private final PostgresServer server;
     private final WalSpool spool;

@@ -35,6 +35,10 @@ public final class PostgresServer implements AutoCloseable {
     /** A standby must reconnect to the node at once. On a primary the same setting is the pause of a subscription that has failed. */
     private static final Map<String, String> AS_PRIMARY = Map.of("wal_retrieve_retry_interval", "2s");
 
+    /** For data that are not the cluster's: no worker may act for them, such as a subscription that confirms rows to its publisher. */
+    private static final Map<String, String> WITHOUT_WORKERS =
+            Map.of("autovacuum", "off", "max_logical_replication_workers", "0", "shared_preload_libraries", "");
+
     private static final int SOCKET_PATH_BYTES_MAX = 107;
     private static final Duration RECOVERY_MAX = Duration.ofHours(1);
     private static final Duration POLL = Duration.ofMillis(5);
@@ -197,6 +201,7 @@ public final class PostgresServer implements AutoCloseable {
         files.delete("standby.signal");
         files.write("recovery.signal", "");
         var overrides = new HashMap<>(standbyLimits.raiseTo(files.control()));
+        overrides.putAll(WITHOUT_WORKERS);
         overrides.putAll(recovery);
         start(overrides);
     }
@@ -278,11 +283,9 @@ public final class PostgresServer implements AutoCloseable {
     /** Runs pg_rewind against {@link #REWIND_PORT}. After a failure the data are useless. PostgreSQL must not run. */
     public void rewind() throws IOException {
         // pg_rewind would run the crash recovery in single-user mode, which fails for a user without a name.
-        // The checkpoints must not remove the WAL that it needs afterwards.
-        settings.write(Map.of("wal_keep_size", "1TB", "autovacuum", "off"));
-        files.delete("postmaster.pid");
-        log.restart();
-        programs.start();
+        var overrides = new HashMap<>(WITHOUT_WORKERS);
+        overrides.put("wal_keep_size", "1TB"); // The checkpoints must not remove the WAL that pg_rewind needs.
+        start(overrides);
         awaitSessions(RECOVERY_MAX);
         if (!shutDown(RECOVERY_MAX)) {
             throw new IOException("PostgreSQL did not stop after its crash recovery");

@@ -88,6 +88,23 @@ class EmbeddedPostgresTest {
         }
     }
 
+    /** A subscription would confirm rows to its publisher that the rewind then removes. */
+    @Test
+    void recoveryBeforeARewindStartsNoSubscriptions() throws IOException {
+        try (var postgres = TestPostgres.start()) {
+            postgres.server().kill();
+
+            assertThatThrownBy(postgres.server()::rewind)
+                    .as("there is no source")
+                    .isInstanceOf(IOException.class);
+
+            Path log = postgres.folder().resolve("log/postgresql.log");
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(log).content().contains("checkpoint starting: shutdown"));
+            assertThat(log).content().doesNotContainPattern("(?s)automatic recovery.*logical replication");
+        }
+    }
+
     @Test
     void waitingCommitStaysInvisibleWhenOnlyTheMainProcessIsKilled() throws Exception {
         try (var postgres = TestPostgres.start()) {
