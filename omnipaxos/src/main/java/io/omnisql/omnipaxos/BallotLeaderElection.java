@@ -87,7 +87,14 @@ final class BallotLeaderElection {
         timeoutsToGiveWay = TIMEOUTS_GIVEN_WAY;
     }
 
+    /**
+     * A member's first request shows that it has entered the configuration. It has ignored an earlier request of this node, so that one
+     * is repeated. Otherwise a leader that stays would seem to have lost its quorum.
+     */
     void onRequest(int from, HeartbeatRequest request) {
+        if (lastRequests[from] == null && replies[from] == null) {
+            outbox.send(from, new HeartbeatRequest(configurationId, round));
+        }
         lastRequests[from] = request;
         reply(from);
     }

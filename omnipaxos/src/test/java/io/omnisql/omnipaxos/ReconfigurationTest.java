@@ -42,6 +42,25 @@ class ReconfigurationTest {
         assertThat(group.node(1).decided).isEqualTo(group.node(3).decided);
     }
 
+    /** Heartbeats have a connection of their own, so they can reach a follower that is still in the previous configuration. */
+    @Test
+    void leaderStaysIfItsFirstHeartbeatsOvertakeTheChange() {
+        group.elect(1);
+        group.node(3).crash();
+        group.ticks(3);
+
+        change(1, 1, 2, 3);
+        group.deliver(flight -> group.node(1).status().configuration().id() == 1);
+        group.deliver(flight -> flight.message() instanceof Message.HeartbeatRequest);
+        assertThat(group.node(2).status().configuration().id()).isEqualTo(1);
+        group.deliverAll();
+        Ballot ballot = group.node(1).status().promise();
+        group.ticks(5);
+
+        assertThat(group.node(1).status().isLeading()).isTrue();
+        assertThat(group.node(1).status().promise()).isEqualTo(ballot);
+    }
+
     @Test
     void groupGrowsFromOneReplicaAndShrinksToOne() {
         ReplicaGroup single = ReplicaGroup.of(1);

@@ -88,7 +88,7 @@ class EvaluationTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("changes")
-    void reconfigurationUnderLoadTakesLessThanATimeout(String name, int nodes, long[] learners, long[] replicas) {
+    void reconfigurationUnderLoadPausesOnlyBriefly(String name, int nodes, long[] learners, long[] replicas) {
         SimulatedCluster cluster = cluster(nodes);
         load(cluster, 5 * TIMEOUT_TICKS, 5);
         SimulatedReplica leader = cluster.replica(new NodeId(1));
@@ -106,7 +106,9 @@ class EvaluationTest {
                 "Evaluation: %s under load: longest time without a decision %.2f election timeouts, else %.2f%n",
                 name, changing, calm);
         assertThat(cluster.checker().chain().latest().replicas()).isEqualTo(next);
-        assertThat(changing).isLessThan(1);
+        // If no member stays, the new ones usually elect their leader at their first timeout.
+        boolean replacesAll = learners.length == replicas.length;
+        assertThat(changing).isLessThan(replacesAll ? 1.2 : 0.2);
     }
 
     /** Returns a cluster with node 1 as its leader. */
