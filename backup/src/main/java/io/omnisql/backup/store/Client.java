@@ -51,6 +51,7 @@ final class Client implements AutoCloseable {
             Files.createDirectories(
                     folder.get(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         }
+        OpenDalLibrary.load();
         this.service = service;
         this.executor = AsyncExecutor.createTokioExecutor(THREADS);
         try {

@@ -38,6 +38,18 @@ class ObjectStoreTest {
     }
 
     @Test
+    void nativeLibraryLeavesNoFileForAKilledProcess() throws IOException {
+        try (ObjectStore store = ObjectStore.open(StoreSettings.of(folder.toString()))) {
+            store.put("key", CONTENT);
+        }
+
+        assertThat(Files.readAllLines(Path.of("/proc/self/maps")))
+                .filteredOn(mapping -> mapping.contains("libopendal"))
+                .isNotEmpty()
+                .allMatch(mapping -> mapping.endsWith("(deleted)"));
+    }
+
+    @Test
     void readsOfSeveralThreadsNeedLessMemoryThanTheirSum() throws IOException {
         int bytes = 8 << 20;
         int reads = (int) (Runtime.getRuntime().maxMemory() / bytes) + 1;
