@@ -35,7 +35,7 @@ public final class ServerLog implements AutoCloseable {
 
     /** The start of a line that ends the server, not only one process. A line from before the settings are read has no type. */
     private static final Pattern ENDS_SERVER =
-            Pattern.compile("(<postmaster>|<startup>|(?!<)).*FATAL: |<postmaster>.* was terminated by signal ");
+            Pattern.compile("(<postmaster>.*|<startup>.*|[^<]*)FATAL: |<postmaster>.* was terminated by signal ");
 
     private final RandomAccessFile pipe;
     private final FileInputStream in;
