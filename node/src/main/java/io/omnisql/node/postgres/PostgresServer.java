@@ -280,7 +280,7 @@ public final class PostgresServer implements AutoCloseable {
         return programs.canRewind();
     }
 
-    /** Runs pg_rewind against {@link #REWIND_PORT}. After a failure the data are useless. PostgreSQL must not run. */
+    /** Runs pg_rewind against {@link #REWIND_PORT}. After a failure the data may be useless. PostgreSQL must not run. */
     public void rewind() throws IOException {
         // pg_rewind would run the crash recovery in single-user mode, which fails for a user without a name.
         var overrides = new HashMap<>(WITHOUT_WORKERS);

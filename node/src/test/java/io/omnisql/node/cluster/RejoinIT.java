@@ -5,6 +5,7 @@ import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -72,6 +73,44 @@ class RejoinIT {
         assertThat(steps.names())
                 .containsSubsequence("rewind-recorded", "rewound", "standby-started")
                 .doesNotContain("snapshot-fetched");
+    }
+
+    @Test
+    void rewindThatCannotReachItsSourceIsRepeatedWithoutASnapshot() throws IOException, SQLException {
+        Rewind.assumeAvailable();
+        TestNode former = cluster.leader();
+        try (Connection writer = former.connect("leader")) {
+            undecidedCommit(cluster, former, writer, "INSERT INTO item VALUES (1)");
+            former.kill();
+        }
+        var steps = new ReplicationSteps(former);
+        former.start();
+        Awaitility.await("the node runs").atMost(TIMEOUT).until(() -> former.status("role") != null);
+        TestNode source = cluster.awaitLeaderOtherThan(former.id());
+        cluster.execute("INSERT INTO item VALUES (2)");
+        Path socket = Path.of(
+                source.queryPostgres("SELECT btrim(current_setting('unix_socket_directories'), '\"')")
+                        .getFirst(),
+                ".s.PGSQL.5432");
+        TestNode third = cluster.followers().stream()
+                .filter(node -> node.id() != former.id())
+                .findFirst()
+                .orElseThrow();
+        third.pausePostgres();
+        Awaitility.await("the source has no successor").atMost(TIMEOUT).until(() -> !third.isReady());
+
+        Path hidden = Files.move(socket, socket.resolveSibling("hidden"));
+        try {
+            cluster.heal();
+            Awaitility.await().atMost(TIMEOUT).until(() -> former.logTail().contains("pg_rewind failed"));
+        } finally {
+            third.resumePostgres();
+            Files.move(hidden, socket);
+        }
+        cluster.recover();
+
+        assertThat(former.queryPostgres("TABLE item")).containsExactly("2");
+        assertThat(steps.names()).contains("rewound").doesNotContain("snapshot-fetched");
     }
 
     private static boolean showsARow(TestNode node) {

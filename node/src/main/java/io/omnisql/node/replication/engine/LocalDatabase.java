@@ -359,9 +359,11 @@ final class LocalDatabase implements Database {
 
     @Override
     public void rewind(NodeId from) throws IOException {
-        try (RewindTunnel _ =
-                RewindTunnel.open(server, parts.loop(), () -> parts.peers().openRewind(from))) {
+        var tunnel = RewindTunnel.open(server, parts.loop(), () -> parts.peers().openRewind(from));
+        try (tunnel) {
             server.rewind();
+        } catch (IOException e) {
+            throw tunnel.hasReceived() ? e : new RewindNotBegun(e);
         }
     }
 

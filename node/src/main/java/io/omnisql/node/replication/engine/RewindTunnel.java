@@ -34,6 +34,7 @@ final class RewindTunnel implements AutoCloseable {
     private final ServerSocketChannel listener;
     private final ExecutorService writer = Executors.newSingleThreadExecutor(
             Thread.ofVirtual().name("rewind-down").factory());
+    private volatile boolean hasReceived;
 
     private RewindTunnel(ServerSocketChannel listener) {
         this.listener = listener;
@@ -71,7 +72,15 @@ final class RewindTunnel implements AutoCloseable {
     private NetSocket forwardTo(SocketChannel local, NetSocket peer) {
         OutputStream out = Channels.newOutputStream(local);
         peer.closeHandler(closed -> onWriter(peer, () -> out.close()));
-        return peer.handler(bytes -> onWriter(peer.pause(), () -> out.write(bytes.getBytes())));
+        return peer.handler(bytes -> {
+            hasReceived = true;
+            onWriter(peer.pause(), () -> out.write(bytes.getBytes()));
+        });
+    }
+
+    /** Whether the source has sent anything. If it has not when the tunnel is closed, pg_rewind gets nothing. */
+    boolean hasReceived() {
+        return hasReceived;
     }
 
     @FunctionalInterface

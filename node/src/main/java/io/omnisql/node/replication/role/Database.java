@@ -78,8 +78,17 @@ public interface Database {
     /** Whether pg_rewind is available. */
     boolean canRewind();
 
-    /** Rewinds the data from the primary on this node. */
+    /** Rewinds the data from the primary on this node. After any failure but {@link RewindNotBegun} they are useless. */
     void rewind(NodeId primary) throws IOException;
+
+    /** The source has sent nothing, so at most a crash recovery has changed the data. */
+    final class RewindNotBegun extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public RewindNotBegun(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
 
     /**
      * Fetches a snapshot of at least this many entries from a peer, and puts it beside the current data. PostgreSQL may run. Returns

@@ -13,6 +13,9 @@ import org.jboss.logging.Logger;
 final class Rejoin {
     private static final Logger LOG = Logger.getLogger(Rejoin.class);
 
+    /** A source that stays unreachable must not keep the node from a snapshot, which any member can provide. */
+    private static final int REWIND_ATTEMPTS_MAX = 4;
+
     private final Consensus log;
     private final Database database;
     private final Consumer<Step> steps;
@@ -20,6 +23,8 @@ final class Rejoin {
 
     /** The last installed snapshot covers at least this many entries. The protocol's status shows that a moment later. */
     private long installedIndex;
+
+    private int rewindAttempts;
 
     Rejoin(Consensus log, Database database, Consumer<Step> steps) {
         this.log = log;
@@ -81,17 +86,26 @@ final class Rejoin {
         }
     }
 
-    /** Only the primary is a safe source. A failed or interrupted rewind leaves useless data, so they count as missing meanwhile. */
+    /** Only the primary is a safe source. A rewind that ends halfway leaves useless data, so they count as missing meanwhile. */
     private void rewind(Status status) throws IOException {
         Term term = log.progress().decided().point().term();
         if (!database.canRewind()) {
             giveUp("it has undecided WAL, and pg_rewind is not installed");
         } else if (term != null && isOfOtherLeader(term, status)) {
+            Copy before = database.copy();
+            int attempt = rewindAttempts + 1;
+            rewindAttempts = 0;
             database.record(Copy.MISSING);
             steps.accept(Step.REWIND_RECORDED);
             isCopying = true;
             try {
                 database.rewind(term.node());
+            } catch (Database.RewindNotBegun e) {
+                if (attempt < REWIND_ATTEMPTS_MAX) {
+                    rewindAttempts = attempt;
+                    database.record(before);
+                }
+                throw e;
             } finally {
                 isCopying = false;
             }

@@ -300,7 +300,7 @@ final class SimulatedDatabase implements Database {
             NodeProcess source = cluster.node(from).process;
             PrimaryRun primary = source == null || !cluster.isLinked(node.id, from) ? null : source.database.primary();
             if (source == null || primary == null || primary.term() == null) {
-                throw new IOException("pg_rewind cannot connect");
+                throw new RewindNotBegun(new IOException("pg_rewind cannot connect"));
             }
             WalRecord own = stoppedFolder().last;
             WalRecord common = lastCommon(own, source.database.folder().last);
