@@ -87,7 +87,7 @@ final class Session implements Link.Listener, Target.Owner {
         this.isLocal = isLocal;
         var statements = new PreparedStatements(shared.statementMemory());
         this.state = new SessionState(
-                statements, shared.defaults(), shared.triggers().of(startup.database()));
+                statements, shared.defaults(), shared.implicitCalls().of(startup.database()));
         this.reader = new RequestReader(statements, shared.requestMemory(), shared.defaults());
         this.output = new ClientOutput(client, state, shared.replication());
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());

@@ -1,8 +1,8 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.backend.ImplicitCalls;
 import io.omnisql.node.session.backend.Servers;
-import io.omnisql.node.session.backend.Triggers;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.MemoryBudget;
 import java.util.concurrent.atomic.AtomicReference;
@@ -12,7 +12,7 @@ record Shared(
         Servers servers,
         ClientSettings defaults,
         SessionRegistry registry,
-        Triggers.ByDatabase triggers,
+        ImplicitCalls.ByDatabase implicitCalls,
         MemoryBudget statementMemory,
         MemoryBudget requestMemory,
         AtomicReference<RequestListener> listener) {
@@ -24,7 +24,7 @@ record Shared(
                 servers,
                 defaults,
                 registry,
-                new Triggers.ByDatabase(),
+                new ImplicitCalls.ByDatabase(),
                 new MemoryBudget(HEAP_BYTES / 6),
                 new MemoryBudget(HEAP_BYTES / 10),
                 new AtomicReference<>(new RequestListener() {}));

@@ -69,6 +69,25 @@ class HiddenChangesIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALTER TABLE visit ADD entered int DEFAULT \"Enter\"(7)",
+                "ALTER TABLE visit ADD CHECK (\"Enter\"(n) > 0)",
+                "ALTER TABLE visit ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;"
+                        + " CREATE POLICY entered ON visit WITH CHECK (\"Enter\"(n) > 0)"
+            })
+    void functionThatATableCallsChangesASetting(String definition) throws IOException {
+        try (WireClient client = open()) {
+            define(client, "PERFORM set_config('app.tenant', n::text, false)");
+            client.run(definition);
+
+            client.run("INSERT INTO visit VALUES (7)");
+
+            assertThat(client.value(TENANT)).isEqualTo("7|t");
+        }
+    }
+
     @Test
     void triggerCreatesATemporaryTable() throws IOException {
         try (WireClient client = open()) {

@@ -13,8 +13,10 @@ final class FunctionSearch {
             "coalesce(CASE WHEN prosqlbody IS NOT NULL THEN pg_catalog.pg_get_function_sqlbody(oid) END, prosrc)";
 
     private static final String NAMED = "proname OPERATOR(pg_catalog.=) ANY (" + LIST + "::pg_catalog.name[])";
-    private static final String OF_TRIGGER =
-            "oid OPERATOR(pg_catalog.=) ANY (SELECT tgfoid FROM pg_catalog.pg_trigger)";
+    private static final String CALLED_BY_TABLE = """
+            oid OPERATOR(pg_catalog.=) ANY (SELECT refobjid FROM pg_catalog.pg_depend
+              WHERE refclassid OPERATOR(pg_catalog.=) 'pg_catalog.pg_proc'::pg_catalog.regclass AND classid OPERATOR(pg_catalog.=) ANY (
+                '{pg_catalog.pg_trigger, pg_catalog.pg_attrdef, pg_catalog.pg_constraint, pg_catalog.pg_policy}'::pg_catalog.regclass[]))""";
 
     /** SET counts only at the start of a statement or of a string, unlike that of an UPDATE. */
     private static final String SESSION_CHANGE = """
@@ -30,8 +32,8 @@ final class FunctionSearch {
     /** Whether the functions in the parameter may change the session beyond their transaction. */
     static final String CHANGES_SESSION = search(NAMED, SESSION_CHANGE);
 
-    /** The same for all triggers of the database. */
-    static final String TRIGGER_CHANGES_SESSION = search(OF_TRIGGER, SESSION_CHANGE);
+    /** The same for the functions of all triggers, defaults, constraints and policies in the database. */
+    static final String IMPLICIT_CALL_CHANGES_SESSION = search(CALLED_BY_TABLE, SESSION_CHANGE);
 
     private FunctionSearch() {}
 

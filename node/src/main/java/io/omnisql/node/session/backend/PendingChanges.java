@@ -22,7 +22,7 @@ final class PendingChanges {
     private final Set<String> customNames = new HashSet<>();
     private final Map<String, Boolean> changesSession = new HashMap<>();
     private boolean mayHaveWritten;
-    private boolean hasChangingTrigger;
+    private boolean hasImplicitChange;
     private boolean hasFailed;
     private boolean hasTooManyNames;
 
@@ -62,18 +62,18 @@ final class PendingChanges {
         return mayHaveWritten;
     }
 
-    /** A trigger may have changed the session. */
-    void addChangingTrigger() {
-        hasChangingTrigger = true;
+    /** One of the {@link ImplicitCalls} may have changed the session. */
+    void addImplicitChange() {
+        hasImplicitChange = true;
     }
 
-    boolean hasChangingTrigger() {
-        return hasChangingTrigger;
+    boolean hasImplicitChange() {
+        return hasImplicitChange;
     }
 
     /** Whether code has run of which the node knows nothing. */
     boolean hasUnknownCode() {
-        return !routines.isEmpty() || has(Trait.OPAQUE) || hasChangingTrigger;
+        return !routines.isEmpty() || has(Trait.OPAQUE) || hasImplicitChange;
     }
 
     /** Whether a statement itself says that it changes the session. */
@@ -128,7 +128,7 @@ final class PendingChanges {
         }
         traits.clear();
         mayHaveWritten = false;
-        hasChangingTrigger = false;
+        hasImplicitChange = false;
         routines.clear();
         hasFailed = false;
     }

@@ -34,7 +34,7 @@ public final class SessionState {
 
     private final PreparedStatements statements;
     private final ClientSettings defaults;
-    private final Triggers triggers;
+    private final ImplicitCalls implicitCalls;
     private final PendingChanges pending = new PendingChanges();
     private final Routines routines = new Routines();
     private Map<String, String> initialBasics = Map.of();
@@ -64,9 +64,9 @@ public final class SessionState {
     private long seenIndex;
 
     /** @param defaults the node's own defaults */
-    public SessionState(PreparedStatements statements, ClientSettings defaults, Triggers triggers) {
+    public SessionState(PreparedStatements statements, ClientSettings defaults, ImplicitCalls implicitCalls) {
         this.statements = statements;
-        this.triggers = triggers;
+        this.implicitCalls = implicitCalls;
         this.defaults = defaults;
         this.initial = defaults;
         this.settings = defaults;
@@ -278,22 +278,23 @@ public final class SessionState {
         inTransaction = settings;
         reportedBeforeBlock.clear();
         if (pending.has(Trait.DEFINES_CODE)) {
-            triggers.forget();
+            implicitCalls.forget();
         }
-        if (mayHaveFiredTriggers(target) && triggers.claimQuestion(System.nanoTime())) {
-            return triggers.ask(target, SURVEY_MAX)
+        if (mayHaveWrittenAt(target) && implicitCalls.claimQuestion(System.nanoTime())) {
+            return implicitCalls
+                    .ask(target, SURVEY_MAX)
                     .compose(asked -> Objects.requireNonNullElse(survey(target), Future.succeededFuture(List.of())));
         }
         return survey(target);
     }
 
-    private boolean mayHaveFiredTriggers(Target target) {
+    private boolean mayHaveWrittenAt(Target target) {
         return pending.mayHaveWritten() && target.site() == Site.LEADER;
     }
 
     private @Nullable Future<List<SqlError>> survey(Target target) {
-        if (mayHaveFiredTriggers(target) && triggers.mayChangeSession()) {
-            pending.addChangingTrigger();
+        if (mayHaveWrittenAt(target) && implicitCalls.mayChangeSession()) {
+            pending.addImplicitChange();
         }
         boolean resets = pending.has(Trait.RESETS) && !changed.isEmpty();
         boolean forSettings = pending.has(Trait.SETTINGS)

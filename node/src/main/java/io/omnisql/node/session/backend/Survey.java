@@ -100,7 +100,7 @@ record Survey(
         if (!pending.customNames().isEmpty()) {
             script.add(READ_CUSTOM.formatted(GIVEN_NAMES), list(pending.customNames()));
         }
-        if (pending.hasChangingTrigger()) {
+        if (pending.hasImplicitChange()) {
             script.add(READ_CUSTOM.formatted(NAMES_IN_FUNCTIONS.formatted("true")));
         } else if (!pending.routines().isEmpty()) {
             script.add(READ_CUSTOM.formatted(NAMES_IN_FUNCTIONS.formatted(IS_ANY_OWN)), list(pending.routines()));

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Whether a trigger of a database may change a session. No statement names it, so then every write needs a {@link Survey}. The sessions of
- * a node share the answer. Thread-safe.
+ * Whether a write in a database may change its session through a function that no statement names, such as that of a trigger or a default.
+ * Then every write needs a {@link Survey}. The sessions of a node share the answer. Thread-safe.
  */
-public final class Triggers {
+public final class ImplicitCalls {
     /** A client of another node may define a trigger, so one session asks again after this time. */
     private static final Duration MEMORY = Duration.ofSeconds(10);
 
@@ -20,18 +20,18 @@ public final class Triggers {
     private long askedNanos;
     private long definitions;
 
-    /** The triggers of each database. */
+    /** The calls of each database. */
     public static final class ByDatabase {
         private static final int DATABASES_MAX = 1_000;
 
-        private final Map<String, Triggers> known = new ConcurrentHashMap<>();
+        private final Map<String, ImplicitCalls> known = new ConcurrentHashMap<>();
 
         /** Those of the database with this name. */
-        public Triggers of(String database) {
+        public ImplicitCalls of(String database) {
             if (known.size() >= DATABASES_MAX) {
                 known.clear();
             }
-            return known.computeIfAbsent(database, name -> new Triggers());
+            return known.computeIfAbsent(database, name -> new ImplicitCalls());
         }
     }
 
@@ -59,7 +59,7 @@ public final class Triggers {
         long before = definitions();
         return idle.call(
                         Script.readCommitted()
-                                .add(FunctionSearch.TRIGGER_CHANGES_SESSION)
+                                .add(FunctionSearch.IMPLICIT_CALL_CHANGES_SESSION)
                                 .end(),
                         1,
                         limit)
