@@ -51,11 +51,7 @@ class RejoinIT {
     @Test
     void formerPrimaryHidesItsUndecidedCommitAndIsRewound() throws SQLException {
         Rewind.assumeAvailable();
-        TestNode leader = cluster.leader();
-        try (Connection writer = leader.connect("leader")) {
-            undecidedCommit(cluster, leader, writer, "INSERT INTO item VALUES (1)");
-            leader.kill();
-        }
+        TestNode leader = killLeaderWithUndecidedRow();
         var steps = new ReplicationSteps(leader);
 
         leader.start();
@@ -75,14 +71,37 @@ class RejoinIT {
                 .doesNotContain("snapshot-fetched");
     }
 
+    /** Returns the former leader, which stays isolated. */
+    private static TestNode killLeaderWithUndecidedRow() throws SQLException {
+        TestNode leader = cluster.leader();
+        try (Connection writer = leader.connect("leader")) {
+            undecidedCommit(cluster, leader, writer, "INSERT INTO item VALUES (1)");
+            leader.kill();
+        }
+        return leader;
+    }
+
+    @Test
+    void regularStopLetsARewindFinish() throws SQLException {
+        Rewind.assumeAvailable();
+        TestNode former = killLeaderWithUndecidedRow();
+        var steps = new ReplicationSteps(former);
+        cluster.execute("INSERT INTO item VALUES (2)");
+        cluster.heal();
+        former.start();
+        Awaitility.await().atMost(TIMEOUT).until(() -> steps.names().contains("rewind-recorded"));
+
+        former.stop();
+        cluster.recover();
+
+        assertThat(former.queryPostgres("TABLE item")).containsExactly("2");
+        assertThat(steps.names()).contains("rewound").doesNotContain("snapshot-fetched");
+    }
+
     @Test
     void rewindThatCannotReachItsSourceIsRepeatedWithoutASnapshot() throws IOException, SQLException {
         Rewind.assumeAvailable();
-        TestNode former = cluster.leader();
-        try (Connection writer = former.connect("leader")) {
-            undecidedCommit(cluster, former, writer, "INSERT INTO item VALUES (1)");
-            former.kill();
-        }
+        TestNode former = killLeaderWithUndecidedRow();
         var steps = new ReplicationSteps(former);
         former.start();
         Awaitility.await("the node runs").atMost(TIMEOUT).until(() -> former.status("role") != null);

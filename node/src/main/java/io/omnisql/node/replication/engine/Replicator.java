@@ -62,6 +62,10 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private static final Duration BUSY_PAUSE = Duration.ofMillis(4);
     private static final Duration IDLE_PAUSE = Duration.ofMillis(50);
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
+
+    /** An interrupted rewind costs a copy of the whole database, so a stop waits this long for it. */
+    private static final Duration REWIND_GRACE = Duration.ofSeconds(20);
+
     private static final int WAITERS_MAX = 16_384;
 
     private final Parts parts;
@@ -500,14 +504,10 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     @Override
     public void close() {
         healthChecks.close();
-        synchronized (thread) {
-            isClosed = true;
-            if (machine.activity() == Activity.REJOINING) {
-                thread.interrupt();
-            }
-        }
+        isClosed = true;
         snapshots.close();
         try {
+            endRejoin();
             if (thread.isAlive() && !thread.join(STOP_MAX)) {
                 LOG.warn("The node stops before its PostgreSQL has");
             }
@@ -517,5 +517,16 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         periodic.close();
         writes.giveUp();
         var _ = rewindClient.close();
+    }
+
+    private void endRejoin() throws InterruptedException {
+        if (machine.activity() == Activity.REJOINING && !snapshots.progress().isFetching()) {
+            thread.join(REWIND_GRACE.toMillis());
+        }
+        synchronized (thread) {
+            if (machine.activity() == Activity.REJOINING) {
+                thread.interrupt();
+            }
+        }
     }
 }
