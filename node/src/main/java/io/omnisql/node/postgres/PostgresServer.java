@@ -208,7 +208,9 @@ public final class PostgresServer implements AutoCloseable {
 
     private void start(Map<String, String> overrides) throws IOException {
         settings.write(overrides);
+        // After a crash, the process id in these locks may belong to another process.
         files.delete("postmaster.pid");
+        Files.deleteIfExists(Path.of(socket(PORT) + ".lock"));
         log.restart();
         programs.start();
     }

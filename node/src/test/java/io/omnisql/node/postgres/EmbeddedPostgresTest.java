@@ -11,6 +11,7 @@ import io.omnisql.node.replication.wal.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
@@ -127,6 +128,27 @@ class EmbeddedPostgresTest {
             await().atMost(SOON)
                     .until(() -> !main.isAlive() && children.stream().noneMatch(ProcessHandle::isAlive));
         }
+    }
+
+    @Test
+    void startsAlthoughAnotherProcessHasTheIdInTheLockOfItsSocket() throws IOException {
+        try (var postgres = TestPostgres.start();
+                var other = TestPostgres.start()) {
+            postgres.server().kill();
+            Files.copy(
+                    socketLock(other),
+                    socketLock(postgres),
+                    StandardCopyOption.COPY_ATTRIBUTES,
+                    StandardCopyOption.REPLACE_EXISTING);
+
+            postgres.restart();
+
+            assertThat(postgres.server().acceptsSessions()).isTrue();
+        }
+    }
+
+    private static Path socketLock(TestPostgres postgres) {
+        return Path.of(postgres.server().socketAddress().getPath() + ".lock");
     }
 
     @Test
