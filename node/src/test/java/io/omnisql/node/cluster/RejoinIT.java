@@ -132,6 +132,30 @@ class RejoinIT {
         assertThat(steps.names()).contains("rewound").doesNotContain("snapshot-fetched");
     }
 
+    /** A standby fetches the history of a new timeline, and creates its first segment before it has received the content. */
+    @Test
+    void standbyContinuesAfterACrashInTheFirstSegmentOfATimeline() throws IOException, SQLException {
+        cluster.awaitReady();
+        TestNode standby = cluster.followers().getFirst();
+        standby.kill();
+        var steps = new ReplicationSteps(standby);
+        TestNode leader = cluster.node(new Administration(cluster).handOver(cluster.awaitLeader()));
+        cluster.execute("INSERT INTO item VALUES (1)");
+        String segment = leader.queryPostgres("SELECT pg_walfile_name(pg_current_wal_lsn())")
+                .getFirst();
+        String history = segment.substring(0, 8) + ".history";
+        Path wal = standby.postgresData().resolve("pg_wal");
+        Files.copy(leader.postgresData().resolve("pg_wal").resolve(history), wal.resolve(history));
+        Files.write(wal.resolve(segment), new byte[16 << 20]);
+        Files.setOwner(wal.resolve(history), Files.getOwner(wal));
+        Files.setOwner(wal.resolve(segment), Files.getOwner(wal));
+
+        cluster.recover();
+
+        assertThat(standby.queryPostgres("TABLE item")).containsExactly("1");
+        assertThat(steps.names()).doesNotContain("snapshot-fetched");
+    }
+
     private static boolean showsARow(TestNode node) {
         var properties = Map.of("options", "-c omnisql.read_level=local -c omnisql.timeout=200ms");
         try (Connection connection = node.connect(TestCluster.ROLE, TestCluster.DATABASE, properties)) {

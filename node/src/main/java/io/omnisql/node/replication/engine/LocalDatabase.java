@@ -8,6 +8,7 @@ import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.role.Copy;
 import io.omnisql.node.replication.role.Database;
@@ -213,8 +214,20 @@ final class LocalDatabase implements Database {
 
     @Override
     public void startStandby() throws IOException {
+        deleteIncompleteTimeline();
         source = WalSource.start(server, log.progress(), parts.log()::read, listener::replayed);
         server.startStandby();
+    }
+
+    private void deleteIncompleteTimeline() throws IOException {
+        var wal = new WalFiles(server.files());
+        int last = wal.lastTimeline();
+        for (Timeline timeline : log.progress().durable().point().timelines()) {
+            if (timeline.id() == last && wal.lastTimelineHidesWal(timeline.start())) {
+                LOG.infof("The standby receives the incomplete first segment of a timeline again: timeline=%d", last);
+                server.files().deleteTimelinesAfter(last - 1);
+            }
+        }
     }
 
     @Override

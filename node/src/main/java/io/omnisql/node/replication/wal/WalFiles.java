@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 
 /** Finds the end of the WAL in the data folder of a stopped PostgreSQL. */
@@ -24,7 +25,7 @@ public final class WalFiles {
     /** The end of everything that may have changed the data: the last complete record, or the point that a recovery must reach. */
     public WalEnd end() throws IOException {
         ControlFile control = files.control();
-        WalEnd found = scan(new WalEnd(control.checkpointTimeline(), control.checkpoint()), 0);
+        WalEnd found = scan(segments(), checkpoint(control), 0);
         return found.position() >= control.recoveryPoint()
                 ? found
                 : new WalEnd(control.recoveryTimeline(), control.recoveryPoint());
@@ -35,14 +36,52 @@ public final class WalFiles {
      * checksum may stand there; only its link to the record before tells it apart.
      */
     public boolean continuesAfter(long lastRecord, long end) throws IOException {
-        return scan(new WalEnd(0, end), lastRecord).position() > end;
+        return scan(segments(), new WalEnd(0, end), lastRecord).position() > end;
+    }
+
+    /** The highest timeline that has a segment; 0 if there is none. */
+    public int lastTimeline() throws IOException {
+        List<String> names = segments();
+        return names.isEmpty() ? 0 : timeline(names.getLast());
+    }
+
+    /**
+     * Whether the only segment of the {@link #lastTimeline}, which begins at this position, lacks earlier WAL that another file has. A
+     * standby receives that part a second time. After a crash in between, PostgreSQL reads only the new file, and cannot start.
+     */
+    public boolean lastTimelineHidesWal(long start) throws IOException {
+        ControlFile control = files.control();
+        List<String> all = segments();
+        int last = lastTimeline();
+        List<String> earlier =
+                all.stream().filter(name -> timeline(name) < last).toList();
+        if (earlier.size() != all.size() - 1
+                || last <= Math.max(control.checkpointTimeline(), control.recoveryTimeline())) {
+            return false;
+        }
+        long end = scan(all, checkpoint(control), 0).position();
+        return end < start && end < scan(earlier, checkpoint(control), 0).position();
+    }
+
+    private List<String> segments() throws IOException {
+        return files.walFiles().stream()
+                .filter(name -> !name.endsWith(".history"))
+                .toList();
+    }
+
+    private static WalEnd checkpoint(ControlFile control) {
+        return new WalEnd(control.checkpointTimeline(), control.checkpoint());
+    }
+
+    private static int timeline(String segment) {
+        return HexFormat.fromHexDigits(segment, 0, TIMELINE_DIGITS);
     }
 
     /** Of the files of a segment, the one with the highest timeline counts: it begins with a copy of the others. */
-    private WalEnd scan(WalEnd start, long lastRecord) throws IOException {
+    private WalEnd scan(List<String> segments, WalEnd start, long lastRecord) throws IOException {
         Map<String, Integer> timelines = new HashMap<>();
-        for (String name : files.walFiles()) {
-            timelines.put(name.substring(TIMELINE_DIGITS), HexFormat.fromHexDigits(name, 0, TIMELINE_DIGITS));
+        for (String name : segments) {
+            timelines.put(name.substring(TIMELINE_DIGITS), timeline(name));
         }
         var parser = new WalParser(start.position(), lastRecord, RecordListener.NONE);
         WalEnd end = start;
