@@ -46,7 +46,20 @@ if [ -n "${FLUSH_MICROS:-}" ]; then
   command -v cc >/dev/null || fail "FLUSH_MICROS needs a C compiler (Debian: apt-get install gcc libc6-dev)"
   cc -shared -fPIC -O2 -o "$work/slow-flush.so" "$root/benchmarks/slow-flush.c" -ldl
   slowly=(env "LD_PRELOAD=$work/slow-flush.so" "FLUSH_MICROS=$FLUSH_MICROS")
+  # A node does not pass its environment on to its PostgreSQL, so it gets a script in place of that program.
+  mkdir "$work/bin"
+  ln -s "$postgresql_17"/{initdb,pg_rewind} "$work/bin"
+  printf '#!/usr/bin/env bash\nexec %s "$@"\n' "${slowly[*]@Q} ${postgresql_17@Q}/postgres" >"$work/bin/postgres"
+  chmod 755 "$work/bin" "$work/bin/postgres" "$work/slow-flush.so"
+  postgresql_17=$work/bin
 fi
+
+check_slow_flushes() {
+  local file
+  while read -r file; do
+    grep -q slow-flush.so "/proc/$(head -n 1 "$file")/maps" || fail "the process of $file flushes at full speed"
+  done < <(find "$work" -name postmaster.pid -o -name node.pid)
+}
 
 upsert='INSERT INTO bench_table (k, v) VALUES (:k, :k) ON CONFLICT (k) DO UPDATE SET v = EXCLUDED.v;'
 printf '%s\n' '\set k random(1, 100000)' "$upsert" >"$work/upserts.sql"
@@ -142,6 +155,7 @@ start_cluster
 [ "$systems" != all ] || start_single "$base_port"
 [ "$systems" = omnisql ] || start_primary_with_standbys $((base_port + 1))
 [ "$systems" = omnisql ] || [ "$follower" = no ] || start_pgbouncer $((base_port + 4)) $((base_port + 1))
+[ -z "${FLUSH_MICROS:-}" ] || check_slow_flushes
 for workload in "${workloads[@]}"; do
   mkdir "$work/$workload"
   label=$workload${FLUSH_MICROS:+ with slow flushes}
