@@ -46,6 +46,7 @@ public final class WalSource implements AutoCloseable {
     private volatile long replayed;
     private volatile long xmin;
     private volatile boolean lacksWal;
+    private long stuckAt; // Used by the thread only.
 
     private WalSource(PostgresServer server, WalProgress progress, WalCursor.Entries log, LongConsumer onReplay)
             throws IOException {
@@ -169,7 +170,11 @@ public final class WalSource implements AutoCloseable {
             position += piece.remaining();
         }
         if (position == start && position < until && position >= cursor.first().position()) {
-            LOG.warnf("The log has not returned its WAL, so the standby reconnects: position=%s", Lsn.text(position));
+            LOG.logf(
+                    position == stuckAt ? Logger.Level.DEBUG : Logger.Level.WARN,
+                    "The log has not returned its WAL, so the standby reconnects: position=%s",
+                    Lsn.text(position));
+            stuckAt = position;
             throw new IOException("The stream is stuck at " + Lsn.text(position));
         }
         return position > start;
