@@ -20,7 +20,7 @@ final class AppliedSettings {
     /** No setting has this value. */
     private static final String UNKNOWN = "\0";
 
-    /** Changing a session's setting and changing it back costs a group about as much as this many changes for one statement. */
+    /** A group's node surveys a session after each change of its settings, which pays only in a long series. The length is an estimate. */
     private static final int GENERIC_RUNS_MIN = 200;
 
     private final Backend session;

@@ -130,9 +130,8 @@ final class Prepared {
     /** Counts a run. Returns whether groups should keep its plan: it is a named statement on one key, and has run often in this layout. */
     boolean countRun(Layout layout) {
         KeyGuess guessed = guess(layout);
-        // A hint would not apply to the router's query before the statement. A trigger could be refused after the
-        // client
-        // has got rows of a write.
+        // A hint would not apply to the router's query before the statement.
+        // A trigger could be refused after the client has got rows of a write.
         if (runs < FREQUENT_RUNS
                 && ++runs == FREQUENT_RUNS
                 && !name.isEmpty()
