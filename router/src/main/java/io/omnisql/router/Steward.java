@@ -3,6 +3,7 @@ package io.omnisql.router;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Member;
+import io.omnisql.router.change.Revision;
 import io.omnisql.router.change.Sizes;
 import io.omnisql.router.commit.Resolver;
 import io.omnisql.router.session.Services;
@@ -28,6 +29,7 @@ final class Steward {
     private final Resolver resolver;
     private final Sizes sizes;
     private final Set<Integer> watched = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> revised = ConcurrentHashMap.newKeySet();
     private volatile RouterSettings settings;
 
     Steward(Path file, RouterSettings settings, Services services, Resolver resolver, Sizes sizes) {
@@ -65,11 +67,19 @@ final class Steward {
                 Chore.start("group-" + group, SECOND, SECOND, () -> {
                     if (catalog.groups().configured().contains(group) && !isRemoved(group)) {
                         resolver.resolve(group);
+                        revise(group);
                     }
                 });
             }
         }
         catalog.refresh();
+    }
+
+    private void revise(int group) throws IOException {
+        if (!revised.contains(group)) {
+            Revision.ensure(catalog.groups(), group);
+            revised.add(group);
+        }
     }
 
     private boolean isRemoved(int group) {

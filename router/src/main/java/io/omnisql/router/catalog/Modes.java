@@ -9,6 +9,7 @@ public final class Modes {
     public static final String PREFIX = "omnisql_shard.";
     public static final String MODE = PREFIX + "mode";
     public static final String RANGE = PREFIX + "range";
+    public static final String GUARDS_CODE = PREFIX + "guards_code";
     public static final String SCHEMA = "schema";
 
     /** For a client's session. The guards pass only partitions that are pruned while planning, which needs the parameters. */
@@ -28,6 +29,8 @@ public final class Modes {
             Map.entry("IntervalStyle", "postgres"),
             Map.entry("TimeZone", "UTC"),
             Map.entry("extra_float_digits", "3"),
+            Map.entry("array_nulls", "on"),
+            Map.entry("xmloption", "content"),
             Map.entry("default_transaction_isolation", "read committed"),
             Map.entry("default_transaction_read_only", "off"),
             Map.entry("synchronous_commit", "on"),

@@ -72,6 +72,7 @@ public final class Membership {
                             .formatted(number, objects.getFirst().text(0)));
         }
         system.execute(Scripts.read("common.sql", "map.sql", "guards.sql", "partitions.sql", "moves.sql"));
+        Revision.install(system);
         system.query(
                 "INSERT INTO omnisql.identity VALUES ($1, $2, $3, $4, 0, 1)",
                 Integer.toString(Groups.FORMAT),

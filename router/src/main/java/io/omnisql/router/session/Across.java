@@ -100,14 +100,14 @@ final class Across implements AutoCloseable {
             engine.backend().execute("BEGIN");
             relay.beginTransaction();
         }
-        relay.during(transaction, forGroups, () -> engine.run(request));
+        relay.during(transaction, forGroups, new OwnWrites(false), () -> engine.run(request));
         targets.used(engine, !request.outline().isPlainRead());
     }
 
-    /** Continues a cursor or a portal of the open block. */
-    void resume(Work work) throws IOException {
+    /** Continues a cursor or a portal of the open block, which may have written since it was opened. */
+    void resume(boolean isAfterWrite, Work work) throws IOException {
         try {
-            relay.during(blocks.transaction(), settings.forServers(), work);
+            relay.during(blocks.transaction(), settings.forServers(), new OwnWrites(isAfterWrite), work);
         } catch (Rejected e) {
             throw relay.hasOldMap() ? Refusal.moved() : e;
         }

@@ -128,6 +128,10 @@ final class Direct {
         if (copiesTable && outline.words().stream().anyMatch(word -> word.text().matches("t\\d+_r\\d+"))) {
             throw Sql.unsupported("a range cannot be copied by its own name", "Use COPY (SELECT ...) TO on its table.");
         }
+        if (outline.has(Outline.Mark.ONLY)
+                && layout.tables().stream().anyMatch(table -> outline.hasOnly(table.name()))) {
+            throw Sql.unsupported("ONLY would find no rows of a sharded table", "Leave it out.");
+        }
         if (outline.has(Outline.Mark.FIRST_GROUP) || copiesTable) {
             return new Route(Layout.FIRST_GROUP, settings.forServers(), true);
         }

@@ -15,15 +15,11 @@ import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Executes the statements of one client, each in the way of its {@link Action}, and keeps its prepared statements and cursors. */
 final class Dispatcher implements AutoCloseable {
-    private static final int CURSORS_MAX = 10_000;
-
     private final Shared shared;
     private final Targets targets;
     private final Settings settings;
@@ -33,13 +29,14 @@ final class Dispatcher implements AutoCloseable {
     private final Everywhere everywhere;
     private final Commands commands;
     private final Map<String, Prepared> statements = new HashMap<>();
-    private final LinkedHashMap<String, Target> cursors = new LinkedHashMap<>();
+    private final Cursors cursors;
     private long statementBytes;
 
     Dispatcher(Shared shared, Targets targets, Settings settings, Channel client) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
+        this.cursors = new Cursors(targets);
         this.blocks = new Blocks(shared, targets, settings, client);
         this.across = new Across(shared, targets, settings, blocks, client);
         this.direct = new Direct(shared, targets, settings, blocks, client, across);
@@ -99,6 +96,7 @@ final class Dispatcher implements AutoCloseable {
 
     /** With a shard key, the group allows what concerns only temporary objects. */
     private void runEverywhere(Request request) throws IOException {
+        cursors.beforeWrite();
         if (settings.tenant(shared.catalog().layout()) == null
                 || request.outline().isAboutRoles()) {
             everywhere.run(request);
@@ -108,12 +106,15 @@ final class Dispatcher implements AutoCloseable {
     }
 
     private void runData(Request request) throws IOException {
+        if (!request.outline().isPlainRead()) {
+            cursors.beforeWrite();
+        }
         Target target = direct.run(request);
         if (request.outline().has(0, "declare")) {
-            opened(request.outline().word(1).text(), target);
+            cursors.opened(request.outline().word(1).text(), target);
         }
         if (!request.portal().isEmpty()) {
-            opened(request.portal(), target);
+            cursors.opened(request.portal(), target);
         }
     }
 
@@ -143,7 +144,7 @@ final class Dispatcher implements AutoCloseable {
             Request request = resolved(Request.simple(statement));
             Target target = switch (blocks.status() == 'E' ? Action.LOCAL : statement.action()) {
                 case DATA, SHOW_IN_GROUP -> direct.describer(request);
-                case CURSOR -> holder(statement.outline().lastName());
+                case CURSOR -> cursors.holder(statement.outline().lastName());
                 default -> targets.control();
             };
             if (request.executed() != null) {
@@ -245,13 +246,6 @@ final class Dispatcher implements AutoCloseable {
         }
     }
 
-    private void opened(String cursor, Target target) {
-        cursors.putLast(cursor, target);
-        if (cursors.size() > CURSORS_MAX) {
-            cursors.pollFirstEntry();
-        }
-    }
-
     private void useCursor(Request request) throws IOException {
         Outline outline = request.outline();
         if (outline.has(0, "close") && outline.has(1, "all")) {
@@ -261,23 +255,22 @@ final class Dispatcher implements AutoCloseable {
             cursors.clear();
             return;
         }
-        Target target = holder(outline.lastName());
-        continueIn(target, () -> target.run(request));
-        if (!request.portal().isEmpty()) {
-            opened(request.portal(), target);
-        }
+        continueWith(outline.lastName(), holder -> {
+            holder.run(request);
+            if (!request.portal().isEmpty()) {
+                cursors.opened(request.portal(), holder);
+            }
+        });
     }
 
-    /** The session that has a cursor or a portal. One that a function has opened is in the session of the last statement. */
-    Target holder(String cursor) {
-        return Optional.ofNullable(cursors.get(cursor))
-                .filter(target -> !target.backend().isClosed())
-                .or(targets::last)
-                .orElse(targets.control());
+    /** Something for the session that has a cursor or a portal. */
+    interface CursorWork {
+        void run(Target holder) throws IOException;
     }
 
-    /** Works on a cursor or a portal of this session. */
-    void continueIn(Target target, Across.Work work) throws IOException {
+    /** Works on the cursor or the portal with this name. */
+    void continueWith(String name, CursorWork work) throws IOException {
+        Target target = cursors.holder(name);
         if (blocks.status() == 'E') {
             throw new SqlFailure(
                     SqlState.IN_FAILED_SQL_TRANSACTION,
@@ -285,19 +278,16 @@ final class Dispatcher implements AutoCloseable {
         }
         if (target.site().group() > 0) {
             var _ = inGroup(target.site().group());
-            work.run();
+            work.run(target);
         } else if (blocks.isOpen()) {
-            across.resume(work);
+            across.resume(cursors.isAfterWrite(name), () -> work.run(target));
         } else {
-            work.run();
+            work.run(target);
         }
     }
 
     void closePortal(String name) {
-        Target target = cursors.remove(name);
-        if (target != null) {
-            target.closeLater('P', name);
-        }
+        cursors.closePortal(name);
     }
 
     /** Any thread may call it. */

@@ -21,7 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Runs a statement with the same text in all groups, while their guards are off. The client gets the answer of the first. */
+/** Runs a statement with the same text in all groups, whose guards let it pass. The client gets the answer of the first. */
 final class Everywhere {
     private static final String SETTINGS = HistoryEntry.SETTINGS.stream()
             .map(name -> "pg_catalog.current_setting('" + name + "')")
@@ -52,7 +52,8 @@ final class Everywhere {
                 Layout layout = changes
                         ? transaction.change().layout()
                         : shared.catalog().refresh();
-                SortedMap<Integer, Target> all = join(transaction, layout);
+                SortedMap<Integer, Target> all =
+                        join(transaction, layout, Settings.with(unguarded(), Modes.GUARDS_CODE, "on"));
                 if (isDefinition) {
                     transaction
                             .change()
@@ -79,7 +80,11 @@ final class Everywhere {
 
     /** The sessions in all groups, in the order in which every transaction takes their locks. */
     SortedMap<Integer, Target> join(Transaction transaction, Layout layout) throws IOException {
-        Map<String, String> unguarded = unguarded();
+        return join(transaction, layout, unguarded());
+    }
+
+    private static SortedMap<Integer, Target> join(
+            Transaction transaction, Layout layout, Map<String, String> unguarded) throws IOException {
         SortedMap<Integer, Target> all = new TreeMap<>();
         for (int group : layout.groups()) {
             all.put(group, transaction.join(group, unguarded));

@@ -1,5 +1,7 @@
 package io.omnisql.router.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.omnisql.node.postgres.protocol.BackendMessage;
 import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.Messages;
@@ -12,11 +14,9 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -30,13 +30,12 @@ final class Relay {
             Pattern.compile("(SET|START TRANSACTION|COMMIT TRANSACTION|ABORT TRANSACTION|DEALLOCATE)\\b.*");
     private static final Pattern CURSOR =
             Pattern.compile("^(DECLARE|FETCH \\d+ FROM|CLOSE|MOVE BACKWARD ALL IN) (c\\d+)");
-    private static final Pattern WRITE =
-            Pattern.compile("^(?:INSERT INTO|UPDATE|DELETE FROM) ((?:\"[^\"]*+\"|[^ (\"])++)");
+    private static final Set<String> NO_ROW = Set.of("UPDATE 0", "DELETE 0");
     private static final String VALUES = ") VALUES (";
 
     /** The statement of the client that is running. */
     private record Activity(
-            Transaction transaction, Map<String, String> settings, Set<String> written, Map<String, Target> prepared) {}
+            Transaction transaction, Map<String, String> settings, OwnWrites writes, Map<String, Target> prepared) {}
 
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable Activity activity;
@@ -46,8 +45,9 @@ final class Relay {
     private volatile boolean hasOldMap;
 
     /** Runs something in the router's PostgreSQL, and meanwhile accepts its statements. */
-    void during(Transaction transaction, Map<String, String> settings, Across.Work work) throws IOException {
-        var current = new Activity(transaction, settings, new HashSet<>(), new HashMap<>());
+    void during(Transaction transaction, Map<String, String> settings, OwnWrites writes, Across.Work work)
+            throws IOException {
+        var current = new Activity(transaction, settings, writes, new HashMap<>());
         hasFailed = false;
         hasOldMap = false;
         set(current);
@@ -142,8 +142,10 @@ final class Relay {
                 next = fdw.next();
             }
             isForwarded = true;
-            passAnswer(backend, fdw, group);
+            passAnswer(backend, fdw, group, type == 'B');
             return 'T';
+        } catch (SqlFailure e) {
+            return fail(fdw, e);
         } catch (IOException e) {
             backend.close();
             if (!isForwarded) {
@@ -167,26 +169,13 @@ final class Relay {
         if (current == null) {
             throw new SqlFailure(SqlState.INTERNAL_ERROR, "no statement of the client is running");
         }
-        // postgres_fdw opens a cursor only when it reaches that range. It would then see the statement's own rows.
-        if (sql.startsWith("DECLARE ") && current.written.stream().anyMatch(table -> names(sql, table))) {
-            throw Sql.unsupported(
-                    "a statement across groups cannot read a range after it has written to it",
-                    "Read all rows first, for example with ORDER BY random() in a subquery, or use several statements.");
-        }
-        Matcher write = WRITE.matcher(sql);
-        if (write.find()) {
-            current.written.add(write.group(1));
-        }
         Target target = current.transaction.join(group, current.settings);
         target.closePending();
+        current.writes.admit(target.backend(), sql, !name.isEmpty());
         if (!name.isEmpty()) {
             current.prepared.put(name, target);
         }
         return target;
-    }
-
-    private static boolean names(String sql, String table) {
-        return Pattern.compile(Pattern.quote(table) + "(?!\\w)").matcher(sql).find();
     }
 
     /** The client may have cursors with the same names. And the values of identity columns come from the router's PostgreSQL. */
@@ -198,13 +187,22 @@ final class Relay {
                 : CURSOR.matcher(sql).replaceFirst("$1 omnisql_" + transactions + "_$2");
     }
 
-    private void passAnswer(Backend backend, Channel fdw, int group) throws IOException {
+    private void passAnswer(Backend backend, Channel fdw, int group, boolean isOfOneRow) throws IOException {
+        Buffer complete = null;
         for (char type = backend.next(); type != 'Z'; type = backend.next()) {
             if (type == 'E') {
                 fdw.write(noted(backend.error(), group));
+            } else if (type == 'C' && isOfOneRow) {
+                complete = backend.message();
             } else if (type != 'S' && type != 'A' && type != 'N') {
                 backend.channel().passTo(fdw);
             }
+        }
+        if (complete != null) {
+            if (NO_ROW.contains(Messages.text(complete, Frames.HEADER_BYTES))) {
+                requireNonNull(activity).writes.checkMissedRow(backend);
+            }
+            fdw.write(complete);
         }
     }
 

@@ -217,10 +217,9 @@ final class Session implements AutoCloseable {
             client.write(description.parameters());
             client.write(description.rows());
         } else if (portal == null) {
-            Target holder = dispatcher.holder(inServer(name));
-            dispatcher.continueIn(
-                    holder,
-                    () -> client.write(holder.describe('P', inServer(name)).rows()));
+            dispatcher.continueWith(
+                    inServer(name),
+                    holder -> client.write(holder.describe('P', inServer(name)).rows()));
         } else if (isNext('E') && peek().text(0).equals(name)) {
             execute(next(), true);
         } else {
@@ -233,8 +232,7 @@ final class Session implements AutoCloseable {
         int rowsMax = Math.max(0, message.whole().getInt(Frames.HEADER_BYTES + name.length() + 1));
         Bound portal = unbind(name);
         if (portal == null) {
-            Target holder = dispatcher.holder(inServer(name));
-            dispatcher.continueIn(holder, () -> holder.resume(inServer(name), rowsMax));
+            dispatcher.continueWith(inServer(name), holder -> holder.resume(inServer(name), rowsMax));
             return;
         }
         boolean isLast = isNext('S');

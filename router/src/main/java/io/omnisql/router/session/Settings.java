@@ -182,10 +182,11 @@ final class Settings {
     void checkExactText() throws IOException {
         read();
         if (!builtIn.getOrDefault("DateStyle", "ISO").startsWith("ISO")
-                || Integer.parseInt(builtIn.getOrDefault("extra_float_digits", "1")) < 1) {
+                || Integer.parseInt(builtIn.getOrDefault("extra_float_digits", "1")) < 1
+                || builtIn.getOrDefault("array_nulls", "on").equals("off")) {
             throw Sql.unsupported(
                     "statements across groups need exact text forms",
-                    "Set DateStyle to ISO, and extra_float_digits to 1 or more.");
+                    "Set DateStyle to ISO, extra_float_digits to 1 or more, and array_nulls to on.");
         }
     }
 

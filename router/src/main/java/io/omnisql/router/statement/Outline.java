@@ -108,6 +108,22 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
         return marks.contains(mark);
     }
 
+    /** Whether a table with this name, in any schema, follows ONLY. */
+    public boolean hasOnly(String table) {
+        for (int at = 0; at < words.size(); at++) {
+            if (has(at, "only")) {
+                int name = has(at + 1, "(") ? at + 2 : at + 1;
+                while (has(name + 1, ".")) {
+                    name += 2;
+                }
+                if (word(name).text().equals(table)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** The name at the end, as of a savepoint or a cursor. */
     public String lastName() {
         return word(words.size() - 1).text();

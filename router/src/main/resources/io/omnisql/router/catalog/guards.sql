@@ -4,25 +4,15 @@
 -- Each table or partition whose rows are elsewhere exists here too, empty and guarded. The planner evaluates the constant expression of a
 -- statistics object whenever it has not pruned its table; triggers catch what is not planned.
 --
--- omnisql_shard.mode   routed in a router's sessions; schema while it runs a statement in all groups; empty for other clients
--- omnisql_shard.range  the range of the session's omnisql.shard_key
+-- omnisql_shard.mode         routed in a router's sessions; schema while it runs a statement in all groups; empty for other clients
+-- omnisql_shard.range        the range of the session's omnisql.shard_key
+-- omnisql_shard.guards_code  on while the statement in all groups is a client's
 
 -- WHEN OTHERS does not catch this condition.
 CREATE FUNCTION omnisql.refuse(owner int) RETURNS boolean LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RAISE assert_failure USING MESSAGE = format('the statement needs rows of group %s', owner), HINT = 'Connect to a router.',
     SCHEMA = 'omnisql_shard', TABLE = (SELECT version FROM omnisql.identity), COLUMN = owner;
-END $$;
-
--- A session with a shard key sees only the rows of this group, as long as its range is here.
-CREATE FUNCTION omnisql.elsewhere(table_id bigint, owner int) RETURNS boolean
-LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  IF current_setting('omnisql_shard.mode', true) = 'routed'
-     AND to_regclass(format('omnisql_ranges.t%s_r%s', table_id, current_setting('omnisql_shard.range', true))) IS NULL THEN
-    RETURN omnisql.refuse(owner);
-  END IF;
-  RETURN true;
 END $$;
 
 -- A snapshot from before the end of a move would miss rows of the moved range. The first test is only the quicker one.

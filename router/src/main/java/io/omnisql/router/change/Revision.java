@@ -1,0 +1,31 @@
+package io.omnisql.router.change;
+
+import io.omnisql.router.catalog.Groups;
+import io.omnisql.router.catalog.Scripts;
+import io.omnisql.router.wire.Backend;
+import java.io.IOException;
+
+/** Corrects functions in the groups without a new format. A group's revision is the comment of {@code omnisql.identity}; 0 without one. */
+public final class Revision {
+    /** Raise it with each change of {@code revised.sql}. */
+    private static final int CURRENT = 1;
+
+    private Revision() {}
+
+    /** Brings a group to this router's revision, unless it has that or a later one. */
+    public static void ensure(Groups groups, int number) throws IOException {
+        try (Backend system = groups.openSystem(number)) {
+            system.execute("BEGIN; LOCK omnisql.identity IN SHARE UPDATE EXCLUSIVE MODE");
+            String revision = "SELECT coalesce(obj_description('omnisql.identity'::regclass, 'pg_class'), '0')";
+            if (system.row(revision).number(0) < CURRENT) {
+                install(system);
+            }
+            system.execute("COMMIT");
+        }
+    }
+
+    /** Runs in the open transaction. */
+    static void install(Backend system) throws IOException {
+        system.execute(Scripts.read("revised.sql") + "COMMENT ON TABLE omnisql.identity IS '" + CURRENT + "'");
+    }
+}
