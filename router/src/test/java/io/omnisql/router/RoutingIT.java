@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.postgresql.jdbc.AutoSave;
+import org.postgresql.jdbc.PreferQueryMode;
 
 /** What a client sees through a router in front of two groups. */
 class RoutingIT {
@@ -481,6 +483,101 @@ class RoutingIT {
         try (Connection connection = router.connect();
                 PreparedStatement select = connection.prepareStatement(sql)) {
             assertLookups(select, "");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"simple", "extended"})
+    void groupKeepsThePlanOfARepeatedQueryThatIsNotPrepared(String protocol) throws SQLException {
+        String table = "repeated_" + protocol;
+        create(table, "");
+        router.execute("INSERT INTO " + table + " SELECT i, i FROM generate_series(-5, 300) i");
+        String plans =
+                "SELECT count(*) FROM pg_prepared_statements WHERE statement ~ 'repeate[d]' AND generic_plans > 0";
+        String query = "SELECT value, * FROM " + table + " WHERE key = ?";
+        try (Connection connection = router.connect(Map.of("preferQueryMode", protocol, "prepareThreshold", "0"))) {
+            assertUnpreparedLookups(connection, query, "");
+            assertThat(TestCluster.query(connection, plans)).containsExactly("2");
+            assertUnpreparedLookups(connection, query + " OR key = 150 AND value IS NULL", "");
+
+            for (int group = 1;
+                    group <= 2;
+                    group++) { // As by another router, of whose change this one has not heard yet.
+                try (Connection direct = database.group(group).connect(1, "leader")) {
+                    TestCluster.execute(
+                            direct, "SET omnisql_shard.mode = schema", "ALTER TABLE " + table + " ADD more int");
+                }
+            }
+            assertUnpreparedLookups(connection, query, "");
+
+            router.execute(
+                    "CALL omnisql.move_range('" + table + "', 201, 2)", "UPDATE " + table + " SET value = key || '!'");
+            assertUnpreparedLookups(connection, query, "!");
+            assertThat(TestCluster.query(connection, plans)).containsExactly("1");
+        }
+    }
+
+    /** The driver would quote a parameter of a simple query. */
+    private static void assertUnpreparedLookups(Connection connection, String query, String suffix)
+            throws SQLException {
+        if (connection.unwrap(PGConnection.class).getPreferQueryMode() == PreferQueryMode.SIMPLE) {
+            for (int key = 85; key <= 215; key++) {
+                assertThat(TestCluster.query(connection, query.replace("?", Integer.toString(key))))
+                        .singleElement()
+                        .asString()
+                        .startsWith(key + suffix + "|");
+            }
+        } else {
+            try (PreparedStatement select = connection.prepareStatement(query)) {
+                assertLookups(select, suffix);
+            }
+        }
+    }
+
+    @Test
+    void repeatedQueryKeepsItsMeaningAndOnlyRecentOnesKeepAPlan() throws SQLException {
+        try (Connection connection = router.connect(Map.of("preferQueryMode", "simple"))) {
+            assertRepeatedly(connection, "SELECT 'now'::timestamptz = now() FROM fixed WHERE key = 7", "t");
+            for (String key : List.of("7.5", "7e3", "0x700", "7_000", "5000000000", "99999999999999999999", "7 - 7")) {
+                assertRepeatedly(connection, "SELECT count(*) FROM fixed WHERE key = " + key, "0");
+            }
+            assertRepeatedly(connection, "SELECT value = NULL FROM fixed WHERE key = 7", "null");
+            TestCluster.execute(connection, "SET transform_null_equals = on");
+            assertRepeatedly(connection, "SELECT value = NULL FROM fixed WHERE key = 7", "f");
+            for (int i = 0; i < 40; i++) {
+                assertThat(TestDatabase.stateOf(connection, "SELECT $1 FROM fixed WHERE key = 7"))
+                        .isEqualTo("42P02");
+                assertRepeatedly(connection, "SELECT " + i + " FROM fixed WHERE key = 7", Integer.toString(i));
+            }
+            assertThat(TestCluster.query(
+                            connection, "SELECT count(*) FROM pg_prepared_statements WHERE statement ~ 'fixe[d]'"))
+                    .containsExactly("32");
+        }
+    }
+
+    private static void assertRepeatedly(Connection connection, String query, String row) throws SQLException {
+        for (int i = 0; i < 7; i++) {
+            assertThat(TestCluster.query(connection, query)).as(query).containsExactly(row);
+        }
+    }
+
+    @Test
+    void repeatedQueryCanBeCancelledInEachRun() throws Exception {
+        try (Connection locker = database.group(1).connect(1, "leader");
+                Connection connection = router.connect(Map.of("preferQueryMode", "simple"))) {
+            TestCluster.execute(locker, "BEGIN; LOCK ONLY fixed");
+            for (int i = 0; i < 6; i++) {
+                var state = CompletableFuture.supplyAsync(
+                        () -> TestDatabase.stateOf(connection, "SELECT value FROM fixed WHERE key = 7"));
+                Awaitility.await()
+                        .atMost(TestCluster.TIMEOUT)
+                        .until(() -> !TestCluster.query(
+                                        locker,
+                                        "SELECT FROM pg_locks WHERE relation = 'fixed'::regclass AND NOT granted")
+                                .isEmpty());
+                connection.unwrap(PGConnection.class).cancelQuery();
+                assertThat(state).succeedsWithin(TestCluster.TIMEOUT).isEqualTo("57014");
+            }
         }
     }
 

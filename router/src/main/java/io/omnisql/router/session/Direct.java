@@ -215,10 +215,10 @@ final class Direct {
             boolean isSent = false;
             try {
                 RangePlans plans = target.rangePlans();
-                RangePlans.Plan plan =
+                RangePlans.Attempt planned =
                         key == null ? plans.prepare(request, shared.catalog().layout(), route.settings) : null;
                 isSent = true;
-                if (plan != null && plans.run(request, plan, route.settings)) {
+                if (planned != null && planned.run()) {
                     return target;
                 }
                 isSent = false;

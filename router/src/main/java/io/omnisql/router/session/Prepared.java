@@ -32,7 +32,7 @@ final class Prepared {
     }
 
     /** As in PostgreSQL, a statement that runs less often gets no plan to keep. */
-    private static final int FREQUENT_RUNS = 5;
+    static final int FREQUENT_RUNS = 5;
 
     private final String name;
     private final byte[] sql;
@@ -127,14 +127,13 @@ final class Prepared {
         return guess;
     }
 
-    /** Counts a run. Returns whether groups should keep its plan: it is a named statement on one key, and has run often in this layout. */
+    /** Counts a run of a named statement. Returns whether groups should keep its plan: it is on one key, and has run often in this layout. */
     boolean countRun(Layout layout) {
         KeyGuess guessed = guess(layout);
         // A hint would not apply to the router's query before the statement.
         // A trigger could be refused after the client has got rows of a write.
         if (runs < FREQUENT_RUNS
                 && ++runs == FREQUENT_RUNS
-                && !name.isEmpty()
                 && guessed != null
                 && description != null
                 && (outline.isPlainRead() || (outline.isPlainWrite() && !description.hasRows()))

@@ -32,14 +32,21 @@ final class RangePlans {
     private static final Buffer ALLOW_GENERIC_PLAN =
             FrontendMessage.bind(ALLOW, List.of(), List.of(), List.of()).appendBuffer(FrontendMessage.execute(""));
 
+    /** A request that is ready to run with a kept plan. */
+    interface Attempt {
+        /** Returns false, without a trace, if the request must run as it is after all. */
+        boolean run() throws IOException;
+    }
+
     private record Key(Prepared statement, long range) {}
 
     /** A statement in the group, and the description of its rows under these settings. PostgreSQL refuses to run it with other columns. */
-    record Plan(String name, Buffer rows, Map<String, String> settings) {}
+    private record Plan(String name, Buffer rows, Map<String, String> settings) {}
 
     private final Target target;
     private final Channel client;
     private final Map<Key, Plan> plans = new HashMap<>();
+    private final RepeatedQueries repeated;
     private long layoutVersion;
     private long namesUsed;
     private boolean isAllowPrepared;
@@ -47,11 +54,20 @@ final class RangePlans {
     RangePlans(Target target, Channel client) {
         this.target = target;
         this.client = client;
+        this.repeated = new RepeatedQueries(target, client);
     }
 
-    /** Makes the session ready for a request outside a block. Returns its plan, or null if it must run as it is. */
+    /** Makes the session ready for a request outside a block. Returns null if it must run as it is. */
     @Nullable
-    Plan prepare(Request request, Layout layout, Map<String, String> settings) throws IOException {
+    Attempt prepare(Request request, Layout layout, Map<String, String> settings) throws IOException {
+        if (request.statement().name().isEmpty()) {
+            return repeated.prepare(request, layout, settings);
+        }
+        Plan plan = plan(request, layout, settings);
+        return plan == null ? null : () -> run(request, plan, settings);
+    }
+
+    private @Nullable Plan plan(Request request, Layout layout, Map<String, String> settings) throws IOException {
         Prepared statement = request.statement();
         Parameters parameters = request.parameters();
         if (parameters == null || !statement.countRun(layout)) {
@@ -78,7 +94,8 @@ final class RangePlans {
         return plan != null || plans.size() == PLANS_MAX ? plan : define(key, lookup.within(range), settings);
     }
 
-    private void allowGenericPlan(Map<String, String> settings) throws IOException {
+    /** Makes the session ready for {@link #runGeneric}. */
+    void allowGenericPlan(Map<String, String> settings) throws IOException {
         target.settings().applyForGenericPlan(settings);
         if (!isAllowPrepared) {
             var _ = target.define(ALLOW, ALLOW_SQL, List.of());
@@ -86,21 +103,30 @@ final class RangePlans {
         }
     }
 
-    /**
-     * Returns false, without a trace, if the request must run as it is after all. The statement, its triggers or its foreign keys may need
-     * further tables, whose ranges only a plan with the parameters excludes.
-     */
-    boolean run(Request request, Plan plan, Map<String, String> settings) throws IOException {
+    /** Runs a request as the prepared statement with this name. */
+    void runGeneric(Request request, String name) throws IOException {
+        target.runAfter(target.settings().allowsGenericPlans() ? null : ALLOW_GENERIC_PLAN, request, name);
+    }
+
+    /** Whether the client's own text may not have this error, or has it at another position: of a guard, changed columns, values or names. */
+    static boolean isOfPlan(Rejected error) {
+        return Refusal.in(error.message()) != null || error.error().sqlState().matches("08P01|(0A|22|3F|42)...");
+    }
+
+    /** A name that no statement of the session has. */
+    String newName() {
+        return PREFIX + namesUsed++;
+    }
+
+    /** The statement, its triggers or its foreign keys may need further tables, whose ranges only a plan with the parameters excludes. */
+    private boolean run(Request request, Plan plan, Map<String, String> settings) throws IOException {
         long start = client.position();
         boolean isDescribed = request.describes() && plan.settings.equals(settings);
         if (isDescribed) {
             client.write(Types.inFormats(plan.rows, requireNonNull(request.parameters())));
         }
         try {
-            target.runAfter(
-                    target.settings().allowsGenericPlans() ? null : ALLOW_GENERIC_PLAN,
-                    isDescribed ? request.described() : request,
-                    plan.name);
+            runGeneric(isDescribed ? request.described() : request, plan.name);
             return true;
         } catch (Rejected e) {
             if (Refusal.in(e.message()) == null) {
@@ -115,12 +141,15 @@ final class RangePlans {
     }
 
     private @Nullable Plan define(Key key, String sql, Map<String, String> settings) throws IOException {
-        String name = PREFIX + namesUsed++;
+        String name = newName();
         try {
             Prepared.Description description = target.define(name, sql, key.statement.types());
             key.statement.describe(description);
             plans.put(key, new Plan(name, description.rows(), settings));
-        } catch (Rejected e) { // The client's own text gets the error, if it has one.
+        } catch (Rejected e) {
+            if (!isOfPlan(e)) {
+                throw e;
+            }
             key.statement.giveUpPlan();
         } finally {
             if (!plans.containsKey(key)) {

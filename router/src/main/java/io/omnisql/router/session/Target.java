@@ -135,7 +135,12 @@ final class Target {
     /** Prepares a raw text under this name, in place of what had the name. */
     Prepared.Description define(String name, String sql, List<Integer> parameterTypes) throws IOException {
         backend.send(FrontendMessage.close('S', name).appendBuffer(parse(name, sql, parameterTypes)));
-        return describe('S', name);
+        isBusy = true; // It can wait for a lock.
+        try {
+            return describe('S', name);
+        } finally {
+            isBusy = false;
+        }
     }
 
     /** Describes a statement (S) or a portal (P). A portal has no parameters. */

@@ -32,22 +32,44 @@ public final class KeyLookup {
     private KeyLookup(String text, int start, int columnEnd, int end, KeyGuess guess) {
         this.before = text.substring(0, start);
         this.column = text.substring(start, columnEnd);
-        this.comparison = text.substring(start, end);
+        this.comparison = guess.parameter() == 0 ? column + " = $1" : text.substring(start, end);
         this.after = text.substring(end);
         this.guess = guess;
     }
 
     /** Null unless the raw text has such a condition on the guessed parameter, and that has an integer type (an object id). */
     public static @Nullable KeyLookup of(String sql, Outline statement, KeyGuess guess, int parameterType) {
-        if (!INTEGERS.contains(guess.table().keyType())
-                || !INTEGER_TYPES.contains(parameterType)
-                || !statement.isWhole()) {
+        return isInteger(parameterType) && guess.parameter() > 0 ? find(sql, statement, guess) : null;
+    }
+
+    /**
+     * The same for a query that the client has not prepared, and which means the same each time. It has no string, because {@code 'now'}
+     * gets its value when it is parsed. The key is its only parameter, whose type the caller checks, or a constant that becomes {@code $1}.
+     */
+    public static @Nullable KeyLookup ofUnprepared(String sql, Outline statement, KeyGuess guess) {
+        int parameters = 0;
+        for (Outline.Word word : statement.words()) {
+            if (word.token() == Token.STRING) {
+                return null;
+            }
+            parameters += word.is("$") ? 1 : 0;
+        }
+        return parameters == guess.parameter() && parameters <= 1 ? find(sql, statement, guess) : null;
+    }
+
+    /** Whether this is the object id of an integer type. */
+    public static boolean isInteger(int type) {
+        return INTEGER_TYPES.contains(type);
+    }
+
+    private static @Nullable KeyLookup find(String sql, Outline statement, KeyGuess guess) {
+        if (!INTEGERS.contains(guess.table().keyType()) || !statement.isWhole()) {
             return null;
         }
         for (int key = 0; key < statement.words().size(); key++) {
             if (isComparison(statement, key, guess)) {
                 int first = firstName(statement, key);
-                int last = isCast(statement, key + 4) ? key + 6 : key + 3;
+                int last = guess.parameter() == 0 ? key + 2 : isCast(statement, key + 4) ? key + 6 : key + 3;
                 if (beginsCondition(statement, first) && endsCondition(statement.word(last + 1))) {
                     return new KeyLookup(
                             sql,
@@ -65,8 +87,14 @@ public final class KeyLookup {
         return statement.word(key).isName()
                 && statement.word(key).text().equals(guess.table().key())
                 && statement.has(key + 1, "=")
-                && statement.has(key + 2, "$")
-                && statement.word(key + 3).text().equals(Integer.toString(guess.parameter()));
+                && isGuessedValue(statement, key + 2, guess);
+    }
+
+    private static boolean isGuessedValue(Outline statement, int at, KeyGuess guess) {
+        return guess.parameter() == 0
+                ? statement.word(at).token() == Token.NUMBER
+                        && statement.word(at).text().equals(guess.constant())
+                : statement.has(at, "$") && statement.word(at + 1).text().equals(Integer.toString(guess.parameter()));
     }
 
     private static int firstName(Outline statement, int lastName) {
@@ -98,7 +126,7 @@ public final class KeyLookup {
 
     /** The range that has the key; null if the parameter is NULL or not a plain number. */
     public @Nullable Range range(Parameters parameters) {
-        int index = guess.parameter() - 1;
+        int index = Math.max(1, guess.parameter()) - 1;
         Buffer value = parameters.value(index);
         if (value == null || value.length() > DIGITS_MAX) {
             return null;

@@ -5,6 +5,17 @@ import org.jspecify.annotations.Nullable;
 
 /** The part of a Bind message after its names: formats, values, and formats of the result. A malformed one throws when it is read. */
 public record Parameters(Buffer bytes) {
+    /** One parameter, for a result in text format. */
+    public static Parameters ofText(String value) {
+        Buffer text = Buffer.buffer(value);
+        return new Parameters(Buffer.buffer()
+                .appendUnsignedShort(0) // Formats of parameters.
+                .appendUnsignedShort(1)
+                .appendInt(text.length())
+                .appendBuffer(text)
+                .appendUnsignedShort(0)); // Formats of columns.
+    }
+
     /** Whether this parameter, from 0, is in binary format. */
     public boolean isBinary(int index) {
         return format(0, index) == 1;
