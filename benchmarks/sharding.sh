@@ -85,6 +85,7 @@ measure_keys() {
   measure_pgbouncer
   mode=simple alternate "upserts, not prepared" "$router" upsert
   mode=simple alternate "reads, not prepared" "$router" read
+  mode=simple alternate "reads, not prepared, without a kept plan" "$router" read_planned
 }
 
 # processes_of GROUP: its nodes, and their PostgreSQL.
@@ -125,6 +126,7 @@ measure_scale() {
   printf '| %s %% of a core for each group | two groups, per second | one group, per second | ratio (each round) |\n' "$percent"
   echo '|---|--:|--:|--:|'
   WARM_UP=1 RUN_IN=${RUN_IN:-12} compare "upserts, 32 connections for each group" 64 upsert_both 32 upsert
+  WARM_UP=1 RUN_IN=${RUN_IN:-12} compare "upserts, 32 connections in all" 32 upsert_both 32 upsert
   end_processes
 }
 
@@ -157,6 +159,7 @@ upsert='INSERT INTO kv VALUES (:k, :k) ON CONFLICT (key) DO UPDATE SET value = E
 script upsert $keys "$upsert"
 script upsert_both $((2 * keys)) "$upsert"
 script read $keys 'SELECT value FROM kv WHERE key = :k;'
+script read_planned $keys "SELECT value FROM kv WHERE key = ':k';"
 sql "$router" -c 'CREATE TABLE kv (key bigint PRIMARY KEY, value bigint)' -c "INSERT INTO kv SELECT i, i FROM generate_series(1, 2 * $keys) i" \
   -c "CALL omnisql.shard_table('kv', 'key', '{$((keys + 1))}')" -c 'VACUUM ANALYZE kv'
 machine
