@@ -46,7 +46,7 @@ class Load:
         self.process.send_signal(signal.SIGALRM)  # As at the end of its time.
         self.process.send_signal(signal.SIGCONT)
         if self.process.wait(timeout=60) != 0:
-            sys.exit("alternate.py: pgbench has failed")
+            sys.exit(f"alternate.py: pgbench has failed with status {self.process.returncode}")
         rows = (line.split() for log in self.folder.iterdir() for line in log.read_text().splitlines())
         ends = sorted(int(row[4]) + int(row[5]) / 1e6 for row in rows)
         return [(bisect(ends, end) - bisect(ends, start)) / (end - start) for start, end in self.turns]
