@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Statements that would see other rows than in one PostgreSQL are refused, and similar ones work. No test commits. */
+/** Statements that would see other rows than in one PostgreSQL are refused, and similar ones work. The shared tables never change. */
 class NoWrongAnswerIT {
     private static final String LOOKS_UP = "ALTER TABLE item ALTER n TYPE bigint USING scaled(n)";
 
@@ -92,6 +93,7 @@ class NoWrongAnswerIT {
                 "DELETE FROM ONLY item WHERE key = 1",
                 "SELECT count(*) FROM ONLY (public.item)",
                 "ALTER TABLE chain ADD items bigint DEFAULT counted()",
+                "CALL omnisql.shard_table('\"Factor\"', 'n', '{5}')",
                 LOOKS_UP
             })
     void lastStatementIsRefused(String sql) throws SQLException {
@@ -162,6 +164,26 @@ class NoWrongAnswerIT {
             assertThat(TestCluster.query(connection, "SELECT total FROM item WHERE key = 150"))
                     .containsExactly("300");
         }
+    }
+
+    @Test
+    void shardingKeepsTheRowsOfAWriterForWhichItHasWaited() throws SQLException {
+        router.execute("CREATE TABLE late (key int)");
+        try (Connection writer = begin();
+                Connection sharder = router.connect()) {
+            TestCluster.execute(writer, "INSERT INTO late VALUES (1), (150)");
+            TestCluster.execute(
+                    sharder, "SET default_transaction_isolation = 'repeatable read'", "SET lock_timeout = '5min'");
+            var state = CompletableFuture.supplyAsync(
+                    () -> TestDatabase.stateOf(sharder, "CALL omnisql.shard_table('late', 'key', '{101}')"));
+            String waiting = "SELECT FROM pg_locks WHERE relation = 'late'::regclass AND NOT granted";
+            Awaitility.await()
+                    .atMost(TestCluster.TIMEOUT)
+                    .until(() -> !TestCluster.query(writer, waiting).isEmpty());
+            writer.commit();
+            assertThat(state).succeedsWithin(TestCluster.TIMEOUT).isEqualTo("");
+        }
+        assertThat(router.query("TABLE late")).containsExactlyInAnyOrder("1", "150");
     }
 
     @Test

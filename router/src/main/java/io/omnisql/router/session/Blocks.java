@@ -82,21 +82,13 @@ final class Blocks {
         return new Transaction.Mode(found.text(0), found.flag(1), found.flag(2));
     }
 
-    /** Runs in the open block, or else in a transaction of its own. In that, a query has one snapshot in each group. */
+    /** Runs in the open block, or else in a transaction of its own. Without {@code query} it is a statement for all groups. */
     void atomically(@Nullable Outline query, Work work) throws IOException {
         if (isOpen()) {
             work.run(transaction());
             return;
         }
-        Transaction.Mode usual = mode();
-        boolean isStrengthened = query != null && query.traits().kind() == Kind.READ && !usual.isSerializable();
-        var own = new Transaction(
-                shared,
-                targets,
-                new Transaction.Mode(
-                        isStrengthened ? "repeatable read" : usual.isolation(),
-                        usual.isReadOnly() || (query != null && query.isPlainRead()),
-                        false));
+        var own = new Transaction(shared, targets, modeOf(query));
         try {
             work.run(own);
             commit(own);
@@ -104,6 +96,19 @@ final class Blocks {
             hadOwnTimeout = own.hasOwnTimeout();
             own.rollBack();
         }
+    }
+
+    /** A query has one snapshot in each group. A statement for all groups sees what was committed while it waited for its locks. */
+    private Transaction.Mode modeOf(@Nullable Outline query) throws IOException {
+        Transaction.Mode usual = mode();
+        if (query == null) {
+            return new Transaction.Mode("read committed", usual.isReadOnly(), false);
+        }
+        boolean isStrengthened = query.traits().kind() == Kind.READ && !usual.isSerializable();
+        return new Transaction.Mode(
+                isStrengthened ? "repeatable read" : usual.isolation(),
+                usual.isReadOnly() || query.isPlainRead(),
+                false);
     }
 
     /** Makes the next statements, up to {@link #sync}, one transaction. */

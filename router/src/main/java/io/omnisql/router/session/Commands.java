@@ -12,6 +12,7 @@ import io.omnisql.router.change.TableSharding;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Row;
+import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -98,6 +99,11 @@ final class Commands {
         String key = required(arguments, 1);
         settings.checkExactText();
         blocks.atomically(null, transaction -> {
+            if (transaction.keepsSnapshot()) {
+                throw Sql.unsupported(
+                        "shard_table would lose the rows that were written after the transaction's snapshot",
+                        "Call it alone, or in a READ COMMITTED transaction.");
+            }
             SchemaChange change = transaction.change();
             Map<Integer, Backend> sessions = new TreeMap<>();
             everywhere

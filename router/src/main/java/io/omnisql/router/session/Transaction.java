@@ -83,6 +83,11 @@ final class Transaction {
         }
     }
 
+    /** Whether all its statements in a group have the snapshot of the first. */
+    boolean keepsSnapshot() {
+        return mode.isSerializable() || mode.isolation.equals("repeatable read");
+    }
+
     boolean has(int group) {
         return parts.containsKey(group);
     }
