@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compares one load of pgbench at two addresses. Usage: alternate.py TURNS URL OTHER_URL PGBENCH_OPTION...
+"""Compares two loads of pgbench. Usage: alternate.py TURNS MILLISECONDS_PER_TURN PGBENCH_ARGUMENT... -- PGBENCH_ARGUMENT...
 
 The speed of a shared machine changes within seconds. So both loads keep their connections and take short turns, while the other is paused.
 A load must hold no lock between its statements that the other needs. Prints both rates, their ratio and its margin as cells of a table.
@@ -15,29 +15,29 @@ from bisect import bisect
 from contextlib import ExitStack
 from pathlib import Path
 
-CONNECT_SECONDS = 4
-RUN_IN_SECONDS = 0.1
-TURN_SECONDS = 0.4
+TURNS_TO_CONNECT = 8
+RUN_IN_SHARE = 0.2
 
 
 class Load:
     """A pgbench that runs only during its turns."""
 
-    def __init__(self, resources: ExitStack, turns: int, arguments: list[str]) -> None:
+    def __init__(self, resources: ExitStack, turns: int, seconds: float, arguments: list[str]) -> None:
+        self.seconds = seconds
         self.folder = Path(resources.enter_context(tempfile.TemporaryDirectory()))
         self.turns: list[tuple[float, float]] = []
-        command = ["pgbench", f"--time={60 + 2 * turns}", "--log", f"--log-prefix={self.folder}/log", *arguments]
+        command = ["pgbench", f"--time={60 + 4 * (turns + TURNS_TO_CONNECT) * seconds:.0f}", "--log", f"--log-prefix={self.folder}/log", *arguments]
         self.process = subprocess.Popen(command, stdout=subprocess.DEVNULL)
         resources.callback(self.process.kill)
-        time.sleep(CONNECT_SECONDS)
+        time.sleep(TURNS_TO_CONNECT * seconds)
         self.process.send_signal(signal.SIGSTOP)
 
     def take_turn(self) -> None:
         """The start does not count, because the servers may still work for the other load."""
         self.process.send_signal(signal.SIGCONT)
-        time.sleep(RUN_IN_SECONDS)
+        time.sleep(RUN_IN_SHARE * self.seconds)
         start = time.time()
-        time.sleep(TURN_SECONDS)
+        time.sleep((1 - RUN_IN_SHARE) * self.seconds)
         self.turns.append((start, time.time()))
         self.process.send_signal(signal.SIGSTOP)
 
@@ -53,11 +53,11 @@ class Load:
 
 
 def main() -> None:
-    if len(sys.argv) < 4 or not sys.argv[1].isdecimal() or int(sys.argv[1]) < 2:
-        sys.exit("Usage: alternate.py TURNS URL OTHER_URL PGBENCH_OPTION..., with at least 2 turns")
-    turns = int(sys.argv[1])
+    if "--" not in sys.argv[3:] or not all(number.isdecimal() and int(number) >= 2 for number in sys.argv[1:3]):
+        sys.exit("Usage: alternate.py TURNS MILLISECONDS_PER_TURN PGBENCH_ARGUMENT... -- PGBENCH_ARGUMENT..., with at least 2 turns")
+    turns, seconds, middle = int(sys.argv[1]), int(sys.argv[2]) / 1000, sys.argv.index("--")
     with ExitStack() as resources:
-        loads = [Load(resources, turns, [*sys.argv[4:], url]) for url in sys.argv[2:4]]
+        loads = [Load(resources, turns, seconds, arguments) for arguments in (sys.argv[3:middle], sys.argv[middle + 1 :])]
         for turn in range(turns):
             for load in loads if turn % 2 else loads[::-1]:
                 load.take_turn()

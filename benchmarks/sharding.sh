@@ -7,10 +7,8 @@
 #                            move: a range moves to the other group while clients write to it
 #                            scale, alone: upserts into one group and into two, while each may use only a part of a core. Needs root
 #   TURNS=40                 keys: how often the two loads take turns, for half a second each
-#   ROUNDS=3                 scale: how often each rate is measured
-#   SECONDS_PER_RUN=6        scale: duration of one measurement
-#   RUN_IN=12                scale: seconds of the same load before it
-#   WARM_UP=20               seconds of each load before its first round
+#   ROUNDS=20                scale: the same, for two seconds each
+#   WARM_UP=20               seconds of each load before its first turn
 #   GROUP_PERCENT=40         scale: the share of one core for each group
 #   MOVE_MIB=1024            move: the size of the range
 set -euo pipefail
@@ -19,8 +17,6 @@ port_offset=9600
 # shellcheck source=benchmarks/common.sh
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-seconds=${SECONDS_PER_RUN:-6}
-rounds=${ROUNDS:-3}
 mode=prepared
 read -r -a parts <<<"${PARTS:-keys move}"
 keys=100000 # In each group.
@@ -35,36 +31,22 @@ cgroup=$cgroups/omnisql-bench-$$
 # script NAME KEYS STATEMENT
 script() { printf '\\set k random(1, %s)\n%s\n' "$2" "$3" >"$work/$1.sql"; }
 
-# rate URL SCRIPT CONNECTIONS SECONDS: the start does not count, because the router opens its sessions in the groups only then.
-rate() {
-  local run_in=${RUN_IN:-3}
-  bench -n -M "$mode" -f "$work/$2.sql" -c "$3" -j 2 -T $((run_in + $4)) -P 1 "$1"
-  awk -v from="$run_in" '$1 == "progress:" && $2 > from + 0.5 { sum += $4; count++ } END { print int(sum / count) }' "$work/out"
-}
+# warm_up URL SCRIPT
+warm_up() { bench -n -M "$mode" -f "$work/$2.sql" -c 16 -j 2 -T "${WARM_UP:-20}" "$1"; }
 
-# compare NAME CONNECTIONS SCRIPT OTHER_CONNECTIONS OTHER_SCRIPT: prints a row with both rates at the router and their ratio, as medians of the rounds.
-compare() {
-  local round one other
-  rate "$router" "$3" "$2" "${WARM_UP:-20}" >/dev/null
-  for ((round = 1; round <= rounds; round++)); do
-    ((round % 2)) || other=$(rate "$router" "$5" "$4" "$seconds")
-    one=$(rate "$router" "$3" "$2" "$seconds")
-    ((round % 2 == 0)) || other=$(rate "$router" "$5" "$4" "$seconds")
-    echo "$one $other"
-  done | python3 -c '
-import sys
-from statistics import median
-rounds = [tuple(map(int, line.split())) for line in sys.stdin]
-ratios = [one / other for one, other in rounds]
-each = ", ".join(f"{ratio:.2f}" for ratio in ratios)
-print(f"| {sys.argv[1]} | {median(r[0] for r in rounds):.0f} | {median(r[1] for r in rounds):.0f} | {median(ratios):.2f} ({each}) |")' "$1"
+# compare_groups NAME CONNECTIONS: prints a row with the rates of so many connections in two groups and of 32 in one, and their ratio.
+compare_groups() {
+  local options=(-n -M "$mode" -j 2 "$router")
+  printf '| %s ' "$1"
+  python3 "$root/benchmarks/alternate.py" "${ROUNDS:-20}" 2000 -f "$work/upsert_both.sql" -c "$2" "${options[@]}" -- -f "$work/upsert.sql" -c 32 "${options[@]}"
 }
 
 # alternate NAME URL SCRIPT: prints a row with the rates there and at the group, and their ratio.
 alternate() {
-  rate "$2" "$3" 16 "${WARM_UP:-20}" >/dev/null
+  local options=(-n -M "$mode" -f "$work/$3.sql" -c 16 -j 2)
+  warm_up "$2" "$3"
   printf '| %s ' "$1"
-  python3 "$root/benchmarks/alternate.py" "${TURNS:-40}" "$2" "$(address 1)" -n -M "$mode" -f "$work/$3.sql" -c 16 -j 2
+  python3 "$root/benchmarks/alternate.py" "${TURNS:-40}" 500 "${options[@]}" "$2" -- "${options[@]}" "$(address 1)"
 }
 
 # What a proxy costs that neither reads nor routes statements.
@@ -98,12 +80,17 @@ processes_of() {
   done
 }
 
+# remove_cgroup FOLDER: fails if one of its processes has just started another.
+remove_cgroup() {
+  local pid
+  while read -r pid; do echo "$pid" 2>/dev/null >"$cgroups/cgroup.procs" || true; done <<<"$(cat "$1/cgroup.procs")"
+  rmdir "$1" 2>/dev/null
+}
+
 end_processes() {
-  local folder pid
+  local folder
   for folder in "$cgroup"-*; do
-    [ -d "$folder" ] || continue
-    while read -r pid; do echo "$pid" 2>/dev/null >"$cgroups/cgroup.procs" || true; done <<<"$(cat "$folder/cgroup.procs")"
-    rmdir "$folder"
+    [ ! -d "$folder" ] || (await 10 "$folder cannot be removed" remove_cgroup "$folder")
   done
 }
 
@@ -113,7 +100,7 @@ measure_scale() {
     echo "SKIPPED: scale needs the right to create control groups" >&2
     return
   fi
-  rate "$router" upsert_both 32 "${WARM_UP:-20}" >/dev/null
+  warm_up "$router" upsert_both
   for g in 1 2; do
     mkdir "$cgroup-$g"
     if [ -f "$cgroup-$g/cpu.max" ]; then
@@ -123,10 +110,10 @@ measure_scale() {
     fi
     for pid in $(processes_of "$g"); do echo "$pid" 2>/dev/null >"$cgroup-$g/cgroup.procs" || true; done
   done
-  printf '| %s %% of a core for each group | two groups, per second | one group, per second | ratio (each round) |\n' "$percent"
+  printf '| %s %% of a core for each group | two groups, per second | one group, per second | ratio ± two standard errors |\n' "$percent"
   echo '|---|--:|--:|--:|'
-  WARM_UP=1 RUN_IN=${RUN_IN:-12} compare "upserts, 32 connections for each group" 64 upsert_both 32 upsert
-  WARM_UP=1 RUN_IN=${RUN_IN:-12} compare "upserts, 32 connections in all" 32 upsert_both 32 upsert
+  compare_groups "upserts, 32 connections for each group" 64
+  compare_groups "upserts, 32 connections in all" 32
   end_processes
 }
 
