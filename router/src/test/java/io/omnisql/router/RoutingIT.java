@@ -359,6 +359,24 @@ class RoutingIT {
     }
 
     @Test
+    void localSettingOfSetConfigReachesEveryGroupAndItsValuesCountAsNoSettings() throws SQLException {
+        try (Connection connection = router.connect();
+                PreparedStatement set = connection.prepareStatement("SELECT set_config('app.tenant', ?, true)")) {
+            connection.setAutoCommit(false);
+            for (int i = 0; i <= 1_100; i++) {
+                set.setString(1, "shop" + i + ".example");
+                set.execute();
+            }
+            for (String keys : List.of("(1)", "(150)", "(1, 150)")) {
+                assertThat(TestCluster.query(
+                                connection,
+                                "SELECT DISTINCT current_setting('app.tenant', true) FROM fixed WHERE key IN " + keys))
+                        .containsExactly("shop1100.example");
+            }
+        }
+    }
+
+    @Test
     void shardKeySendsTheSessionToOneGroup() throws SQLException {
         try (Connection connection = router.connect(Map.of("options", "-c omnisql.shard_table=fixed"))) {
             String count = "SELECT count(*) FROM fixed";

@@ -7,6 +7,7 @@ import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.node.session.sql.Statement.Trait;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.statement.Parameters;
@@ -86,6 +87,9 @@ final class Dispatcher implements AutoCloseable {
         Statement statement = request.statement().traits();
         Parameters bound = request.parameters();
         Settings.check(statement);
+        if (statement.has(Trait.SET_CONFIG)) { // A node needs no names of local settings, but a router copies them too.
+            statement = statement.boundTo(request.statement().text());
+        }
         settings.changing(
                 bound == null ? statement : statement.boundTo(bound.bytes().toString(StandardCharsets.ISO_8859_1)));
         targets.control().run(request);

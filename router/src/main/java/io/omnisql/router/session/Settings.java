@@ -97,7 +97,10 @@ final class Settings {
     }
 
     /** This statement is about to run in the control session. */
-    void changing(Statement statement) {
+    void changing(Statement statement) throws IOException {
+        if (customNames.size() + statement.customSettings().size() > CUSTOM_MAX) {
+            readCustom();
+        }
         note(statement.customSettings());
         boolean isCustom = statement.kind() == Kind.SET && statement.name().contains(".");
         hasBuiltInChanged |= !isCustom;
@@ -208,9 +211,7 @@ final class Settings {
         if (isBuiltInStale) {
             builtIn = byName(control.execute(BUILT_IN));
         }
-        custom = byName(control.query(
-                "SELECT name, pg_catalog.current_setting(name, true) FROM pg_catalog.unnest($1::pg_catalog.text[]) AS name",
-                Sql.array(List.copyOf(customNames))));
+        readCustom();
         custom.forEach((name, value) -> check(name, value));
         if (!Set.of("UTF8", "UNICODE", "SQL_ASCII").contains(builtIn.getOrDefault("client_encoding", "UTF8"))
                 || builtIn.getOrDefault("standard_conforming_strings", "on").equals("off")) {
@@ -228,6 +229,14 @@ final class Settings {
         tenant = null;
         isBuiltInStale = false;
         isStale = false;
+    }
+
+    /** Forgets the names that PostgreSQL does not know: values such as host names only look like settings. */
+    private void readCustom() throws IOException {
+        custom = byName(control.query(
+                "SELECT name, pg_catalog.current_setting(name, true) FROM pg_catalog.unnest($1::pg_catalog.text[]) AS name",
+                Sql.array(List.copyOf(customNames))));
+        customNames.retainAll(custom.keySet());
     }
 
     private static Map<String, String> byName(List<Row> rows) {
