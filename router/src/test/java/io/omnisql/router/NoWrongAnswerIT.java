@@ -47,6 +47,12 @@ class NoWrongAnswerIT {
                 CREATE TABLE "Factor" (n int);
                 CREATE FUNCTION scaled(value int) RETURNS int LANGUAGE plpgsql AS
                   'BEGIN RETURN value * (SELECT n FROM "Factor"); EXCEPTION WHEN OTHERS THEN RETURN -1; END';
+                CREATE SEQUENCE number;
+                CREATE VIEW only_factor AS SELECT FROM ONLY "Factor";
+                CREATE PROCEDURE add_role() LANGUAGE plpgsql AS 'BEGIN CREATE ROLE hidden; END';
+                CREATE PROCEDURE read_and_add_role() LANGUAGE plpgsql AS 'BEGIN PERFORM FROM item; CREATE ROLE hidden; END';
+                CREATE FUNCTION write_and_count() RETURNS bigint LANGUAGE plpgsql AS
+                  'BEGIN UPDATE item SET n = 1; RETURN (SELECT count(*) FROM item); EXCEPTION WHEN OTHERS THEN RETURN -1; END';
                 CREATE FUNCTION total() RETURNS bigint STABLE RETURN (SELECT 300);
                 CREATE FUNCTION counted() RETURNS bigint STABLE LANGUAGE sql AS 'SELECT count(*) FROM item';
                 CREATE FUNCTION touch_next() RETURNS trigger LANGUAGE plpgsql AS
@@ -94,6 +100,11 @@ class NoWrongAnswerIT {
                 "SELECT count(*) FROM ONLY (public.item)",
                 "ALTER TABLE chain ADD items bigint DEFAULT counted()",
                 "CALL omnisql.shard_table('\"Factor\"', 'n', '{5}')",
+                "SELECT write_and_count()",
+                "SELECT count(*) FROM only_factor, item",
+                "SELECT setval('number', key) FROM item WHERE key = 150",
+                "CALL add_role()",
+                "CALL read_and_add_role()",
                 LOOKS_UP
             })
     void lastStatementIsRefused(String sql) throws SQLException {
@@ -132,6 +143,38 @@ class NoWrongAnswerIT {
                         connection, "UPDATE item SET n = 1 WHERE key = " + rows.getInt(1), "UPDATE chain SET n = 1");
             }
             assertThat(TestCluster.query(connection, "SELECT sum(n) FROM item")).containsExactly("6");
+        }
+    }
+
+    @Test
+    void codeAcrossGroupsMayWriteAndCatchItsOwnErrors() throws SQLException {
+        try (Connection connection = begin()) {
+            TestCluster.execute(connection, """
+                    DO $$ BEGIN
+                      PERFORM FROM item WHERE key IN (1, 150) FOR UPDATE;
+                      INSERT INTO item VALUES (1, 1), (150, 1);
+                      BEGIN INSERT INTO chain VALUES (150); EXCEPTION WHEN unique_violation THEN DELETE FROM "Factor"; END;
+                    END $$""");
+            assertThat(TestCluster.query(connection, "SELECT sum(n), (SELECT count(*) FROM \"Factor\") FROM item"))
+                    .containsExactly("2|0");
+        }
+    }
+
+    @Test
+    void codeAcrossGroupsThatFailsKeepsItsNotices() throws SQLException {
+        try (Connection connection = begin();
+                Statement statement = connection.createStatement()) {
+            String code = "DO $$ BEGIN PERFORM FROM item; RAISE NOTICE 'seen'; RAISE 'failed'; END $$";
+            assertThatThrownBy(() -> statement.execute(code)).hasMessageContaining("failed");
+            assertThat(statement.getWarnings().getMessage()).isEqualTo("seen");
+        }
+    }
+
+    @Test
+    void codeMayFollowAChangeOfRoles() throws SQLException {
+        try (Connection connection = begin()) {
+            TestCluster.execute(connection, "CREATE ROLE shown");
+            assertThat(TestDatabase.stateOf(connection, "DO 'BEGIN END'")).isEmpty();
         }
     }
 

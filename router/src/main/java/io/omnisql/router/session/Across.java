@@ -8,6 +8,7 @@ import io.omnisql.node.session.sql.Statement.Trait;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.engine.Engine;
 import io.omnisql.router.statement.Outline;
+import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Sql;
@@ -54,9 +55,12 @@ final class Across implements AutoCloseable {
                 return targets.engine().orElseThrow();
             } catch (Rejected e) {
                 if (!relay.hasOldMap()) {
+                    if (relay.hasOwnError()) { // The answer may look complete.
+                        client.takeBack(start);
+                    }
                     throw explained(e);
                 }
-                if (blocks.isOpen() || !client.takeBack(start) || !deadline.pause()) {
+                if (!client.takeBack(start) || blocks.isOpen() || !deadline.pause()) {
                     shared.catalog().refresh();
                     throw Refusal.moved();
                 }
@@ -101,7 +105,22 @@ final class Across implements AutoCloseable {
             relay.beginTransaction();
         }
         relay.during(transaction, forGroups, new OwnWrites(false), () -> engine.run(request));
+        if (!request.outline().isPlainRead() && !request.outline().isPlainWrite()) {
+            checkUnchanged(engine.backend());
+        }
         targets.used(engine, !request.outline().isPlainRead());
+    }
+
+    /** What a client's code has changed in the router's PostgreSQL itself would be lost. */
+    private static void checkUnchanged(Backend engine) throws IOException {
+        if (engine.execute("SELECT pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL")
+                .getFirst()
+                .flag(0)) {
+            engine.rollBack();
+            throw Sql.unsupported(
+                    "code that runs across groups cannot change roles or lock tables",
+                    "Send that as a statement of its own.");
+        }
     }
 
     /** Continues a cursor or a portal of the open block, which may have written since it was opened. */

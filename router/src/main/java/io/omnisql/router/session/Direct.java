@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 final class Direct {
     private static final int ATTEMPTS_MAX = 10;
     private static final String SEQUENCE_EXHAUSTED = "2200H";
+    private static final String ROLE_CHANGES = """
+            SELECT pg_catalog.sum(pg_catalog.pg_stat_get_xact_tuples_inserted(catalog) + pg_catalog.pg_stat_get_xact_tuples_updated(catalog)
+                                  + pg_catalog.pg_stat_get_xact_tuples_deleted(catalog))
+            FROM pg_catalog.unnest('{pg_authid,pg_auth_members,pg_db_role_setting,pg_database}'::pg_catalog.regclass[]) AS catalog""";
 
     /** Where a statement goes first. A pinned one must not run anywhere else. */
     private record Route(int group, Map<String, String> settings, boolean isPinned) {}
@@ -204,8 +208,23 @@ final class Direct {
         if (hasWork) {
             transaction.beginAttempt(route.group);
         }
-        target.run(request);
+        if (request.outline().traits().kind() == Kind.OTHER) {
+            runWithoutChangeOfRoles(target, request);
+        } else {
+            target.run(request);
+        }
         return target;
+    }
+
+    /** The event triggers that refuse other DDL in a DO or a CALL do not fire for roles. */
+    private void runWithoutChangeOfRoles(Target target, Request request) throws IOException {
+        long start = client.position();
+        long before = target.backend().execute(ROLE_CHANGES).getFirst().number(0);
+        target.run(request);
+        if (target.backend().execute(ROLE_CHANGES).getFirst().number(0) != before) {
+            client.takeBack(start);
+            throw Sql.unsupported("a change of roles would reach only one group", "Send it as a statement of its own.");
+        }
     }
 
     private Target runAlone(Request request, Route route, @Nullable String key) throws IOException {

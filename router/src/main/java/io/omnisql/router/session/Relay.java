@@ -43,6 +43,7 @@ final class Relay {
     private volatile @Nullable Backend busy;
     private volatile boolean hasFailed;
     private volatile boolean hasOldMap;
+    private volatile @Nullable Buffer ownError;
 
     /** Runs something in the router's PostgreSQL, and meanwhile accepts its statements. */
     void during(Transaction transaction, Map<String, String> settings, OwnWrites writes, Across.Work work)
@@ -50,12 +51,17 @@ final class Relay {
         var current = new Activity(transaction, settings, writes, new HashMap<>());
         hasFailed = false;
         hasOldMap = false;
+        ownError = null;
         set(current);
         try {
             work.run();
         } finally {
             set(null);
             current.prepared.forEach((name, target) -> target.closeLater('S', name));
+        }
+        Buffer caught = ownError;
+        if (caught != null) { // A function of the client has caught it, and gone on with a wrong result.
+            throw new Rejected(caught);
         }
     }
 
@@ -76,6 +82,11 @@ final class Relay {
     /** Whether the last activity got an error of a group. */
     boolean hasFailed() {
         return hasFailed;
+    }
+
+    /** Whether that was an error which one PostgreSQL would not have raised. */
+    boolean hasOwnError() {
+        return ownError != null;
     }
 
     /** Whether it named a range that has moved. */
@@ -214,17 +225,23 @@ final class Relay {
                 || ("42P01".equals(fields.get('C'))
                         && fields.getOrDefault('M', "").contains("\"omnisql_ranges.t"));
         if ("ExecPartitionCheckEmitError".equals(fields.get('R'))) {
-            return BackendMessage.error(Sql.unsupported(
+            return own(BackendMessage.error(Sql.unsupported(
                             "a row cannot move to a range of another group",
                             "Delete the row, and insert it with the new key.")
-                    .error());
+                    .error()));
         }
+        return hasOldMap ? own(error) : error;
+    }
+
+    private Buffer own(Buffer error) {
+        ownError = error;
         return error;
     }
 
     private char fail(Channel fdw, Exception cause) throws IOException {
         hasFailed = true;
-        fdw.write(BackendMessage.error(cause instanceof SqlFailure failure ? failure.error() : Errors.lost(cause)));
+        fdw.write(
+                own(BackendMessage.error(cause instanceof SqlFailure failure ? failure.error() : Errors.lost(cause))));
         return 'T';
     }
 }

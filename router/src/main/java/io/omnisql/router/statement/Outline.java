@@ -48,7 +48,7 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
         CATALOG,
         /** currval or lastval. */
         LAST_VALUE,
-        /** Advisory locks or large objects, which all clients must have in the same group. */
+        /** Advisory locks, large objects or setval, which all clients must have in the same group. */
         FIRST_GROUP
     }
 
@@ -73,6 +73,8 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
                     && text.equals("(")
                     && (previous.equals("currval") || previous.equals("lastval"))) {
                 marks.add(Mark.LAST_VALUE);
+            } else if (token == Token.SYMBOL && text.equals("(") && previous.equals("setval")) {
+                marks.add(Mark.FIRST_GROUP);
             }
             previous = text;
         }

@@ -18,7 +18,7 @@ $$;
 CREATE FUNCTION omnisql.unreachable(name text) RETURNS boolean LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
   RAISE assert_failure USING MESSAGE = format('table %s cannot be used in this way across groups', name), SCHEMA = 'omnisql_engine',
-    DETAIL = 'It has row-level security, or is reached through a rule or a view that depends on its primary key.';
+    DETAIL = 'It has row-level security, or is reached through a rule or a view that uses ONLY or depends on its primary key.';
 END $$;
 
 CREATE FUNCTION omnisql.refuse_write() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -108,6 +108,7 @@ BEGIN
   SELECT pg_get_userbyid(relowner),
          format('CREATE OR REPLACE VIEW %s %s AS %s', oid::regclass, 'WITH (' || array_to_string(reloptions, ', ') || ')', pg_get_viewdef(oid))
   FROM pg_class WHERE relkind = 'v' AND relowner >= 16384
+    AND pg_get_viewdef(oid) !~ '\mONLY ' -- It would find no rows in a partitioned table.
   UNION ALL
   SELECT pg_get_userbyid(proowner), pg_get_functiondef(oid) FROM pg_proc WHERE prosqlbody IS NOT NULL AND proowner >= 16384;
   PERFORM omnisql.run_all(ARRAY(
