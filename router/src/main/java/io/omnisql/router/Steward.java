@@ -75,7 +75,7 @@ final class Steward {
         catalog.refresh();
     }
 
-    private void revise(int group) throws IOException {
+    private void revise(int group) {
         if (!revised.contains(group)) {
             Revision.ensure(catalog.groups(), group);
             revised.add(group);

@@ -382,6 +382,9 @@ class RoutingIT {
             String count = "SELECT count(*) FROM fixed";
             TestCluster.execute(connection, "BEGIN; SET LOCAL omnisql.shard_key = 150");
             assertThat(TestCluster.query(connection, count)).containsExactly("100");
+            TestCluster.execute(connection, "CREATE TEMP SEQUENCE counter", "SELECT setval('counter', 5)");
+            assertThat(TestCluster.query(connection, "SELECT nextval('counter')"))
+                    .containsExactly("6");
             TestCluster.execute(connection, "CREATE TEMP TABLE own AS TABLE fixed; DROP TABLE own; COMMIT");
             assertThat(TestCluster.query(connection, count)).containsExactly("300");
             TestCluster.execute(connection, "SET omnisql.shard_key = 1");
@@ -565,6 +568,8 @@ class RoutingIT {
             for (int i = 0; i < 40; i++) {
                 assertThat(TestDatabase.stateOf(connection, "SELECT $1 FROM fixed WHERE key = 7"))
                         .isEqualTo("42P02");
+                assertThat(TestDatabase.stateOf(connection, "SELECT FROM fixed WHERE key = 7or false"))
+                        .isEqualTo("42601");
                 assertRepeatedly(connection, "SELECT " + i + " FROM fixed WHERE key = 7", Integer.toString(i));
             }
             assertThat(TestCluster.query(

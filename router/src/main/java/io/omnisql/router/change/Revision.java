@@ -13,15 +13,24 @@ public final class Revision {
     private Revision() {}
 
     /** Brings a group to this router's revision, unless it has that or a later one. */
-    public static void ensure(Groups groups, int number) throws IOException {
-        try (Backend system = groups.openSystem(number)) {
-            system.execute("BEGIN; LOCK omnisql.identity IN SHARE UPDATE EXCLUSIVE MODE");
-            String revision = "SELECT coalesce(obj_description('omnisql.identity'::regclass, 'pg_class'), '0')";
-            if (system.row(revision).number(0) < CURRENT) {
-                install(system);
+    public static void ensure(Groups groups, int number) {
+        groups.ask(number, system -> {
+            if (isEarlier(system)) {
+                system.execute("""
+                        BEGIN; SET LOCAL idle_in_transaction_session_timeout = '20s';
+                        LOCK omnisql.identity IN SHARE UPDATE EXCLUSIVE MODE""");
+                if (isEarlier(system)) { // Another router may have had the lock.
+                    install(system);
+                }
+                system.execute("COMMIT");
             }
-            system.execute("COMMIT");
-        }
+            return true;
+        });
+    }
+
+    private static boolean isEarlier(Backend system) throws IOException {
+        String revision = "SELECT coalesce(obj_description('omnisql.identity'::regclass, 'pg_class'), '0')";
+        return system.row(revision).number(0) < CURRENT;
     }
 
     /** Runs in the open transaction. */

@@ -142,6 +142,9 @@ final class Direct {
         if (tenant != null) {
             return new Route(tenant.range().group(), tenant.settings(), true);
         }
+        if (outline.has(Outline.Mark.SET_VALUE)) {
+            return new Route(Layout.FIRST_GROUP, settings.forServers(), true);
+        }
         if (outline.has(Outline.Mark.LAST_VALUE)) {
             return new Route(targets.lastWritten(), settings.forServers(), true);
         }

@@ -108,7 +108,7 @@ final class RangePlans {
         target.runAfter(target.settings().allowsGenericPlans() ? null : ALLOW_GENERIC_PLAN, request, name);
     }
 
-    /** Whether the client's own text may not have this error, or has it at another position: of a guard, changed columns, values or names. */
+    /** Whether keeping a plan may have caused this error or moved its position. Then the client's own text runs instead. */
     static boolean isOfPlan(Rejected error) {
         return Refusal.in(error.message()) != null || error.error().sqlState().matches("08P01|(0A|22|3F|42)...");
     }

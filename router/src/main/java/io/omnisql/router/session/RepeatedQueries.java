@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Gives {@link RangePlans} to the queries by key that a client repeats in one group without preparing them. Planning is most of their cost. */
+/** Gives {@link RangePlans} to the queries by key that a client repeats in one group without preparing them. */
 final class RepeatedQueries {
     private static final int QUERIES_MAX = 32;
     private static final int TEXT_BYTES_MAX = 2 << 10;

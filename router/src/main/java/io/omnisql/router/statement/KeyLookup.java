@@ -70,7 +70,8 @@ public final class KeyLookup {
             if (isComparison(statement, key, guess)) {
                 int first = firstName(statement, key);
                 int last = guess.parameter() == 0 ? key + 2 : isCast(statement, key + 4) ? key + 6 : key + 3;
-                if (beginsCondition(statement, first) && endsCondition(statement.word(last + 1))) {
+                if (beginsCondition(statement, first)
+                        && endsCondition(statement.word(last), statement.word(last + 1))) {
                     return new KeyLookup(
                             sql,
                             statement.word(first).start(),
@@ -120,8 +121,10 @@ public final class KeyLookup {
         return statement.has(previous, "where") || statement.has(previous, "and");
     }
 
-    private static boolean endsCondition(Outline.Word next) {
-        return next.token() == Token.END || next.isIn(ENDS);
+    /** PostgreSQL refuses {@code 7or}, and the added bounds must not make it valid. */
+    private static boolean endsCondition(Outline.Word last, Outline.Word next) {
+        boolean isJunk = next.token() == Token.WORD && next.start() == last.end();
+        return next.token() == Token.END || (next.isIn(ENDS) && !isJunk);
     }
 
     /** The range that has the key; null if the parameter is NULL or not a plain number. */

@@ -48,7 +48,9 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
         CATALOG,
         /** currval or lastval. */
         LAST_VALUE,
-        /** Advisory locks, large objects or setval, which all clients must have in the same group. */
+        /** setval. Only the first group has the values of every sequence. */
+        SET_VALUE,
+        /** Advisory locks or large objects, which all clients must have in the same group. */
         FIRST_GROUP
     }
 
@@ -74,7 +76,7 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
                     && (previous.equals("currval") || previous.equals("lastval"))) {
                 marks.add(Mark.LAST_VALUE);
             } else if (token == Token.SYMBOL && text.equals("(") && previous.equals("setval")) {
-                marks.add(Mark.FIRST_GROUP);
+                marks.add(Mark.SET_VALUE);
             }
             previous = text;
         }
