@@ -321,9 +321,8 @@ final class Execution {
 
     private void surveyed(Exchange exchange, AsyncResult<List<SqlError>> survey) {
         Target target = exchange.target();
-        boolean isStateLost = survey.failed()
-                && state.hasExplicitChanges()
-                && (target.loss() != null || target.site() == Site.STANDBY);
+        boolean isStateLost =
+                survey.failed() && state.hasKnownChanges() && (target.loss() != null || target.site() == Site.STANDBY);
         if (isStateLost
                 && target.loss() != null
                 && exchange.canBeRepeated()
@@ -348,6 +347,9 @@ final class Execution {
             reportWrite(exchange.hasFailed() ? WriteOutcome.FAILED : WriteOutcome.DONE);
         }
         char status = exchange.status();
+        if (status != 'I' && exchange.effects().has(Kind.COMMIT)) {
+            state.committedBeforeBlock();
+        }
         end(
                 status == 'I' ? Transaction.NONE : new Transaction.Block(exchange.target(), status),
                 true,

@@ -330,6 +330,8 @@ final class Session implements Link.Listener, Target.Owner {
         } else if (target.site() == Site.LEADER
                 && (state.isTiedToLeader() || (mayKnowOfLock && state.mayHaveNewLock()))) {
             end(Errors.STATE_LOST);
+        } else if (state.hasUnsurveyedCommitAt(target)) {
+            end(Errors.SETTINGS_LOST);
         } else {
             state.lost(target);
             if (current instanceof Busy busy) {

@@ -28,6 +28,7 @@ final class PendingChanges {
     private boolean hasOtherStatement;
     private boolean hasImplicitChange;
     private boolean hasFailed;
+    private boolean isCommitted;
     private boolean hasTooManyNames;
 
     void add(List<Statement> statements) {
@@ -93,6 +94,21 @@ final class PendingChanges {
         return has(Trait.SETTINGS) || has(Trait.OWN_SETTINGS) || has(Trait.RESETS) || has(Trait.RESOURCES);
     }
 
+    /** The same, or whether a function has run that is known to do so. */
+    boolean isKnown() {
+        return isExplicit() || routines.stream().anyMatch(routine -> changesSession.getOrDefault(routine, false));
+    }
+
+    /** The changes so far may be committed, but a new block is open, so no survey can run. */
+    void committed() {
+        isCommitted |= isKnown();
+    }
+
+    /** Whether a rollback of the open block would leave some of the changes. */
+    boolean isCommitted() {
+        return isCommitted;
+    }
+
     Set<String> routines() {
         return routines;
     }
@@ -146,6 +162,7 @@ final class PendingChanges {
         hasImplicitChange = false;
         routines.clear();
         hasFailed = false;
+        isCommitted = false;
     }
 
     private void addCustomName(String name) {

@@ -148,7 +148,9 @@ public final class SessionState {
 
     /** Whether a commit may return before it is decided. */
     public boolean commitsWithoutWaiting() {
-        return pending.has(Trait.COMMIT_MODE) || !isCommitSynchronous;
+        return !isCommitSynchronous
+                || pending.has(Trait.COMMIT_MODE)
+                || (pending.has(Trait.RESETS) && changed.containsKey(Survey.COMMIT_MODE));
     }
 
     /** An applied index that covers the session's writes. */
@@ -280,9 +282,19 @@ public final class SessionState {
                 });
     }
 
-    /** Whether a statement since the last survey has said that it changes the session. */
-    public boolean hasExplicitChanges() {
-        return pending.isExplicit();
+    /** Whether a statement or a function since the last survey is known to change the session. */
+    public boolean hasKnownChanges() {
+        return pending.isKnown();
+    }
+
+    /** A request has committed, and has opened the next block. */
+    public void committedBeforeBlock() {
+        pending.committed();
+    }
+
+    /** Whether only this target knows some committed changes of the session. */
+    public boolean hasUnsurveyedCommitAt(Target target) {
+        return pending.isCommitted() && isAt(target);
     }
 
     /**

@@ -20,6 +20,8 @@ final class StateCopy {
     private static final String SET =
             "SELECT pg_catalog.set_config(pg_catalog.convert_from($1, 'UTF8'), pg_catalog.convert_from($2, 'UTF8'), false)";
 
+    private static final List<String> ROLES = List.of(Survey.AUTHORIZATION, Survey.ROLE);
+
     /** Follows each definition. PostgreSQL answers it only if the definition has succeeded. */
     private static final Buffer CONFIRMATION = FrontendMessage.parse("omnisql:copied", "", List.of())
             .appendBuffer(FrontendMessage.describe('S', "omnisql:copied"))
@@ -33,17 +35,16 @@ final class StateCopy {
             return Future.succeededFuture();
         }
         Script script = Script.readCommitted().prepare(SET, List.of());
-        boolean changesRole = !Objects.equals(present.get(Survey.ROLE), wanted.get(Survey.ROLE));
-        if (changesRole) {
-            set(script, Survey.ROLE, null); // Other settings may need the rights of the login role.
-        }
+        // Other settings may need the rights of the login role. A change of the authorization also changes the role.
+        List<String> roles = ROLES.stream()
+                .dropWhile(name -> !present.containsKey(name) && !wanted.containsKey(name))
+                .toList();
+        roles.forEach(name -> set(script, name, null));
         Stream.concat(present.keySet().stream(), wanted.keySet().stream())
                 .distinct()
-                .filter(name -> !name.equals(Survey.ROLE) && !Objects.equals(present.get(name), wanted.get(name)))
+                .filter(name -> !ROLES.contains(name) && !Objects.equals(present.get(name), wanted.get(name)))
                 .forEach(name -> set(script, name, wanted.get(name)));
-        if (changesRole) {
-            set(script, Survey.ROLE, wanted.get(Survey.ROLE));
-        }
+        roles.forEach(name -> set(script, name, wanted.get(name)));
         return target.call(script.end(), 1, limit)
                 .map(Answer::rows)
                 .onSuccess(rows -> target.setSettings(wanted))

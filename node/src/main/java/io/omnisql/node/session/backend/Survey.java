@@ -1,7 +1,6 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.node.session.routing.ClientSettings;
-import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What PostgreSQL says about the state of a session. The queries run with the client's rights and search path, so they qualify all names.
  *
- * @param basics the settings {@code omnisql.*}, the role, and the settings that routing depends on
+ * @param basics the settings {@code omnisql.*}, the roles, and the settings that routing depends on
  * @param changed the other settings that the session has changed; complete only if they were asked for
  * @param hasResources whether the session has state that cannot be copied; known only if it was asked for
  * @param hasChangingRoutine whether a function that was called for the first time may change the session at a later call
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 record Survey(
         Map<String, String> basics, Map<String, String> changed, boolean hasResources, boolean hasChangingRoutine) {
     static final String ROLE = "role";
+    static final String AUTHORIZATION = "session_authorization";
     static final String READ_ONLY = "default_transaction_read_only";
     static final String ISOLATION = "default_transaction_isolation";
     static final String COMMIT_MODE = "synchronous_commit";
@@ -32,7 +32,7 @@ record Survey(
                     ClientSettings.NAMES.stream(), Stream.of(ClientSettings.APPLIED_INDEX))
             .map(name -> ClientSettings.PREFIX + name)
             .toList();
-    private static final List<String> BUILT_IN = List.of(ROLE, READ_ONLY, ISOLATION, COMMIT_MODE);
+    private static final List<String> BUILT_IN = List.of(AUTHORIZATION, ROLE, READ_ONLY, ISOLATION, COMMIT_MODE);
     private static final List<String> BASICS =
             Stream.concat(OWN.stream(), BUILT_IN.stream()).toList();
 
@@ -77,13 +77,6 @@ record Survey(
                 AND refclassid OPERATOR(pg_catalog.=) 'pg_catalog.pg_namespace'::pg_catalog.regclass)
               OR EXISTS (SELECT FROM pg_catalog.pg_lock_status()
                 WHERE locktype OPERATOR(pg_catalog.=) 'advisory' AND pid OPERATOR(pg_catalog.=) pg_catalog.pg_backend_pid())""";
-
-    private static final Buffer NEW_SESSION = script().end();
-
-    /** The script that every new PostgreSQL session runs first. */
-    static Buffer ofNewSession() {
-        return NEW_SESSION;
-    }
 
     /** A script that asks for the basics. */
     static Script script() {
@@ -138,7 +131,7 @@ record Survey(
 
     /** Whether only the basics tell if the session has changed this setting. */
     static boolean isCopiedAsBasic(String name) {
-        return name.equals(ROLE) || OWN.contains(name);
+        return name.equals(AUTHORIZATION) || name.equals(ROLE) || OWN.contains(name);
     }
 
     static byte[] list(Collection<String> rawNames) {

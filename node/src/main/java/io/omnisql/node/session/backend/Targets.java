@@ -2,7 +2,9 @@ package io.omnisql.node.session.backend;
 
 import io.omnisql.node.postgres.protocol.BackendMessage;
 import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.postgres.protocol.StartupPacket;
 import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.node.session.routing.Site;
@@ -22,11 +24,17 @@ public final class Targets {
     /** After its term, a leader gets this long to deliver its last answers and to say which requests it has not run. */
     private static final Duration LAST_WORDS = Duration.ofMillis(200);
 
+    private static final SqlError ROLE_REPLACED = SqlError.withHint(
+            SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+            "the role of this session was dropped or renamed",
+            "Connect again.");
+
     private final Context loop;
     private final Servers servers;
     private final Target.Owner owner;
     private final Map<String, String> parameters;
     private final Map<Site, Target> bySite = new EnumMap<>(Site.class);
+    private @Nullable Origin origin;
 
     /** A new target and the answer to its startup. */
     public record Opened(Target target, Answer greeting) {}
@@ -53,9 +61,20 @@ public final class Targets {
         }
         var target = new Target(loop, server, owner);
         bySite.put(site, target);
-        return target.open(startup(parameters), Survey.ofNewSession(), limit)
-                .map(greeting -> new Opened(target, greeting))
+        return target.open(startup(origin == null ? parameters : origin.addTo(parameters)), Origin.SCRIPT, limit)
+                .map(greeting -> opened(target, greeting))
+                .onFailure(refused -> target.close(true))
                 .recover(failure -> Future.failedFuture(refusal(target, failure)));
+    }
+
+    private Opened opened(Target target, Answer greeting) {
+        Origin found = Origin.of(greeting);
+        if (origin == null) {
+            origin = found;
+        } else if (!origin.hasRoleOf(found)) {
+            throw new SqlFailure(ROLE_REPLACED);
+        }
+        return new Opened(target, greeting);
     }
 
     /** Runs one Query in a session of its own, on the server and in the database of the target. */

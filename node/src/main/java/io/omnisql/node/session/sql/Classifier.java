@@ -188,6 +188,7 @@ public final class Classifier {
             closed();
         }
         mark(Trait.RESOURCES, isName && value.equals("pg_temp"));
+        mark(Trait.SETTINGS, isName && value.equals("pg_settings") && head(0).equals("update"));
         followsName = isName;
         // The name of a schema does not separate a table from INTO.
         if (!value.equals(".") && !previous.equals(".")) {
