@@ -73,6 +73,7 @@ class ScriptedClusterTest {
                 CREATE FUNCTION "Outer"() RETURNS int LANGUAGE plpgsql AS 'BEGIN PERFORM public.Take_Lock (); RETURN 1; END';
                 CREATE FUNCTION try_lock() RETURNS boolean RETURN pg_try_advisory_xact_lock(2);
                 CREATE FUNCTION fac(n int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN CASE n WHEN 0 THEN 1 ELSE n * fac(n - 1) END; END';
+                CREATE PROCEDURE count_rows(OUT n bigint) LANGUAGE sql AS 'SELECT count(*) FROM t';
                 CREATE ROLE visitor; GRANT visitor TO app""");
     }
 
@@ -206,14 +207,42 @@ class ScriptedClusterTest {
                     .isEqualTo("C[INSERT 0 1] Z[I]");
         }
 
-        @Test
-        void linearizableReadInAWritingBlockNeedsAConfirmedLeader() throws IOException {
+        @ParameterizedTest
+        @ValueSource(strings = {"TABLE t", "SELECT FROM t FOR UPDATE", "UPDATE t SET id = 2 WHERE id = 1"})
+        void linearizableStatementInABlockNeedsAConfirmedLeader(String sql) throws IOException {
             WireClient client = open(FOLLOWER, "omnisql.read_level=linearizable");
-            client.run("BEGIN", "INSERT INTO t VALUES (1)", "TABLE t");
+            client.run("BEGIN", sql);
+            loseMajority();
+
+            assertThat(client.query(sql)).startsWith("E[40001").endsWith("Z[E]");
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"CALL count_rows(NULL)", "PREPARE p AS TABLE t; EXECUTE p"})
+        void linearizableReadThatIsNoQueryNeedsAConfirmedLeader(String sql) throws IOException {
+            WireClient client = open(FOLLOWER, "omnisql.read_level=linearizable");
+            loseMajority();
+
+            assertThat(client.query(sql)).startsWith("E[57P03").endsWith("Z[I]");
+        }
+
+        private static void loseMajority() {
             cluster.confirmation =
                     CompletableFuture.completedFuture(new ReadGrant.Refused(SqlError.of("57P03", "no majority")));
+        }
 
-            assertThat(client.query("TABLE t")).startsWith("E[40001").endsWith("Z[E]");
+        @ParameterizedTest
+        @ValueSource(strings = {"RESET synchronous_commit", "RESET ALL"})
+        void commitAfterAResetToAnAsynchronousModeGetsABarrier(String reset) throws IOException {
+            WireClient client = open(FOLLOWER, "synchronous_commit=off");
+            client.run("SET synchronous_commit = on", "BEGIN", "INSERT INTO t VALUES (1)", reset);
+            cluster.barrier = new CompletableFuture<>();
+
+            client.start("COMMIT");
+
+            assertThat(client.isSilentFor(MOMENT)).isTrue();
+            cluster.barrier.complete(null);
+            assertThat(client.answer()).isEqualTo("C[COMMIT] Z[I]");
         }
 
         @Test

@@ -231,7 +231,9 @@ public final class Router {
         }
         boolean isBounded = settings.readLevel() == ReadLevel.LOCAL
                 && !settings.maxStaleness().isZero();
-        boolean reads = executed.has(Kind.READ);
+        // Any statement may turn out to only read. Then no commit shows that its leader was current.
+        boolean reads = executed.has(Kind.READ)
+                || (delivery == Delivery.PLAIN && (executed.has(Kind.WRITE) || executed.has(Kind.OTHER)));
         Freshness freshness = reads && (isBounded || settings.readLevel() == ReadLevel.LINEARIZABLE)
                 ? Freshness.CONFIRMED_LEADER
                 : reads && settings.notBefore() > 0 ? Freshness.NOT_BEFORE : Freshness.ANY;
