@@ -732,6 +732,21 @@ class RoutingIT {
     }
 
     @Test
+    void sessionDoesNotBecomeAnotherRoleWithTheSameName() throws SQLException {
+        create("inherited", "");
+        router.execute("INSERT INTO inherited VALUES (1, 'a'), (150, 'b')", "CREATE ROLE heir LOGIN PASSWORD 'first'");
+        try (Connection former = router.connect(Map.of("user", "heir", "password", "first"))) {
+            router.execute(
+                    "DROP ROLE heir", "CREATE ROLE heir LOGIN PASSWORD 'second'", "GRANT SELECT ON inherited TO heir");
+
+            for (int key : List.of(1, 150)) {
+                assertThatThrownBy(() -> TestCluster.query(former, "SELECT * FROM inherited WHERE key = " + key))
+                        .hasMessageContaining("dropped or renamed");
+            }
+        }
+    }
+
+    @Test
     void rolesKeepTheirRightsInEveryGroup() throws SQLException {
         create("secrets", "");
         router.execute(

@@ -38,8 +38,11 @@ final class Login {
 
     /** A superuser's definitions would be replayed in the router's PostgreSQL, so no superuser logs in. */
     private static final String ACCOUNT = """
-            SELECT rolname, rolpassword, version, omnisql.roles() FROM omnisql.identity
+            SELECT rolname, rolpassword, version, omnisql.roles(), number, oid FROM omnisql.identity
             LEFT JOIN pg_authid ON rolname = $1::name AND rolcanlogin AND NOT rolsuper AND (rolvaliduntil IS NULL OR rolvaliduntil >= now())""";
+
+    /** An authenticated client, and the parameters for its control session. */
+    record Admitted(Account account, Map<String, String> parameters) {}
 
     private final Services services;
     private final SqlPort.Access access;
@@ -77,8 +80,8 @@ final class Login {
         throw new ProtocolViolation("too many packets before the session is opened");
     }
 
-    /** Checks the password, and returns the parameters for the client's control session. */
-    Map<String, String> authenticate(StartupMessage message, Deadline deadline) throws IOException {
+    /** Checks the password and the startup parameters. */
+    Admitted authenticate(StartupMessage message, Deadline deadline) throws IOException {
         if (access.isTlsRequired() && !client.isEncrypted()) {
             throw new SqlFailure(SqlError.withHint(
                     SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
@@ -122,7 +125,7 @@ final class Login {
             LOG.warnf("The router cannot follow the history of the schema: cause=%s", e.getMessage());
         }
         parameters.put("idle_session_timeout", "0"); // The control session is idle while the groups work.
-        return parameters;
+        return new Admitted(new Account(role, (int) account.number(4), account.text(5)), parameters);
     }
 
     private void prove(String role, ScramVerifier verifier) throws IOException {

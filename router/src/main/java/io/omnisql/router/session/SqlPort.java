@@ -88,9 +88,9 @@ public final class SqlPort implements AutoCloseable {
             var network = ClientNetwork.of(tcp.socket().getInetAddress());
             var login = new Login(shared.services(), access, attempts, network, plain);
             try {
-                Map<String, String> parameters = logIn(login, network);
-                if (parameters != null) {
-                    run(login.client(), parameters);
+                Login.Admitted admitted = logIn(login, network);
+                if (admitted != null) {
+                    run(login.client(), admitted.account(), admitted.parameters());
                 }
             } catch (SqlFailure e) {
                 login.client().write(BackendMessage.fatal(e.error()));
@@ -104,7 +104,7 @@ public final class SqlPort implements AutoCloseable {
     }
 
     /** Null for a cancel request. */
-    private @Nullable Map<String, String> logIn(Login login, ClientNetwork network) throws IOException {
+    private Login.@Nullable Admitted logIn(Login login, ClientNetwork network) throws IOException {
         Channel plain = login.client();
         UnauthenticatedConnections.Place place = unauthenticated.add(network, plain::close);
         var done = new CompletableFuture<Boolean>().completeOnTimeout(false, LOGIN_MAX.toSeconds(), TimeUnit.SECONDS);
@@ -128,7 +128,7 @@ public final class SqlPort implements AutoCloseable {
         }
     }
 
-    private void run(Channel client, Map<String, String> parameters) throws IOException {
+    private void run(Channel client, Account account, Map<String, String> parameters) throws IOException {
         if (!places.tryAcquire()) {
             throw new SqlFailure(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
         }
@@ -137,7 +137,7 @@ public final class SqlPort implements AutoCloseable {
                 var session = new Session(
                         shared,
                         client,
-                        new Targets(shared, parameters.getOrDefault("user", ""), client, control),
+                        new Targets(shared, account, client, control),
                         new Settings(control, parameters))) {
             sessions.put(key, session);
             client.write(control.greeting().appendBuffer(key.announcement()).appendBuffer(BackendMessage.ready('I')));

@@ -23,7 +23,7 @@ final class Targets implements AutoCloseable {
     private static final int ENGINE = 0;
 
     private final Shared shared;
-    private final String role;
+    private final Account account;
     private final Channel client;
     private final Target control;
     private final Map<Integer, Target> open = new ConcurrentHashMap<>();
@@ -31,15 +31,15 @@ final class Targets implements AutoCloseable {
     private int lastWritten = Layout.FIRST_GROUP;
     private boolean hasLostState;
 
-    Targets(Shared shared, String role, Channel client, Backend control) {
+    Targets(Shared shared, Account account, Channel client, Backend control) {
         this.shared = shared;
-        this.role = role;
+        this.account = account;
         this.client = client;
         this.control = new Target(CONTROL, control, client, shared.types());
     }
 
     String role() {
-        return role;
+        return account.role();
     }
 
     Target control() {
@@ -57,10 +57,7 @@ final class Targets implements AutoCloseable {
             throw Groups.unavailable(number, "the session there was lost");
         }
         target = new Target(
-                new Types.Site(number, Names.DATABASE),
-                shared.groups().openForClient(number, role),
-                client,
-                shared.types());
+                new Types.Site(number, Names.DATABASE), account.open(shared.groups(), number), client, shared.types());
         open.put(number, target);
         return target;
     }
@@ -75,7 +72,7 @@ final class Targets implements AutoCloseable {
                 target.backend().close();
             }
             var startup = new HashMap<>(Modes.ROUTED);
-            startup.putAll(Map.of("user", role, "database", copy.database(), "postgres_fdw.application_name", token));
+            startup.putAll(Map.of("user", role(), "database", copy.database(), "postgres_fdw.application_name", token));
             target = new Target(
                     new Types.Site(ENGINE, copy.database()), shared.engine().open(startup), client, shared.types());
             open.put(ENGINE, target);
