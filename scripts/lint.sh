@@ -30,6 +30,13 @@ shell_scripts() {
   grep -rlE '^#!/(usr/bin/env bash|bin/sh)' .ci bin images --exclude='*.sh'
 }
 
+# Maven takes about as long as all other linters together, so it runs beside them.
+find_jdk25
+java_findings=$(mktemp)
+trap 'rm -f "$java_findings"' EXIT
+mvn -B -q -T 2 --fail-at-end spotless:check checkstyle:check >"$java_findings" 2>&1 &
+maven=$!
+
 if has shellcheck 'Debian: shellcheck'; then
   shell_scripts | xargs -d '\n' shellcheck -x || status=1
 fi
@@ -48,8 +55,8 @@ if has gofmt 'Debian: golang-go'; then
   [ -z "$differences" ] || { echo "$differences" && status=1; }
 fi
 scripts/check-console.sh lint || status=1
-find_jdk25
-mvn -B -q -T 2 --fail-at-end spotless:check checkstyle:check || status=1
+wait "$maven" || status=1
+cat "$java_findings"
 
 [ "$status" = 0 ] || echo "lint.sh: see the findings above. mvn spotless:apply formats the Java files." >&2
 exit "$status"

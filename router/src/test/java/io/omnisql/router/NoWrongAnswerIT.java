@@ -17,12 +17,14 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Statements that would see other rows than in one PostgreSQL are refused, and similar ones work. The shared tables never change. */
+@Tag("long")
 class NoWrongAnswerIT {
     private static final String LOOKS_UP = "ALTER TABLE item ALTER n TYPE bigint USING scaled(n)";
 

@@ -11,10 +11,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The admin API manages databases, extensions, privileged roles and the superuser. */
+@Tag("long")
 class DatabasesIT {
     private static final String CHANGED = "200 {\"changed\":true}";
     private static final String UNCHANGED = "200 {\"changed\":false}";

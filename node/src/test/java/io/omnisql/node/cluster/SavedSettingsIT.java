@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program and its scripts with files as people save them, in a folder with an awkward name. */
+@Tag("long")
 class SavedSettingsIT {
     private static final int WRONG_SETTINGS = 78;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.node.cluster.SharedCluster;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of a session that no statement names must survive its move from the primary to the standby. */
+@Tag("long")
 class HiddenChangesIT {
     private static final String TENANT = "SELECT current_setting('app.tenant', true), pg_is_in_recovery()";
 

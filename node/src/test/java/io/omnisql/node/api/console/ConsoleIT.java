@@ -13,10 +13,12 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The calls of the console's page, at a follower. */
+@Tag("long")
 class ConsoleIT {
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster();

@@ -15,10 +15,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The calls {@code shards} of the admin API and of the console, at a follower, with the router's own tables and views. */
+@Tag("long")
 class ShardsIT {
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster();
