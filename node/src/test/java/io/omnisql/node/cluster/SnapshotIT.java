@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -22,13 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes whose logs are trimmed or damaged. */
 @Tag("long")
 class SnapshotIT {
-    /** Must hold what the load writes during one snapshot, or the member needs one snapshot after the other. */
+    /** Must hold what the load writes while a snapshot sends its WAL and is installed, or the member needs one snapshot after the other. */
     private static final int LOG_RETAINED_BYTES = 6 << 20;
 
     private static final long LOG_FILE_BYTES = 64L << 20;
     private static final long DISK_BYTES_MAX = 2 * LOG_FILE_BYTES + LOG_RETAINED_BYTES;
     private static final long WAL_SEGMENT_BYTES = 16L << 20;
     private static final int SECTOR_BYTES = 512;
+    private static final String CHECKPOINTER = "backend_type = 'checkpointer'";
 
     @TempDir
     static Path folder;
@@ -83,6 +85,44 @@ class SnapshotIT {
             load.stopAndCheck();
         }
         assertThat(steps.names()).containsSubsequence("snapshot-fetched", "snapshot-installed", "standby-started");
+    }
+
+    /** A backup waits for its checkpoint, so with a paused checkpointer it takes as long as that of a large database. */
+    @Test
+    void oneSnapshotIsEnoughAlthoughTheLogIsTrimmedWhileItIsTaken() throws Exception {
+        TestNode away = cluster.followers().getFirst();
+        away.kill();
+        List<TestNode> sources = cluster.running();
+        writeUntilTrimmed(sources);
+        var steps = new ReplicationSteps(away);
+
+        try (var _ = sources.getFirst().pauseSessions(CHECKPOINTER);
+                var _ = sources.getLast().pauseSessions(CHECKPOINTER)) {
+            away.start();
+            Awaitility.await("a backup begins")
+                    .atMost(TIMEOUT)
+                    .until(() -> waitsForCheckpoint(sources.getFirst()) || waitsForCheckpoint(sources.getLast()));
+            cluster.execute("CREATE TABLE during_snapshot AS SELECT generate_series(1, 1000)");
+            writeUntilTrimmed(sources);
+        }
+        cluster.awaitReady();
+
+        assertThat(steps.names()).containsOnlyOnce("snapshot-fetched");
+    }
+
+    private static void writeUntilTrimmed(List<TestNode> nodes) throws SQLException {
+        long index = cluster.leader().statusNumber("decidedIndex");
+        writeWal(WAL_SEGMENT_BYTES + LOG_RETAINED_BYTES);
+        long written = cluster.leader().statusNumber("decidedIndex");
+        for (TestNode node : nodes) {
+            awaitTrimmed(node, index);
+            Awaitility.await().atMost(TIMEOUT).until(() -> node.statusNumber("appliedIndex") >= written);
+        }
+    }
+
+    private static boolean waitsForCheckpoint(TestNode node) throws SQLException {
+        return !node.queryPostgres("SELECT pid FROM pg_stat_activity WHERE wait_event = 'CheckpointStart'")
+                .isEmpty();
     }
 
     /** A standby asks for WAL from the start of a segment, and a promotion needs the history of all timelines. */

@@ -1,6 +1,8 @@
 package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.SnapshotMark;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,6 +20,7 @@ import org.jboss.logging.Logger;
 record SnapshotTaker(SnapshotSource source) {
     private static final Logger LOG = Logger.getLogger(SnapshotTaker.class);
     private static final Duration MARK_MAX = Duration.ofSeconds(30);
+    private static final Duration SAMPLE_PERIOD = Duration.ofMillis(100);
 
     /** Writes the snapshot to the spool. Afterwards the spool is complete or has failed. Blocks until then. */
     void take(Spool spool, SnapshotFolder folder) {
@@ -33,15 +36,24 @@ record SnapshotTaker(SnapshotSource source) {
 
     private SnapshotContents taken(Spool spool, SnapshotFolder folder) throws IOException {
         MessageDigest digest = SnapshotFolder.sha256();
-        try (OutputStream out = new DigestOutputStream(spool.begin(folder), digest)) {
-            if (BaseBackup.write(source.server(), source.rateKib(), out)
-                    < spool.point().end()) {
-                throw new IOException("The backup ends before the applied position: take it again");
-            }
+        var applied = new AppliedPoints(spool.point());
+        LogPoint point;
+        try (OutputStream out = new DigestOutputStream(spool.begin(folder), digest);
+                var sampling = new Periodic()) {
+            sampling.start("snapshot-points", SAMPLE_PERIOD, () -> sample(applied));
+            point = applied.coveredBy(BaseBackup.write(source.server(), source.rateKib(), out))
+                    .orElseThrow(() -> new IOException("The backup ends before the applied position: take it again"));
         }
-        SnapshotMark mark = Blocking.await(
-                        source.mark().apply(spool.fromIndex()), MARK_MAX, "The replica returned no mark")
+        SnapshotMark mark = Blocking.await(source.mark().apply(point.slot()), MARK_MAX, "The replica returned no mark")
                 .orElseThrow(() -> new IOException("The configuration changed meanwhile: take it again"));
-        return new SnapshotContents(spool.bytes(), HexFormat.of().formatHex(digest.digest()), mark, spool.point());
+        return new SnapshotContents(spool.bytes(), HexFormat.of().formatHex(digest.digest()), mark, point);
+    }
+
+    private void sample(AppliedPoints applied) {
+        try {
+            applied.add(source.applied().point());
+        } catch (IOException changesItsRole) {
+            LOG.debugf("The snapshot keeps an earlier point: cause=%s", changesItsRole.getMessage());
+        }
     }
 }

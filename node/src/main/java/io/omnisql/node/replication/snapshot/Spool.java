@@ -10,14 +10,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot on this node's disk that peers can read while it is being written. Thread-safe; only one thread writes. */
 final class Spool {
+    /** The log must keep all that is written after the backup's end. So the backup ends only when its fastest reader nearly has it. */
+    static final long LEAD_BYTES_MAX = 64L << 20;
+
+    private static final Duration READER_SILENCE_MAX = Duration.ofSeconds(10);
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
     private final long id;
     private final LogPoint point;
     private final Path file;
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong readBytes = new AtomicLong();
     private volatile @Nullable SnapshotContents contents;
     private volatile @Nullable String failure;
     private volatile long usedNanos = System.nanoTime();
@@ -37,8 +45,10 @@ final class Spool {
         return point;
     }
 
+    /** The snapshot covers at least so many entries. */
     long fromIndex() {
-        return point.slot();
+        SnapshotContents whole = contents;
+        return (whole == null ? point : whole.point()).slot();
     }
 
     long bytes() {
@@ -59,6 +69,12 @@ final class Spool {
 
     void used() {
         usedNanos = System.nanoTime();
+    }
+
+    /** Whether the writer should wait for a reader. */
+    boolean isFarAhead(long nowNanos) {
+        long read = readBytes.get();
+        return read > 0 && bytes.get() - read > LEAD_BYTES_MAX && nowNanos - usedNanos < READER_SILENCE_MAX.toNanos();
     }
 
     /** Opens the file for writing. Peers can read each part as soon as it is written. */
@@ -84,6 +100,9 @@ final class Spool {
                 }
                 out.write(from, offset, length);
                 bytes.addAndGet(length);
+                if (isFarAhead(System.nanoTime())) {
+                    LockSupport.parkNanos(PAUSE.toNanos());
+                }
             }
 
             @Override
@@ -122,6 +141,7 @@ final class Spool {
             in.seek(offset);
             in.readFully(part);
         }
+        readBytes.accumulateAndGet(offset + part.length, Math::max);
         return new ReadAnswer.Part(ByteBuffer.wrap(part));
     }
 
