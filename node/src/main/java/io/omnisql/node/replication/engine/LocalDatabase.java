@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 final class LocalDatabase implements Database {
     private static final Logger LOG = Logger.getLogger(LocalDatabase.class);
     private static final Duration SESSION_MAX = Duration.ofSeconds(30);
-    private static final Duration CHECKPOINT_MAX = Duration.ofSeconds(5);
     private static final Duration TRANSACTIONS_MAX = Duration.ofSeconds(2);
     private static final Duration LAST_WAL_MAX = Duration.ofSeconds(4);
     private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(15);
@@ -341,7 +340,7 @@ final class LocalDatabase implements Database {
     public void shutDown() throws IOException {
         Primary admitted = primary;
         if (admitted != null) {
-            checkpoint();
+            Objects.requireNonNull(running).prepareShutdown();
             try {
                 Blocking.await(listener.hold(admitted), TRANSACTIONS_MAX, "Transactions are open");
             } catch (IOException open) {
@@ -358,16 +357,6 @@ final class LocalDatabase implements Database {
                 current.close();
             }
             boolean _ = server.shutDown(SHUTDOWN_MAX);
-        }
-    }
-
-    /** Shortens the checkpoint of the shutdown, during which clients wait. */
-    private void checkpoint() {
-        try (PostgresSession session = server.session(CHECKPOINT_MAX)) {
-            session.deadline(CHECKPOINT_MAX);
-            session.execute("CHECKPOINT");
-        } catch (IOException e) {
-            LOG.infof("The primary stops without a checkpoint before: cause=%s", e.getMessage());
         }
     }
 

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunningPrimary implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(RunningPrimary.class);
     private static final Duration SESSION_MAX = Duration.ofSeconds(30);
+    private static final Duration CHECKPOINT_MAX = Duration.ofSeconds(5);
     private static final Duration TUNING_PERIOD = Duration.ofSeconds(1);
 
     /** Keeps the list of unchecked commits short while nobody asks. */
@@ -100,6 +101,24 @@ public final class RunningPrimary implements AutoCloseable {
             } catch (IOException e) {
                 LOG.debugf("The primary's settings stay as they are for now: cause=%s", e.getMessage());
             }
+        }
+    }
+
+    /**
+     * Runs a checkpoint, which shortens that of the shutdown, during which clients wait. Neither removes WAL: if the epoch ends meanwhile,
+     * they are never decided, and a rewind needs the one before them.
+     */
+    public void prepareShutdown() {
+        periodic.close();
+        try {
+            server.tune(PrimaryTuning.UNDECIDED, CHECKPOINT_MAX);
+            // PostgreSQL admits a new session only after it has told its processes of the new settings.
+            try (PostgresSession session = server.session(CHECKPOINT_MAX)) {
+                session.deadline(CHECKPOINT_MAX);
+                session.execute("CHECKPOINT");
+            }
+        } catch (IOException e) {
+            LOG.infof("The primary stops without a checkpoint before: cause=%s", e.getMessage());
         }
     }
 

@@ -322,6 +322,18 @@ class RunningPrimaryTest {
     }
 
     @Test
+    void checkpointsOfAShutdownKeepTheLastDecidedOneForARewind() throws Exception {
+        String segment = segmentOfADistantCheckpoint();
+        setMajority(false);
+
+        running.prepareShutdown();
+        running.close();
+        assertThat(postgres.server().shutDown(SOON)).isTrue();
+
+        assertThat(postgres.server().files().walFiles()).contains(segment);
+    }
+
+    @Test
     void crashRecoveryKeepsTheLastDecidedCheckpointUntilItsOwnIsDecided() throws Exception {
         String dropSlots =
                 "SELECT count(pg_drop_replication_slot(slot_name)) FROM pg_replication_slots WHERE NOT active";
