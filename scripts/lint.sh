@@ -30,7 +30,7 @@ shell_scripts() {
   grep -rlE '^#!/(usr/bin/env bash|bin/sh)' .ci bin images --exclude='*.sh'
 }
 
-# Maven takes about as long as all other linters together, so it runs beside them.
+# The linters for Java run beside the others.
 find_jdk25
 java_findings=$(mktemp)
 trap 'rm -f "$java_findings"' EXIT

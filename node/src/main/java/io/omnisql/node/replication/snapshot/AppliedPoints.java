@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * The points that PostgreSQL has applied during a backup. The backup brings the WAL up to its end, so the log can continue from the last
- * one before that. Under load, the point at its start may long be trimmed. Thread-safe.
+ * one before that. Under load, the point at its start may already be trimmed. Thread-safe.
  */
 final class AppliedPoints {
     static final int KEPT_MAX = 1 << 16;

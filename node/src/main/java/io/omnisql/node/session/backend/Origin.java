@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 record Origin(String roleId, Map<String, String> defaults) {
     private static final String ROLE_ID = "role_id";
 
-    /** Its rows have the form of changed settings. */
+    /** Returns rows of name and value, which {@link Survey#of} puts into {@link Survey#changed}. */
     private static final String READ = """
             VALUES ('search_path'::pg_catalog.bytea, pg_catalog.convert_to(pg_catalog.current_setting('search_path'), 'UTF8')),
               ('%s', pg_catalog.textsend(pg_catalog.to_regrole(pg_catalog.quote_ident(session_user))::pg_catalog.oid::pg_catalog.text))""".formatted(ROLE_ID);

@@ -94,7 +94,7 @@ final class PendingChanges {
         return has(Trait.SETTINGS) || has(Trait.OWN_SETTINGS) || has(Trait.RESETS) || has(Trait.RESOURCES);
     }
 
-    /** The same, or whether a function has run that is known to do so. */
+    /** Whether a statement says that it changes the session, or has called a function that is known to change it. */
     boolean isKnown() {
         return isExplicit() || routines.stream().anyMatch(routine -> changesSession.getOrDefault(routine, false));
     }

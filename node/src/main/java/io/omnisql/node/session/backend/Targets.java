@@ -24,7 +24,8 @@ public final class Targets {
     /** After its term, a leader gets this long to deliver its last answers and to say which requests it has not run. */
     private static final Duration LAST_WORDS = Duration.ofMillis(200);
 
-    private static final SqlError ROLE_REPLACED = SqlError.withHint(
+    /** The error for a session whose login role no longer has its name. */
+    public static final SqlError ROLE_REPLACED = SqlError.withHint(
             SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
             "the role of this session was dropped or renamed",
             "Connect again.");
