@@ -103,7 +103,6 @@ class MovingSessionTest {
         "client_encoding, LATIN1",
         "standard_conforming_strings, off",
         "synchronous_commit, off",
-        "default_transaction_read_only, on",
         "default_transaction_isolation, repeatable read",
         "role, guest",
         "omnisql.timeout, 7s"
@@ -119,6 +118,20 @@ class MovingSessionTest {
                 assertThat(after.value(query)).startsWith(value).isNotEqualTo(before.value(query));
                 assertSameAfterEach(after, query, "SELECT", "RESET " + name);
             }
+        }
+    }
+
+    @Test
+    void sessionWithoutABackendDoesNotEscapeASwitchToReadOnly() throws Exception {
+        try (WireClient before = open()) {
+            cluster.beginTerm();
+            TestCluster.execute(superuser, "ALTER ROLE mover SET default_transaction_read_only = on");
+            assertThat(before.query("CREATE TEMP TABLE t ()")).startsWith("E[25006");
+        }
+        try (WireClient after = open()) {
+            TestCluster.execute(superuser, "ALTER ROLE mover RESET ALL");
+            cluster.beginTerm();
+            assertThat(after.query("CREATE TEMP TABLE t ()")).startsWith("E[25006");
         }
     }
 

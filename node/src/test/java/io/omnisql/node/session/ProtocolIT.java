@@ -211,6 +211,24 @@ class ProtocolIT {
         assertThat(client.answer()).isEqualTo("E[57P01 terminating connection due to administrator command] closed");
     }
 
+    /** PostgreSQL sends no error then. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT -> INSERT INTO t VALUES (1)", "BEGIN; INSERT INTO t VALUES (1) -> COMMIT"})
+    void clientEndsWithABackendThatIsTerminatedDuringItsCommit(String steps) throws Exception {
+        String[] sql = steps.split(" -> ", 2);
+        client.run(sql[0]);
+        TestNode leader = CLUSTER.leader();
+        String backend = " FROM pg_stat_activity WHERE pid = " + client.key().processId();
+
+        try (var _ = leader.pauseSessions("backend_type = 'walsender'")) {
+            client.start(sql[1]);
+            leader.awaitInPostgres("wait_event IS NOT DISTINCT FROM 'SyncRep'" + backend);
+            leader.awaitInPostgres("pg_terminate_backend(pid, 10000)" + backend);
+        }
+
+        assertThat(client.answer()).contains("E[57P01").endsWith("closed");
+    }
+
     @Test
     void idleListenerGetsNotifications() throws IOException {
         client.run("SET omnisql.read_level = local", "LISTEN news", "SELECT 1");

@@ -3,6 +3,7 @@ package io.omnisql.node.session.leader;
 import io.omnisql.node.postgres.protocol.BackendMessage;
 import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.Outbox;
+import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.reads.ReadGrant;
@@ -23,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  * and lets an answer leave only when it depends on no undecided WAL. Event loop only.
  */
 final class PrimaryLink implements Link {
+    private static final SqlError BACKEND_ENDED = SqlError.withHint(
+            SqlState.ADMIN_SHUTDOWN,
+            "terminating connection: PostgreSQL has ended the backend of this session",
+            "A commit that was running may have taken effect.");
+
     private final Context loop;
     private final PrimarySessions.Tenure tenure;
     private final Primary primary;
@@ -45,6 +51,7 @@ final class PrimaryLink implements Link {
     private boolean isInTransaction;
     private boolean isPaused;
     private boolean isTerminated;
+    private boolean isEndAnnounced;
     private boolean isPostgresGone;
     private boolean isWithinAnswer;
 
@@ -119,6 +126,7 @@ final class PrimaryLink implements Link {
                 continue;
             }
             hasCopyData |= requests.type() == 'd';
+            isEndAnnounced |= requests.type() == 'X';
             if (running != null) {
                 running.hasReachedPostgres = true;
             }
@@ -192,6 +200,7 @@ final class PrimaryLink implements Link {
         if (BackendMessage.isFatal(answers)) {
             // PostgreSQL sends the same error when it stops. Then the barrier fails, and the client stays connected.
             isTerminated = BackendMessage.sqlState(answers.bytes()).equals(SqlState.ADMIN_SHUTDOWN);
+            isEndAnnounced = true;
             answers.passTo(toClient);
         } else if (running == null || running.status != 0) {
             answers.passTo(toClient);
@@ -305,6 +314,12 @@ final class PrimaryLink implements Link {
         @Override
         public void closed() {
             isPostgresGone = true;
+            // A backend that is terminated during its commit sends no error, and a failed write to the socket can
+            // discard one.
+            if (!isEndAnnounced && answers.isLast()) {
+                isTerminated = true;
+                toClient.add(BackendMessage.fatal(BACKEND_ENDED));
+            }
             release();
         }
     }
