@@ -52,7 +52,8 @@ final class TestDatabase implements AutoCloseable {
     @CanIgnoreReturnValue
     TestRouter addRouter(Map<String, String> settings) throws IOException {
         groups.forEach(TestCluster::awaitReady);
-        var router = new TestRouter(folder.resolve("router-" + (routers.size() + 1)), secret);
+        boolean hasEventLoops = routers.isEmpty(); // Further routers test the fallback to platform threads.
+        var router = new TestRouter(folder.resolve("router-" + (routers.size() + 1)), secret, hasEventLoops);
         routers.add(router);
         for (int number = 1; number <= groups.size(); number++) {
             router.addGroup(number, group(number));

@@ -8,11 +8,11 @@ import io.omnisql.node.postgres.protocol.StartupPacket;
 import io.omnisql.node.session.login.RouterSecret;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
+import io.omnisql.router.wire.HostLookup;
 import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.SecretProof;
 import io.omnisql.router.wire.Tls;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.channels.SocketChannel;
@@ -217,7 +217,7 @@ public final class Groups {
     private Channel dial(InetSocketAddress node) throws IOException {
         SocketChannel tcp = SocketChannel.open();
         try {
-            var resolved = new InetSocketAddress(InetAddress.getAllByName(node.getHostString())[0], node.getPort());
+            var resolved = new InetSocketAddress(HostLookup.address(node.getHostString(), LOGIN_MAX), node.getPort());
             tcp.socket().connect(resolved, (int) CONNECT_MAX.toMillis());
             Channel plain = Channel.overTcp(tcp);
             plain.setTimeout(LOGIN_MAX);

@@ -13,6 +13,7 @@ import io.omnisql.node.session.admission.UnauthenticatedConnections;
 import io.omnisql.node.session.login.RouterSecret;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
+import io.omnisql.router.wire.ClientThreads;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Tls;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +44,16 @@ public final class SqlPort implements AutoCloseable {
     private static final Duration LOGIN_MAX = Duration.ofSeconds(60);
     private static final SecureRandom RANDOM = new SecureRandom();
 
+    /** A few busy loops sleep less often than many idle ones. The router's PostgreSQL needs cores too. */
+    private static final int LOOPS = Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2);
+
     /** Where the port listens, and how clients log in. Without {@code tls} it refuses encryption. */
     public record Access(
             InetSocketAddress address, @Nullable Tls tls, boolean isTlsRequired, RouterSecret secret) {}
 
     private final Shared shared;
     private final Access access;
+    private final ThreadFactory threads = ClientThreads.onLoops(LOOPS);
     private final ServerSocketChannel server;
     private final PasswordAttempts attempts = new PasswordAttempts();
     private final UnauthenticatedConnections unauthenticated = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);
@@ -75,7 +81,7 @@ public final class SqlPort implements AutoCloseable {
         while (server.isOpen()) {
             try {
                 SocketChannel tcp = server.accept();
-                Thread.ofPlatform().name("client").daemon().start(() -> serve(tcp));
+                threads.newThread(() -> serve(tcp)).start();
             } catch (IOException e) {
                 boolean _ = Deadline.after(Duration.ofSeconds(1)).pause();
             }
@@ -83,8 +89,8 @@ public final class SqlPort implements AutoCloseable {
     }
 
     private void serve(SocketChannel tcp) {
-        try (tcp) {
-            Channel plain = Channel.overTcp(tcp);
+        try (tcp;
+                Channel plain = Channel.overTcp(tcp)) {
             var network = ClientNetwork.of(tcp.socket().getInetAddress());
             var login = new Login(shared.services(), access, attempts, network, plain);
             try {
