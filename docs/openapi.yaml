@@ -410,8 +410,7 @@ components:
           - local
           - leader
           - linearizable
-          description: "Read level. If missing: the default of the node. Writes ignore\
-            \ it."
+          description: "Read level. If missing: the default of the node."
         not_before:
           type: integer
           format: int64

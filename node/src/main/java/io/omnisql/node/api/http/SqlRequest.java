@@ -24,7 +24,7 @@ record SqlRequest(
         List<Statement> statements,
 
         @Schema(
-                description = "Read level. If missing: the default of the node. Writes ignore it.",
+                description = "Read level. If missing: the default of the node.",
                 enumeration = {"local", "leader", "linearizable"})
         @JsonProperty("read_level")
         @Nullable
