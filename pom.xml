@@ -266,6 +266,7 @@
           </executions>
           <configuration>
             <argLine>-Xmx1g ${test.jvmArguments}</argLine>
+            <runOrder>alphabetical</runOrder>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
