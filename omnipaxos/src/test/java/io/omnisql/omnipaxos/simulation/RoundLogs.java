@@ -7,7 +7,9 @@ import io.omnisql.omnipaxos.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * One log per round: all logs accepted in a round are prefixes of its leader's log (A11), and no log gets shorter
@@ -19,6 +21,9 @@ import java.util.TreeMap;
 final class RoundLogs {
     private final List<Entry> decidedLog;
     private final Map<Ballot, List<Entry>> logs = new TreeMap<>(ConfigurationChain.BALLOTS);
+
+    /** Their leader has streamed entries and left the round in one batch, so only its followers' disks show the log. */
+    private final Set<Ballot> unwritten = new TreeSet<>(ConfigurationChain.BALLOTS);
 
     /** The state of a disk before a batch. */
     record Shape(Ballot promise, Ballot acceptedRound, long decidedIndex, int length) {
@@ -39,6 +44,13 @@ final class RoundLogs {
         logs.remove(round);
     }
 
+    /** The leader has streamed entries of this round in the batch that has led to this disk. */
+    void onStreamed(Ballot round, SimulatedDisk.Image image) {
+        if (ConfigurationChain.BALLOTS.compare(image.acceptedRound(), round) > 0) {
+            unwritten.add(round);
+        }
+    }
+
     void onWritten(NodeId node, Shape before, SimulatedDisk.Image image) {
         List<Entry> log = image.log();
         checkDecidedKept(node, before.decidedIndex(), log);
@@ -49,12 +61,12 @@ final class RoundLogs {
             return;
         }
         List<Entry> ofRound = logs.computeIfAbsent(round, _ -> new ArrayList<>());
-        boolean isLeader = round.node() == node.value();
+        boolean mayExtend = round.node() == node.value() || unwritten.contains(round);
         int common = firstDifference(log, ofRound);
         boolean mayHaveCaughtUp =
                 image.promise().compareTo(round) > 0 && (endsDecided(log) || isDecidedAt(log, common));
         boolean isAdopting = !round.equals(before.acceptedRound());
-        boolean isExtension = isLeader && (isAdopting || !mayHaveCaughtUp) && common == ofRound.size();
+        boolean isExtension = mayExtend && (isAdopting || !mayHaveCaughtUp) && common == ofRound.size();
         boolean isPrefix = common == log.size();
         boolean isKept = isAdopting || log.size() >= before.length();
         SafetyChecker.check(

@@ -171,6 +171,14 @@ final class SafetyChecker {
         roundLogs.onWritten(replica.id(), before, image);
     }
 
+    /** A11: notes a new message after the writes of its batch. */
+    void afterWrites(SimulatedReplica from, Message message) {
+        if (message instanceof Message.AcceptSync || message instanceof Message.AcceptDecide) {
+            roundLogs.onStreamed(
+                    ((Message.OfBallot) message).ballot(), from.disk().written());
+        }
+    }
+
     /** A6, A7: checks a new message. {@code status} is null if the replica may have changed since. */
     void onCreated(NodeId from, Outgoing outgoing, @Nullable Status status) {
         if (checksOnlyOutcomes) {

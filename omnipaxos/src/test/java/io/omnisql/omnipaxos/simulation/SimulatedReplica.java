@@ -162,6 +162,8 @@ final class SimulatedReplica {
             SafetyChecker.check(
                     output.writes().isEmpty() && output.afterDurable().isEmpty(), "Output: node %s, no token", id);
         }
+        output.immediate().forEach(each -> environment.checker().afterWrites(this, each.message()));
+        output.afterDurable().forEach(each -> environment.checker().afterWrites(this, each.message()));
         apply(output);
         output.immediate().forEach(this::send);
         for (Output.CatchUp each : output.catchUps()) {

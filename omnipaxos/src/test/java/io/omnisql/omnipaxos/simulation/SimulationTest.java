@@ -1,6 +1,7 @@
 package io.omnisql.omnipaxos.simulation;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -13,5 +14,10 @@ class SimulationTest {
     @MethodSource("seeds")
     void replicasAgreeUnderFaultsAndRecoverAfterwards(long seed) {
         Simulation.ofSeed(seed);
+    }
+
+    @Test
+    void leaderMayBeginAndLeaveItsRoundInOneBatch() {
+        Simulation.ofSeed(271088756352076488L);
     }
 }
