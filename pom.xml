@@ -266,7 +266,6 @@
           </executions>
           <configuration>
             <argLine>-Xmx1g ${test.jvmArguments}</argLine>
-            <runOrder>alphabetical</runOrder>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
