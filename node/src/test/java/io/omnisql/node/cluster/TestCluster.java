@@ -36,6 +36,9 @@ public final class TestCluster implements AutoCloseable {
     /** The deadline for conditions that a healthy cluster meets within seconds, also on a busy machine. */
     public static final Duration TIMEOUT = Duration.ofSeconds(90);
 
+    /** Three starts and two encrypted snapshots keep two cores busy for 20 s, and other tests may leave them only a fifth. */
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
+
     private static final Path SAVED_LOGS = Path.of("target", "cluster-logs");
     /** 1.5 s. With the default of 0.5 s, a busy machine could change the leader during unrelated tests. */
     private static final String PATIENT_TICKS = "30";
@@ -234,7 +237,7 @@ public final class TestCluster implements AutoCloseable {
         var last = new AtomicReference<SQLException>();
         try {
             Awaitility.await()
-                    .atMost(TIMEOUT)
+                    .atMost(READY_TIMEOUT)
                     .pollDelay(Duration.ZERO)
                     .pollInterval(Duration.ofMillis(200))
                     .until(() -> {
