@@ -126,7 +126,7 @@ final class PolledChannel implements Closeable {
             this.operation = operation;
         }
 
-        /** Without a limit for zero. It may return early. */
+        /** Waits until the socket is ready, and may return early. Zero means no time limit. */
         void await(long nanos) throws IOException {
             if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptedIOException("the thread was interrupted");

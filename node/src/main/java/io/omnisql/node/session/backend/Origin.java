@@ -45,7 +45,7 @@ record Origin(String roleId, Map<String, String> defaults) {
             }
         }
         defaults.keySet().removeAll(Set.of(ROLE_ID, Survey.AUTHORIZATION));
-        // Whoever makes a database read-only cannot terminate the sessions that have no backend at that moment.
+        // A switch to read-only must reach sessions without a backend, which pg_terminate_backend cannot end.
         defaults.remove(Survey.READ_ONLY, "off");
         defaults.values().removeIf(STARTUP_VALUE.asMatchPredicate().negate());
         return new Origin(survey.changed().getOrDefault(ROLE_ID, ""), Map.copyOf(defaults));
