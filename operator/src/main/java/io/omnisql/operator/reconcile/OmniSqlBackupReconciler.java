@@ -38,7 +38,13 @@ public class OmniSqlBackupReconciler implements Reconciler<OmniSqlBackup> {
     }
 
     @Override
-    public UpdateControl<OmniSqlBackup> reconcile(OmniSqlBackup backup, Context<OmniSqlBackup> context) {
+    public UpdateControl<OmniSqlBackup> reconcile(OmniSqlBackup cached, Context<OmniSqlBackup> context) {
+        return LiveResource.of(cached, context)
+                .map(live -> reconcileLive(live, context))
+                .orElseGet(UpdateControl::noUpdate);
+    }
+
+    private UpdateControl<OmniSqlBackup> reconcileLive(OmniSqlBackup backup, Context<OmniSqlBackup> context) {
         var before = Objects.requireNonNullElseGet(backup.getStatus(), OmniSqlBackupStatus::initial);
         if (before.hasEnded()) {
             return UpdateControl.noUpdate();

@@ -91,7 +91,13 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
     }
 
     @Override
-    public UpdateControl<OmniSqlCluster> reconcile(OmniSqlCluster cluster, Context<OmniSqlCluster> context)
+    public UpdateControl<OmniSqlCluster> reconcile(OmniSqlCluster cached, Context<OmniSqlCluster> context)
+            throws NodeRefusal {
+        var live = LiveResource.of(cached, context);
+        return live.isPresent() ? reconcileLive(live.get(), context) : UpdateControl.noUpdate();
+    }
+
+    private UpdateControl<OmniSqlCluster> reconcileLive(OmniSqlCluster cluster, Context<OmniSqlCluster> context)
             throws NodeRefusal {
         OutdatedDefinition.check(cluster.getSpec());
         parts.deletion().releaseFinalizer(cluster);
@@ -107,7 +113,7 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         var outcome = cluster.getSpec().paused()
                 ? Outcome.unchanged(
                         step, "the cluster is paused", renewCertificates(cluster, observation, step, context))
-                : change(observation, migration, step, stays, context);
+                : change(cluster, observation, new Plan(step, migration, stays), context);
         var statusContext = statusContext(cluster);
         var status = StatusPlan.of(view, outcome.action(), statusContext);
         var withMigration = MigrationStatus.in(status, view, migration, statusContext);
@@ -186,21 +192,19 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         return new Reports(roles, schemas, databases);
     }
 
-    private Outcome change(
-            Observation observation,
-            MigrationView migration,
-            Action step,
-            Predicate<HasMetadata> stays,
-            Context<OmniSqlCluster> context)
+    /** The step that is due, the state of a migration, and which objects must stay as they are. */
+    private record Plan(Action step, MigrationView migration, Predicate<HasMetadata> stays) {}
+
+    private Outcome change(OmniSqlCluster cluster, Observation observation, Plan plan, Context<OmniSqlCluster> context)
             throws NodeRefusal {
-        var cluster = context.getPrimaryResource();
+        var step = plan.step();
         var desired = desired(cluster, observation, step);
         var wanted = new ArrayList<>(ClusterObjects.of(desired));
         ReadWriteFallback.desired(desired, observation.followerAddresses()).ifPresent(wanted::add);
-        if (!migration.oldPods(observation.view()).isEmpty()) {
+        if (!plan.migration().oldPods(observation.view()).isEmpty()) {
             MigrationNetworkPolicy.desired(desired).ifPresent(wanted::add);
         }
-        var applied = parts.objects().apply(wanted, stays, context);
+        var applied = parts.objects().apply(wanted, plan.stays(), context);
         if (applied.blocked()) { // New pods would use foreign objects, so nothing is changed.
             renewCertificates(cluster, observation, step, context);
             var wait = applied.foreign().isEmpty()
@@ -361,6 +365,13 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
 
     @Override
     public ErrorStatusUpdateControl<OmniSqlCluster> updateErrorStatus(
+            OmniSqlCluster cached, Context<OmniSqlCluster> context, Exception failure) {
+        return LiveResource.of(cached, context)
+                .map(live -> reportFailure(live, context, failure))
+                .orElseGet(ErrorStatusUpdateControl::noStatusUpdate);
+    }
+
+    private ErrorStatusUpdateControl<OmniSqlCluster> reportFailure(
             OmniSqlCluster cluster, Context<OmniSqlCluster> context, Exception failure) {
         var report = FailureReport.of(failure);
         int attempt = context.getRetryInfo().map(RetryInfo::getAttemptCount).orElse(0);

@@ -71,6 +71,13 @@ public class OmniSqlShardedDatabaseReconciler implements Reconciler<OmniSqlShard
 
     @Override
     public UpdateControl<OmniSqlShardedDatabase> reconcile(
+            OmniSqlShardedDatabase cached, Context<OmniSqlShardedDatabase> context) {
+        return LiveResource.of(cached, context)
+                .map(live -> reconcileLive(live, context))
+                .orElseGet(UpdateControl::noUpdate);
+    }
+
+    private UpdateControl<OmniSqlShardedDatabase> reconcileLive(
             OmniSqlShardedDatabase database, Context<OmniSqlShardedDatabase> context) {
         var clusters = sharding.groups.of(database);
         var credentials = sharding.credentials.credentialsFor(database);
@@ -181,6 +188,13 @@ public class OmniSqlShardedDatabaseReconciler implements Reconciler<OmniSqlShard
 
     @Override
     public ErrorStatusUpdateControl<OmniSqlShardedDatabase> updateErrorStatus(
+            OmniSqlShardedDatabase cached, Context<OmniSqlShardedDatabase> context, Exception failure) {
+        return LiveResource.of(cached, context)
+                .map(live -> reportFailure(live, context, failure))
+                .orElseGet(ErrorStatusUpdateControl::noStatusUpdate);
+    }
+
+    private ErrorStatusUpdateControl<OmniSqlShardedDatabase> reportFailure(
             OmniSqlShardedDatabase database, Context<OmniSqlShardedDatabase> context, Exception failure) {
         var report = FailureReport.of(failure);
         int attempt = context.getRetryInfo().map(RetryInfo::getAttemptCount).orElse(0);

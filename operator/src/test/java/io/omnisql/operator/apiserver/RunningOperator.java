@@ -142,8 +142,12 @@ final class RunningOperator implements AutoCloseable {
         var admin = new NodeAdminClient(nodes.port(), nodes.port());
         var parts = ReconcilerParts.of(
                 rights, admin, new ReleaseImages("omnisql/node:test", "omnisql/postgres:test"), clock);
-        fresh.register(new OmniSqlClusterReconciler(parts), controller -> controller.settingNamespace(namespace));
-        fresh.register(new OmniSqlBackupReconciler(parts, admin), controller -> controller.settingNamespace(namespace));
+        fresh.register(
+                new OmniSqlClusterReconciler(parts),
+                controller -> controller.settingNamespace(namespace).withItemStore(LaggingCache.create()));
+        fresh.register(
+                new OmniSqlBackupReconciler(parts, admin),
+                controller -> controller.settingNamespace(namespace).withItemStore(LaggingCache.create()));
         fresh.start();
         return fresh;
     }

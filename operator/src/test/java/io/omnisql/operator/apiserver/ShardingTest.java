@@ -54,7 +54,7 @@ class ShardingTest {
                 rights, new NodeAdminClient(router.port(), router.port()), images, Clock.systemUTC());
         operator.register(
                 new OmniSqlShardedDatabaseReconciler(parts, ShardingParts.of(rights, router.port(), Clock.systemUTC())),
-                controller -> controller.settingNamespace(names.namespace()));
+                controller -> controller.settingNamespace(names.namespace()).withItemStore(LaggingCache.create()));
         operator.start();
     }
 
