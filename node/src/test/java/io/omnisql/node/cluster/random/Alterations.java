@@ -86,8 +86,10 @@ final class Alterations {
         Column old = choice.of(free);
         boolean isVolatile = choice.oneIn(4);
         var changed = new Column(old.name(), ColumnType.TEXT, isVolatile ? Source.VOLATILE : Source.WRITTEN);
+        // Random values must not reach a child table, whose column is still compared.
+        String target = (isVolatile ? "ONLY " : "") + table.name();
         return Step.of(
-                "ALTER TABLE " + table.name() + " ALTER " + old.name() + " DROP DEFAULT, ALTER " + old.name()
+                "ALTER TABLE " + target + " ALTER " + old.name() + " DROP DEFAULT, ALTER " + old.name()
                         + " TYPE text USING " + (isVolatile ? "random()::text" : old.name() + "::text || '+'"),
                 schema.replace(
                         table,
