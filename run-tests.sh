@@ -13,7 +13,8 @@ usage() {
 Usage: ./run-tests.sh [WHAT] [OPTION...] [-Dkey=value...]
 
 WHAT
-  standard     lint, unit tests and cluster tests, without those that have the tag long (default)
+  short        unit tests and cluster tests, without those that have the tag long (default)
+  standard     the same, after lint and with the compiler's static analysis
   all          everything except e2e, compose, vm, upgrade and regression
   fast         lint and unit tests, without those that have the tag long
   lint         format and style of the Java, TypeScript, shell, Python and Go files
@@ -44,6 +45,7 @@ OPTIONS
   -Dseed.base=HEX  simulate: select other seeds
   --hours N        simulate, soak, random-sql: try new seeds for N hours (0.5 is half an hour). Only random-sql continues after a
                    failure. fuzz: the time for each parser
+  --no-lint        standard, all, fast: leave out lint, because it has run already
   --all            e2e: also run the tests that take long
   --turn N         e2e: run InstallIT, FailoverIT and a few of the other classes. Consecutive numbers select all classes in turn
 
@@ -55,10 +57,10 @@ repeats it.
 TEXT
 }
 
-what=standard
+what=short
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
-  standard | all | fast | lint | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
+  short | standard | all | fast | lint | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
   -D* | "") ;;
   *)
     usage >&2
@@ -66,6 +68,11 @@ case "${1:-}" in
     exit 2
     ;;
 esac
+
+lint=yes
+if [[ $what =~ ^(standard|all|fast)$ ]] && [ "${1:-}" = --no-lint ]; then
+  lint=no && shift
+fi
 
 simulation=SimulationTest,ReplicationSimulationTest
 if [[ $what =~ ^(simulate|fuzz|soak|random-sql)$ ]] && [ "${1:-}" = --hours ]; then
@@ -115,7 +122,7 @@ select_postgresql() {
   fi
 }
 
-# A build with -Dquick compiles without static analysis. So only the classes that this script has compiled are kept.
+# The group short and a build with -Dquick compile without static analysis. So only the classes that are marked as checked are kept.
 delete_unchecked_classes() {
   local classes
   for classes in ./*/target/classes; do
@@ -146,19 +153,26 @@ print_slowest_classes() {
 
 # The operator does not depend on the other modules, so Maven tests it beside them. scripts/lint.sh runs Spotless and Checkstyle.
 maven() {
-  local status=0
-  delete_unchecked_classes
+  local status=0 command=(mvn -B -T 2 "-Dseed.base=${commit:0:12}" -Dspotless.check.skip -Dcheckstyle.skip "$@")
   rm -rf ./*/target/{surefire,failsafe}-reports
-  mvn -B -T 2 "-Dseed.base=${commit:0:12}" -Dspotless.check.skip -Dcheckstyle.skip "$@" || status=$?
-  mark_classes_as_checked
+  if [ "$what" = short ]; then
+    rm -f ./*/target/classes.checked
+    "${command[@]}" '-P!static-analysis' || status=$?
+  else
+    delete_unchecked_classes
+    "${command[@]}" || status=$?
+    mark_classes_as_checked
+  fi
   print_slowest_classes || true
   [ "$status" = 0 ] || print_failed_tests >&2 || true
   return "$status"
 }
 
 lint_and_test() {
-  step "lint"
-  scripts/lint.sh
+  if [ "$lint" = yes ]; then
+    step "lint"
+    scripts/lint.sh
+  fi
   step "build and tests"
   select_postgresql
   maven verify "$@"
@@ -191,6 +205,7 @@ short=(-Dseeds=100)
 [[ " $*" == *" -Dtest="* || " $*" == *" -Dit.test="* ]] || short+=(-DexcludedGroups=long)
 
 case "$what" in
+  short) select_postgresql && maven verify "${short[@]}" "$@" ;;
   standard) lint_and_test "${short[@]}" "$@" ;;
   all)
     lint_and_test "$@"
