@@ -13,8 +13,7 @@ usage() {
 Usage: ./run-tests.sh [WHAT] [OPTION...] [-Dkey=value...]
 
 WHAT
-  short        unit tests and cluster tests, without those that have the tag long (default)
-  standard     the same, after lint and with the compiler's static analysis
+  standard     lint, unit tests and cluster tests, without those that have the tag long (default)
   all          everything except e2e, compose, vm, upgrade and regression
   fast         lint and unit tests, without those that have the tag long
   lint         format and style of the Java, TypeScript, shell, Python and Go files
@@ -57,11 +56,11 @@ repeats it.
 TEXT
 }
 
-what=short
+what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
-  short | standard | all | fast | lint | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
-  -D* | "") ;;
+  standard | all | fast | lint | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
+  -D* | --no-lint | "") ;;
   *)
     usage >&2
     echo "run-tests.sh: unknown group of tests: '$1'" >&2
@@ -122,7 +121,7 @@ select_postgresql() {
   fi
 }
 
-# The group short and a build with -Dquick compile without static analysis. So only the classes that are marked as checked are kept.
+# A build with -Dquick compiles without static analysis. So only the classes that this script has compiled are kept.
 delete_unchecked_classes() {
   local classes
   for classes in ./*/target/classes; do
@@ -153,16 +152,11 @@ print_slowest_classes() {
 
 # The operator does not depend on the other modules, so Maven tests it beside them. scripts/lint.sh runs Spotless and Checkstyle.
 maven() {
-  local status=0 command=(mvn -B -T 2 "-Dseed.base=${commit:0:12}" -Dspotless.check.skip -Dcheckstyle.skip "$@")
+  local status=0
+  delete_unchecked_classes
   rm -rf ./*/target/{surefire,failsafe}-reports
-  if [ "$what" = short ]; then
-    rm -f ./*/target/classes.checked
-    "${command[@]}" '-P!static-analysis' || status=$?
-  else
-    delete_unchecked_classes
-    "${command[@]}" || status=$?
-    mark_classes_as_checked
-  fi
+  mvn -B -T 2 "-Dseed.base=${commit:0:12}" -Dspotless.check.skip -Dcheckstyle.skip "$@" || status=$?
+  mark_classes_as_checked
   print_slowest_classes || true
   [ "$status" = 0 ] || print_failed_tests >&2 || true
   return "$status"
@@ -205,7 +199,6 @@ short=(-Dseeds=100)
 [[ " $*" == *" -Dtest="* || " $*" == *" -Dit.test="* ]] || short+=(-DexcludedGroups=long)
 
 case "$what" in
-  short) select_postgresql && maven verify "${short[@]}" "$@" ;;
   standard) lint_and_test "${short[@]}" "$@" ;;
   all)
     lint_and_test "$@"
