@@ -110,10 +110,15 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         var backups = parts.backups().observe(cluster, observation);
         Predicate<HasMetadata> stays =
                 object -> stays(object, observation, step) || awaitsSecret(object, observation, backups);
-        var outcome = cluster.getSpec().paused()
-                ? Outcome.unchanged(
-                        step, "the cluster is paused", renewCertificates(cluster, observation, step, context))
-                : change(cluster, observation, new Plan(step, migration, stays), context);
+        Outcome outcome;
+        if (cluster.getSpec().paused()) {
+            outcome = Outcome.unchanged(
+                    step, "the cluster is paused", renewCertificates(cluster, observation, step, context));
+        } else {
+            var desired = desired(cluster, observation, step);
+            var applied = parts.objects().apply(wantedObjects(desired, observation, migration), stays, context);
+            outcome = executeStep(desired, observation, step, applied, context);
+        }
         var statusContext = statusContext(cluster);
         var status = StatusPlan.of(view, outcome.action(), statusContext);
         var withMigration = MigrationStatus.in(status, view, migration, statusContext);
@@ -192,19 +197,24 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         return new Reports(roles, schemas, databases);
     }
 
-    /** The step that is due, the state of a migration, and which objects must stay as they are. */
-    private record Plan(Action step, MigrationView migration, Predicate<HasMetadata> stays) {}
-
-    private Outcome change(OmniSqlCluster cluster, Observation observation, Plan plan, Context<OmniSqlCluster> context)
-            throws NodeRefusal {
-        var step = plan.step();
-        var desired = desired(cluster, observation, step);
+    private static List<HasMetadata> wantedObjects(
+            DesiredState desired, Observation observation, MigrationView migration) {
         var wanted = new ArrayList<>(ClusterObjects.of(desired));
         ReadWriteFallback.desired(desired, observation.followerAddresses()).ifPresent(wanted::add);
-        if (!plan.migration().oldPods(observation.view()).isEmpty()) {
+        if (!migration.oldPods(observation.view()).isEmpty()) {
             MigrationNetworkPolicy.desired(desired).ifPresent(wanted::add);
         }
-        var applied = parts.objects().apply(wanted, plan.stays(), context);
+        return wanted;
+    }
+
+    private Outcome executeStep(
+            DesiredState desired,
+            Observation observation,
+            Action step,
+            ObjectApplier.Applied applied,
+            Context<OmniSqlCluster> context)
+            throws NodeRefusal {
+        var cluster = desired.cluster();
         if (applied.blocked()) { // New pods would use foreign objects, so nothing is changed.
             renewCertificates(cluster, observation, step, context);
             var wait = applied.foreign().isEmpty()
