@@ -1,6 +1,7 @@
 package io.omnisql.node.postgres;
 
 import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.jdbc.QueryPool;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -48,6 +49,7 @@ public final class PostgresServer implements AutoCloseable {
     private final ProcessUser user;
     private final ServerSettings settings;
     private final ServerLog log;
+    private final QueryPool queries;
     private final StandbyLimits standbyLimits;
     private volatile PrimaryTuning tuning = PrimaryTuning.NONE;
 
@@ -76,6 +78,7 @@ public final class PostgresServer implements AutoCloseable {
         if (socket(PORT).toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
             throw new IOException("The path of PostgreSQL's socket is longer than 107 bytes: " + socket(PORT));
         }
+        this.queries = new QueryPool(socket(PORT), Names.SUPERUSER, Names.MAINTENANCE_DATABASE, Superuser.SETTINGS);
         this.log = ServerLog.start(programs.logPipe(), programs.logSink());
     }
 
@@ -127,9 +130,15 @@ public final class PostgresServer implements AutoCloseable {
         return log;
     }
 
-    /** Opens a session of the superuser for the node's own statements. Its commits do not wait for the log. */
+    /** The superuser's pool for the node's ordinary queries. */
+    public QueryPool queries() {
+        return queries;
+    }
+
+    /** Opens a session of the superuser for work that may take long or must not queue. Its commits do not wait for the log. */
     public PostgresSession session(Duration timeout) throws IOException {
-        var options = Map.of("application_name", "omnisql", "search_path", "pg_catalog", "synchronous_commit", "local");
+        var options = new HashMap<>(Superuser.SETTINGS);
+        options.putAll(Map.of("application_name", "omnisql", "synchronous_commit", "local", "lock_timeout", "0"));
         return PostgresSession.open(socketAddress(), Names.SUPERUSER, Names.MAINTENANCE_DATABASE, options, timeout);
     }
 
@@ -289,6 +298,7 @@ public final class PostgresServer implements AutoCloseable {
     /** Stops PostgreSQL as in a crash, also one of an earlier run of the node. Returns when none of its processes is left. */
     public void kill() throws IOException {
         programs.kill();
+        queries.empty();
     }
 
     /** Whether the programs include pg_rewind. The embedded ones do not. */
@@ -313,9 +323,10 @@ public final class PostgresServer implements AutoCloseable {
         }
     }
 
-    /** Releases the log's pipe and the sockets. PostgreSQL must not run. */
+    /** Releases the pool, the log's pipe and the sockets. PostgreSQL must not run. */
     @Override
     public void close() throws IOException {
+        queries.close();
         log.close();
         Files.deleteIfExists(socket(SOURCE_PORT));
         Files.deleteIfExists(socket(REWIND_PORT));

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication;
 
+import io.omnisql.node.postgres.jdbc.Queries;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
@@ -35,6 +36,9 @@ public interface Replication {
     /** This node's PostgreSQL while it is a standby that accepts sessions; otherwise null. Never set together with {@link #primary}. */
     @Nullable
     Standby standby();
+
+    /** The pool of this node's PostgreSQL. Its calls block, and its answers count only while there is a {@link #primary} or a {@link #standby}. */
+    Queries queries();
 
     /** Registers a listener that runs after {@link #term}, {@link #primary} or {@link #standby} has changed. */
     void onChange(Runnable listener);

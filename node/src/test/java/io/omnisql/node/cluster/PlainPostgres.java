@@ -69,7 +69,7 @@ public final class PlainPostgres implements AutoCloseable {
 
     /** Opens a superuser session. */
     public Connection connectAsSuperuser(String database) throws SQLException {
-        return UnixSocketFactory.connect(folder.resolve("data"), "postgres", database);
+        return DirectConnection.open(folder.resolve("data"), "postgres", database);
     }
 
     private void run(String program, String... arguments) throws IOException {

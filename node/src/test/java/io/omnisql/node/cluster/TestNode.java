@@ -139,7 +139,7 @@ public final class TestNode {
 
     /** The same in another database. */
     public Connection connectToPostgres(String database) throws SQLException {
-        return UnixSocketFactory.connect(postgresData(), Names.SUPERUSER, database);
+        return DirectConnection.open(postgresData(), Names.SUPERUSER, database);
     }
 
     /** Returns PostgreSQL's data folder. */

@@ -5,6 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.omnisql.node.cluster.PlainPostgres;
 import io.omnisql.node.cluster.TestCluster;
 import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.Superuser;
+import io.omnisql.node.postgres.jdbc.Queries;
+import io.omnisql.node.postgres.jdbc.QueryPool;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
@@ -58,6 +61,7 @@ final class ScriptedCluster implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
     private final NetClient peers = vertx.createNetClient();
     private final UnixDomainSocketAddress socket;
+    private final QueryPool queries;
     private final List<Node> nodes;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final AtomicInteger terms = new AtomicInteger();
@@ -70,6 +74,9 @@ final class ScriptedCluster implements AutoCloseable {
             String folder =
                     TestCluster.query(superuser, "SHOW unix_socket_directories").getFirst();
             socket = UnixDomainSocketAddress.of(folder + "/.s.PGSQL." + postgres.port());
+            queries = new QueryPool(socket.getPath(), Names.SUPERUSER, Names.MAINTENANCE_DATABASE, Superuser.SETTINGS);
+        } catch (IOException e) {
+            throw new SQLException(e);
         }
         nodes = List.of(new Node(1, encryption), new Node(2, encryption));
         restartStandby();
@@ -146,6 +153,7 @@ final class ScriptedCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        queries.close();
         nodes.forEach(node -> node.server.stop(Duration.ZERO));
         vertx.close().toCompletionStage().toCompletableFuture().join();
     }
@@ -229,6 +237,11 @@ final class ScriptedCluster implements AutoCloseable {
         @Override
         public @Nullable Standby standby() {
             return id == 1 ? null : standby;
+        }
+
+        @Override
+        public Queries queries() {
+            return queries;
         }
 
         @Override

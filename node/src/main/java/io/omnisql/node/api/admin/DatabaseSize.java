@@ -1,6 +1,6 @@
 package io.omnisql.node.api.admin;
 
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.jdbc.Queries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -21,10 +21,10 @@ final class DatabaseSize {
         this.dueNanos = nanoTime.getAsLong();
     }
 
-    long bytes(PostgresSession session) throws IOException {
+    long bytes(Queries queries) throws IOException {
         long start = nanoTime.getAsLong();
         if (start - dueNanos >= 0) {
-            bytes = Long.parseLong(session.single(QUERY));
+            bytes = queries.single(QUERY, row -> row.getLong(1));
             long end = nanoTime.getAsLong();
             dueNanos = end + Math.min(PAUSE_FACTOR * (end - start), PAUSE_MAX.toNanos());
         }

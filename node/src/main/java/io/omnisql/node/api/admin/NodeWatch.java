@@ -4,25 +4,22 @@ import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.node.log.replica.LogActivity.DiskUse;
 import io.omnisql.node.log.replica.LogActivity.Retained;
-import io.omnisql.node.postgres.KeptSession;
 import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.jdbc.Queries;
 import io.omnisql.node.replication.Replication;
 import java.io.IOException;
 import java.time.Duration;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /** Measures PostgreSQL and the log every few seconds. Status and metrics read the results and never wait. */
 public final class NodeWatch {
     private static final Logger LOG = Logger.getLogger(NodeWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(2);
     private static final Duration PERIOD_WITHOUT_POSTGRES = Duration.ofMillis(200);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
     private static final String QUERY =
             "SELECT current_setting('server_version'), count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'";
 
-    private final KeptSession postgres;
+    private final Queries postgres;
     private final Replication replication;
     private final LogActivity log;
     private final DatabaseSize size = new DatabaseSize(System::nanoTime);
@@ -36,7 +33,7 @@ public final class NodeWatch {
 
     /** Measures nothing before {@link #start}. */
     public NodeWatch(PostgresServer postgres, Replication replication, LogActivity log) {
-        this.postgres = new KeptSession(postgres, ANSWER_MAX);
+        this.postgres = postgres.queries();
         this.replication = replication;
         this.log = log;
     }
@@ -68,15 +65,11 @@ public final class NodeWatch {
             retained = log.retained();
             if (replication.primary() != null || replication.standby() != null) {
                 dueNanos = System.nanoTime() + PERIOD.toNanos();
-                postgres.run(this::ask);
+                long bytes = size.bytes(postgres);
+                answer = postgres.single(QUERY, row -> new Answer(row.getString(1), bytes, row.getLong(2)));
             }
         } catch (IOException e) { // Replication reports a PostgreSQL that fails.
             LOG.debugf("The figures of the status stay as they are: cause=%s", e.getMessage());
         }
-    }
-
-    private void ask(PostgresSession session) throws IOException {
-        @Nullable String[] row = session.rows(QUERY).getFirst();
-        answer = new Answer(String.valueOf(row[0]), size.bytes(session), Long.parseLong(String.valueOf(row[1])));
     }
 }

@@ -2,20 +2,18 @@ package io.omnisql.node.postgres.guard;
 
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.jdbc.JdbcSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /** Finds libraries that functions in the databases need and that this node's PostgreSQL cannot load. Thread-safe. */
 public final class LibraryCheck {
@@ -25,16 +23,20 @@ public final class LibraryCheck {
     /** The databases that remain after this time are checked in the next run. */
     private static final Duration RUN_MAX = Duration.ofSeconds(1);
 
+    private static final long INCOMPLETE = -1;
     private static final Pattern LOAD_FAILURE =
             Pattern.compile("(?:could not access file|could not load library|incompatible library) \"([^\"]+)\"");
-    private static final String LIBRARIES =
-            "SELECT DISTINCT probin, format('LOAD %L', probin) FROM pg_proc WHERE oid >= 16384 AND probin IS NOT NULL";
+    private static final String LOAD_STATEMENTS =
+            "SELECT DISTINCT format('LOAD %L', probin) FROM pg_proc WHERE oid >= 16384 AND probin IS NOT NULL";
 
     private final PostgresServer server;
     private final Queue<String> unchecked = new ArrayDeque<>();
     private final Set<String> loadable = new HashSet<>();
     private final Map<String, String> problemsByDatabase = new TreeMap<>();
     private volatile Optional<String> problem = Optional.empty();
+
+    /** The WAL position at the start of the last round over all databases; {@link #INCOMPLETE} if that round has left one out. */
+    private long checkedAt = INCOMPLETE;
 
     /** Checks nothing yet. */
     public LibraryCheck(PostgresServer server) {
@@ -55,17 +57,24 @@ public final class LibraryCheck {
         return problem;
     }
 
-    /** Checks the next databases. One that cannot be checked keeps its last result. */
-    public synchronized void run() {
+    /**
+     * Checks the next databases. One that cannot be checked keeps its last result.
+     *
+     * @param position how far PostgreSQL has applied the WAL. Without new WAL no database needs a new library
+     */
+    public synchronized void run(long position) {
         long deadline = System.nanoTime() + RUN_MAX.toNanos();
         try {
-            if (unchecked.isEmpty()) {
-                listDatabases();
+            if (unchecked.isEmpty() && (position != checkedAt || problem.isPresent())) {
+                unchecked.addAll(server.queries().databases());
+                problemsByDatabase.keySet().retainAll(Set.copyOf(unchecked));
+                checkedAt = position;
             }
             while (!unchecked.isEmpty() && System.nanoTime() - deadline < 0) {
                 check(unchecked.remove());
             }
         } catch (IOException e) {
+            checkedAt = INCOMPLETE;
             LOG.debugf("The libraries could not be checked: cause=%s", e.getMessage());
         }
         Optional<String> found = problemsByDatabase.values().stream().findFirst();
@@ -77,27 +86,17 @@ public final class LibraryCheck {
         problem = found;
     }
 
-    private void listDatabases() throws IOException {
-        try (PostgresSession session = server.session(ANSWER_MAX)) {
-            session.deadline(ANSWER_MAX);
-            session.execute("SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")
-                    .forEach(row -> unchecked.add(Objects.requireNonNull(row[0])));
-        }
-        problemsByDatabase.keySet().retainAll(Set.copyOf(unchecked));
-    }
-
     private void check(String database) throws IOException {
-        try (PostgresSession session = server.session(database, ANSWER_MAX)) {
-            session.deadline(ANSWER_MAX);
-            for (@Nullable String[] row : session.execute(LIBRARIES)) {
-                String library = Objects.requireNonNull(row[0]);
-                if (!loadable.contains(library)) {
-                    session.execute(Objects.requireNonNull(row[1]));
-                    loadable.add(library);
+        try (JdbcSession session = server.queries().open(database, ANSWER_MAX)) {
+            for (String load : session.list(LOAD_STATEMENTS, row -> row.getString(1))) {
+                if (!loadable.contains(load)) {
+                    session.execute(load);
+                    loadable.add(load);
                 }
             }
             problemsByDatabase.remove(database);
         } catch (PostgresError e) {
+            checkedAt = INCOMPLETE;
             problemIn(e.error().message())
                     .ifPresent(cause -> problemsByDatabase.put(database, cause + " for the database " + database));
         }

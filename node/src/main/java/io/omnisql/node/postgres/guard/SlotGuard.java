@@ -1,10 +1,9 @@
 package io.omnisql.node.postgres.guard;
 
 import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.jdbc.Queries;
 import java.io.IOException;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Drops the replication slots of clients that could fill the disk. On the primary a slot may keep as much WAL as the administrator allows,
@@ -22,25 +21,32 @@ public record SlotGuard(PostgresServer server) {
                  LATERAL (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn()
                                       ELSE pg_current_wal_lsn() END - restart_lsn) AS kept (bytes)
             WHERE CASE WHEN temporary AND (SELECT pg_get_userbyid(usesysid) FROM pg_stat_get_activity(active_pid)
-                                           WHERE pid = active_pid) = session_user THEN bytes > $3::numeric
+                                           WHERE pid = active_pid) = session_user THEN bytes > ?
                        WHEN pg_is_in_recovery() THEN true
-                       ELSE slot_name <> $1::text AND bytes > $2::numeric END""";
+                       ELSE slot_name <> ? AND bytes > ? END""";
 
-    /** Runs in a session of the superuser. */
-    public void run(PostgresSession session) throws IOException {
+    /** @param pid of the process that uses it; 0 for none */
+    private record Slot(String name, int pid) {}
+
+    /** Checks all slots once. */
+    public void run() throws IOException {
+        Queries queries = server.queries();
         long freeBytes = Math.max(KEPT_BYTES, server.files().usableBytes());
         long bytesMax = Math.min(server.slotBytesMax(), freeBytes);
-        for (@Nullable
-        String[] slot : session.rows(
-                HARMFUL, PostgresServer.SYNCHRONOUS_STANDBY, Long.toString(bytesMax), Long.toString(freeBytes))) {
-            var _ = session.rows("SELECT pg_terminate_backend($1::int, 1000)", slot[1]);
+        for (Slot slot : queries.list(
+                HARMFUL,
+                row -> new Slot(row.getString(1), row.getInt(2)),
+                freeBytes,
+                PostgresServer.SYNCHRONOUS_STANDBY,
+                bytesMax)) {
+            queries.execute("SELECT pg_terminate_backend(nullif(?, 0), 1000)", slot.pid);
             // A temporary slot has ended with its process.
-            var _ = session.rows(
-                    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = $1::text",
-                    slot[0]);
+            queries.execute(
+                    "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = ?",
+                    slot.name);
             LOG.warnf(
                     "Replication slot dropped, because it kept too much WAL or was not on the leader: slot=%s bytesMax=%d",
-                    slot[0], bytesMax);
+                    slot.name, bytesMax);
         }
     }
 }

@@ -1,10 +1,8 @@
 package io.omnisql.node.postgres.guard;
 
-import static java.util.Objects.requireNonNull;
-
 import io.omnisql.node.postgres.Names;
 import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.jdbc.JdbcSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,19 +24,20 @@ public record SubscriptionGuard(PostgresServer server) {
              WHERE lower(subsynccommit) NOT IN ('on', 'true', 'yes', '1', 'remote_write', 'remote_apply')""";
 
     private static final String END_WORKERS = """
-            SELECT pg_terminate_backend(pid, 3000) FROM pg_stat_subscription WHERE subid = $1::oid AND pid IS NOT NULL""";
+            SELECT pg_terminate_backend(pid, 3000) FROM pg_stat_subscription WHERE subid = ?::oid AND pid IS NOT NULL""";
 
-    private record Subscription(String oid, String name, String database, boolean isEnabled) {}
+    private record Subscription(long oid, String name, String database, boolean isEnabled) {}
 
-    /** Makes the commits of all subscriptions wait for the log. Runs in a session of the superuser on the primary. */
-    public void secure(PostgresSession session) throws IOException {
-        for (Subscription subscription : unsafe(session)) {
-            try (PostgresSession change = open(subscription)) {
+    /** Makes the commits of all subscriptions wait for the log. Only for the primary. */
+    public void secure() throws IOException {
+        for (Subscription subscription : unsafe()) {
+            try (JdbcSession change = open(subscription)) {
                 change.execute("BEGIN");
                 change.execute(
                         "ALTER SUBSCRIPTION " + Names.quoted(subscription.name) + " SET (synchronous_commit = on)");
                 // New workers wait for this transaction's lock on the subscription.
-                if (change.rows(END_WORKERS, subscription.oid).stream().anyMatch(ended -> "f".equals(ended[0]))) {
+                if (change.list(END_WORKERS, ended -> ended.getBoolean(1), subscription.oid)
+                        .contains(false)) {
                     continue;
                 }
                 change.execute("COMMIT");
@@ -54,14 +53,14 @@ public record SubscriptionGuard(PostgresServer server) {
     }
 
     /** Disables the subscriptions that the previous primary had not secured. Must run before a new primary admits clients. */
-    public void disableUnsecured(PostgresSession session) throws IOException {
-        for (Subscription subscription : unsafe(session)) {
+    public void disableUnsecured() throws IOException {
+        for (Subscription subscription : unsafe()) {
             if (subscription.isEnabled) {
                 LOG.errorf(
                         "Disabling a subscription that ran without synchronous_commit = on when the leader was lost. It may lack rows;"
                                 + " compare its tables with the publisher's before you enable it: database=%s subscription=%s",
                         subscription.database, subscription.name);
-                try (PostgresSession change = open(subscription)) {
+                try (JdbcSession change = open(subscription)) {
                     change.execute("SET synchronous_commit = local");
                     change.execute("ALTER SUBSCRIPTION " + Names.quoted(subscription.name) + " DISABLE");
                 }
@@ -69,16 +68,14 @@ public record SubscriptionGuard(PostgresServer server) {
         }
     }
 
-    private PostgresSession open(Subscription subscription) throws IOException {
-        PostgresSession session = server.session(subscription.database, CHANGE_MAX);
-        session.deadline(CHANGE_MAX);
-        return session;
+    private JdbcSession open(Subscription subscription) throws IOException {
+        return server.queries().open(subscription.database, CHANGE_MAX);
     }
 
-    private static List<Subscription> unsafe(PostgresSession session) throws IOException {
-        return session.execute(UNSAFE).stream()
-                .map(row -> new Subscription(
-                        requireNonNull(row[0]), requireNonNull(row[1]), requireNonNull(row[2]), "t".equals(row[3])))
-                .toList();
+    private List<Subscription> unsafe() throws IOException {
+        return server.queries()
+                .list(
+                        UNSAFE,
+                        row -> new Subscription(row.getLong(1), row.getString(2), row.getString(3), row.getBoolean(4)));
     }
 }

@@ -2,11 +2,10 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.jdbc.JdbcSession;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
@@ -32,9 +31,9 @@ final class CollationCheck {
                 SELECT min(oid) FROM pg_collation WHERE collprovider IN ('c', 'i') AND collversion IS NOT NULL GROUP BY collprovider)""";
 
     private static final String USES_LIBRARY = """
-            SELECT FROM pg_database WHERE datname = current_database() AND strpos($1, datlocprovider) > 0 AND datcollversion IS NOT NULL
+            SELECT FROM pg_database WHERE datname = current_database() AND strpos(?, datlocprovider) > 0 AND datcollversion IS NOT NULL
             UNION ALL
-            SELECT FROM pg_collation c WHERE strpos($1, collprovider) > 0 AND collversion IS NOT NULL AND c.oid IN (
+            SELECT FROM pg_collation c WHERE strpos(?, collprovider) > 0 AND collversion IS NOT NULL AND c.oid IN (
                 SELECT attcollation FROM pg_attribute UNION SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass)""";
 
     private final PostgresServer server;
@@ -99,10 +98,7 @@ final class CollationCheck {
         }
         Own known = own;
         if (known == null || !known.offer.equals(offer)) {
-            try (PostgresSession session = server.session(ANSWER_MAX)) {
-                session.deadline(ANSWER_MAX);
-                known = new Own(offer, session.single(VERSIONS));
-            }
+            known = new Own(offer, server.queries().single(VERSIONS, row -> row.getString(1)));
             own = known;
         }
         return known.versions;
@@ -129,16 +125,10 @@ final class CollationCheck {
     }
 
     private Optional<String> databaseThatUses(String libraries) throws IOException {
-        try (PostgresSession list = server.session(ANSWER_MAX)) {
-            list.deadline(ANSWER_MAX);
-            for (@Nullable
-            String[] row : list.execute("SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2")) {
-                String name = Objects.requireNonNull(row[0]);
-                try (PostgresSession session = server.session(name, ANSWER_MAX)) {
-                    session.deadline(ANSWER_MAX);
-                    if (!session.rows(USES_LIBRARY, libraries).isEmpty()) {
-                        return Optional.of(name);
-                    }
+        for (String name : server.queries().databases()) {
+            try (JdbcSession session = server.queries().open(name, ANSWER_MAX)) {
+                if (!session.list(USES_LIBRARY, _ -> true, libraries, libraries).isEmpty()) {
+                    return Optional.of(name);
                 }
             }
         }

@@ -60,7 +60,7 @@ final class HealthCheck {
     /** Blocks for a few seconds at most. Any thread. */
     void checkLibraries() {
         if (database.hasAcceptedSessions()) {
-            libraries.run();
+            libraries.run(progress.applied().point().end());
         }
     }
 

@@ -1,9 +1,7 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.concurrent.Periodic;
-import io.omnisql.node.postgres.KeptSession;
 import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.postgres.guard.SlotGuard;
 import io.omnisql.node.postgres.guard.SubscriptionGuard;
 import io.omnisql.node.replication.primary.RunningPrimary;
@@ -20,16 +18,13 @@ final class LogicalReplicationGuards {
     /** Short, because a failover disables a subscription that is younger. */
     private static final Duration PERIOD = Duration.ofMillis(200);
 
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
-
     /** Slots are checked once in so many periods. */
     private static final int SLOT_PERIODS = 5;
 
     private final PostgresServer server;
     private final LocalDatabase database;
 
-    // Only the periodic thread uses these.
-    private final KeptSession session;
+    /** Only the periodic thread uses it. */
     private long periods;
 
     /** Only the thread that controls PostgreSQL uses it. */
@@ -38,7 +33,6 @@ final class LogicalReplicationGuards {
     LogicalReplicationGuards(PostgresServer server, LocalDatabase database) {
         this.server = server;
         this.database = database;
-        this.session = new KeptSession(server, ANSWER_MAX);
     }
 
     void start(Periodic periodic) {
@@ -52,10 +46,10 @@ final class LogicalReplicationGuards {
             return;
         }
         checked = primary;
-        try (PostgresSession first = server.session(ANSWER_MAX)) {
-            first.deadline(ANSWER_MAX);
-            first.execute("SELECT pg_reload_conf()"); // A promotion has changed the pause of failed subscriptions.
-            new SubscriptionGuard(server).disableUnsecured(first);
+        try {
+            // A promotion has changed the pause of failed subscriptions.
+            server.queries().execute("SELECT pg_reload_conf()");
+            new SubscriptionGuard(server).disableUnsecured();
         } catch (IOException e) {
             LOG.warnf("The new primary's subscriptions could not be checked: cause=%s", e.getMessage());
         }
@@ -67,10 +61,10 @@ final class LogicalReplicationGuards {
         }
         try {
             if (database.primary() != null) {
-                session.run(new SubscriptionGuard(server)::secure);
+                new SubscriptionGuard(server).secure();
             }
             if (periods++ % SLOT_PERIODS == 0) {
-                session.run(new SlotGuard(server)::run);
+                new SlotGuard(server).run();
             }
         } catch (IOException e) {
             LOG.debugf("Subscriptions and slots could not be checked: cause=%s", e.getMessage());

@@ -10,6 +10,7 @@ import io.omnisql.node.log.replica.FatalError;
 import io.omnisql.node.log.replica.ReplicaListener;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.jdbc.Queries;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.ClientSessions;
@@ -403,6 +404,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     @Override
     public @Nullable Standby standby() {
         return database.standby();
+    }
+
+    @Override
+    public Queries queries() {
+        return parts.server.queries();
     }
 
     @Override

@@ -1,20 +1,14 @@
 package io.omnisql.node.session.login;
 
-import io.omnisql.node.postgres.Names;
 import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.postgres.scram.ScramVerifier;
-import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.replication.reads.ReadRequest;
 import java.io.IOException;
-import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,10 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the SCRAM verifiers of roles from the node's PostgreSQL, in one session and one query at a time. Thread-safe. */
+/** Reads the SCRAM verifiers of roles from the node's PostgreSQL, one query at a time. Thread-safe. */
 public final class LoginVerifiers implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(LoginVerifiers.class);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
     /** Maximum wait for the queries of earlier clients. It is long, because all clients may reconnect at once to a busy node. */
     private static final Duration QUEUE_MAX = Duration.ofSeconds(20);
@@ -46,8 +39,8 @@ public final class LoginVerifiers implements AutoCloseable {
      */
     private static final String QUERY = """
             SELECT (SELECT rolpassword FROM pg_catalog.pg_authid
-                     WHERE rolname = $1::pg_catalog.text AND (rolvaliduntil IS NULL OR rolvaliduntil >= pg_catalog.now())
-                       AND (rolcanlogin OR NOT $2::pg_catalog.bool)),
+                     WHERE rolname = ?::pg_catalog.text AND (rolvaliduntil IS NULL OR rolvaliduntil >= pg_catalog.now())
+                       AND (rolcanlogin OR NOT ?::pg_catalog.bool)),
                    (SELECT rolpassword FROM pg_catalog.pg_authid
                      WHERE oid >= 16384 AND rolpassword IS NOT NULL ORDER BY oid LIMIT 1)
             """;
@@ -55,9 +48,8 @@ public final class LoginVerifiers implements AutoCloseable {
     private final Replication replication;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("login").daemon().factory());
-    private volatile @Nullable PostgresSession session;
 
-    /** Opens a session at the first query. */
+    /** Asks nothing yet. */
     public LoginVerifiers(Replication replication) {
         this.replication = replication;
     }
@@ -86,7 +78,6 @@ public final class LoginVerifiers implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
-        forget();
     }
 
     private record Lookup(String role, boolean checksLogin, long startNanos, CompletableFuture<ScramVerifier> found) {
@@ -99,7 +90,6 @@ public final class LoginVerifiers implements AutoCloseable {
         try {
             lookup.found.complete(ask(lookup));
         } catch (IOException | RuntimeException e) {
-            forget();
             if (lookup.isOlderThan(SERVER_MAX)) {
                 LOG.debugf("Cannot look up the role of a client: cause=%s", e.getMessage());
                 lookup.found.completeExceptionally(new PostgresError(
@@ -115,47 +105,21 @@ public final class LoginVerifiers implements AutoCloseable {
         if (lookup.isOlderThan(QUEUE_MAX)) {
             throw new IOException("Too many clients are logging in");
         }
-        UnixDomainSocketAddress address = address();
-        PostgresSession known = session;
-        if (known == null) {
-            known = open(address);
-            session = known;
+        if (replication.primary() == null && replication.standby() == null) {
+            throw new IOException("This node's PostgreSQL is neither a primary nor a standby now");
         }
-        known.deadline(ANSWER_MAX);
-        @Nullable
-        String[] row = known.rows(QUERY, lookup.role, String.valueOf(lookup.checksLogin))
-                .getFirst();
-        byte[] secret = String.valueOf(row[1]).getBytes(StandardCharsets.UTF_8);
-        return Optional.ofNullable(row[0])
+        return replication
+                .queries()
+                .single(
+                        QUERY,
+                        row -> verifier(lookup.role, row.getString(1), row.getString(2)),
+                        lookup.role,
+                        lookup.checksLogin);
+    }
+
+    private static ScramVerifier verifier(String role, @Nullable String stored, @Nullable String secret) {
+        return Optional.ofNullable(stored)
                 .flatMap(ScramVerifier::parse)
-                .orElseGet(() -> ScramVerifier.mock(secret, lookup.role));
-    }
-
-    private UnixDomainSocketAddress address() throws IOException {
-        Primary primary = replication.primary();
-        Standby standby = replication.standby();
-        if (primary != null) {
-            return primary.socketAddress();
-        }
-        if (standby != null) {
-            return standby.socketAddress();
-        }
-        throw new IOException("This node's PostgreSQL is neither a primary nor a standby now");
-    }
-
-    private static PostgresSession open(UnixDomainSocketAddress address) throws IOException {
-        var options = Map.of(
-                "application_name", "omnisql-login",
-                "search_path", "pg_catalog",
-                "default_transaction_read_only", "on");
-        return PostgresSession.open(address, Names.SUPERUSER, Names.MAINTENANCE_DATABASE, options, ANSWER_MAX);
-    }
-
-    private void forget() {
-        PostgresSession known = session;
-        session = null;
-        if (known != null) {
-            known.close();
-        }
+                .orElseGet(() -> ScramVerifier.mock(String.valueOf(secret).getBytes(StandardCharsets.UTF_8), role));
     }
 }

@@ -14,19 +14,20 @@ class DatabaseSizeTest {
     void slowMeasurementIsRepeatedAfterAMinuteAndAQuickOneAtOnce() throws IOException {
         try (var postgres = TestPostgres.start();
                 PostgresSession session = postgres.session()) {
+            var queries = postgres.server().queries();
             var now = new AtomicLong();
             var slow =
                     new DatabaseSize(() -> now.addAndGet(Duration.ofSeconds(1).toNanos()));
             var quick = new DatabaseSize(now::get);
-            long before = slow.bytes(session);
-            assertThat(quick.bytes(session)).isEqualTo(before);
+            long before = slow.bytes(queries);
+            assertThat(quick.bytes(queries)).isEqualTo(before);
 
             session.execute("CREATE DATABASE added");
-            assertThat(quick.bytes(session)).isGreaterThan(before);
-            assertThat(slow.bytes(session)).isEqualTo(before);
+            assertThat(quick.bytes(queries)).isGreaterThan(before);
+            assertThat(slow.bytes(queries)).isEqualTo(before);
 
             now.addAndGet(Duration.ofMinutes(1).toNanos());
-            assertThat(slow.bytes(session)).isGreaterThan(before);
+            assertThat(slow.bytes(queries)).isGreaterThan(before);
         }
     }
 }

@@ -24,12 +24,12 @@ class GuardsTest {
             session.execute("CHECKPOINT");
             session.execute(
                     "SELECT pg_create_physical_replication_slot(name, true) FROM unnest('{forgotten,omnisql_log}'::name[]) name");
-            guard.run(session);
+            guard.run();
             assertThat(session.single(SLOTS)).isEqualTo("forgotten,omnisql_log");
 
             session.execute("SELECT pg_logical_emit_message(false, 'test', repeat('x', 2000000))");
             session.execute("CHECKPOINT");
-            guard.run(session);
+            guard.run();
 
             assertThat(session.single(SLOTS)).isEqualTo("omnisql_log");
             assertThat(session.single("SHOW max_slot_wal_keep_size")).isEqualTo("-1");
@@ -43,7 +43,7 @@ class GuardsTest {
             subscribe(postgres, session, "careful", "on");
             subscribe(postgres, session, "hasty", "local");
 
-            new SubscriptionGuard(postgres.server()).disableUnsecured(session);
+            new SubscriptionGuard(postgres.server()).disableUnsecured();
 
             assertThat(session.single("SELECT subname FROM pg_subscription WHERE subenabled"))
                     .isEqualTo("careful");
@@ -93,7 +93,7 @@ class GuardsTest {
             snapshot.execute("CREATE_REPLICATION_SLOT snapshot_1 TEMPORARY PHYSICAL (RESERVE_WAL)");
             session.execute("SELECT pg_create_physical_replication_slot('snapshot_2', true)");
 
-            new SlotGuard(postgres.server()).run(session);
+            new SlotGuard(postgres.server()).run();
 
             assertThat(session.single(SLOTS)).isEqualTo("snapshot_1");
         }
