@@ -8,8 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
@@ -17,34 +16,28 @@ import org.jboss.logging.Logger;
  * that warning before the commit becomes visible, whatever the client has set. So a session cannot have seen such a commit while the
  * count is unchanged. Thread-safe.
  *
- * <p>Other warnings and errors are dropped: clients get those of their statements, and here they would only expose clients' data.
- * Those of subscriptions stay, because they have no client.
+ * <p>The count does not depend on the {@link LogFilter}, which gets the lines afterwards.
  */
 public final class ServerLog implements AutoCloseable {
-    /** The start of log_line_prefix. It names the type of the process, and is removed here. */
-    static final String PREFIX = "<%b>";
+    /** The start of log_line_prefix. */
+    static final String PREFIX = LogFilter.PREFIX;
 
-    private static final Pattern PROCESS_TYPE = Pattern.compile("^<[^>]*>");
+    static final String CUT_SHORT = "wait for synchronous replication";
+
     private static final Logger LOG = Logger.getLogger(ServerLog.class);
     private static final Duration POLL = Duration.ofMillis(20);
     private static final int READ_BYTES = 64 << 10;
     private static final int UNWRITTEN_CHARS_MAX = 1 << 20;
     private static final int LINE_CHARS_MAX = 64 << 10;
-    private static final String CUT_SHORT = "wait for synchronous replication";
-    private static final Pattern SEVERITY = Pattern.compile("(LOG|WARNING|ERROR|FATAL|PANIC): {2}");
-
-    /** The start of a line that ends the server, not only one process. A line from before the settings are read has no type. */
-    private static final Pattern ENDS_SERVER =
-            Pattern.compile("(<postmaster>.*|<startup>.*|[^<]*)FATAL: |<postmaster>.* was terminated by signal ");
 
     private final RandomAccessFile pipe;
     private final FileInputStream in;
     private final Sink sink;
+    private final LogFilter filter = new LogFilter();
+    private final CrashReport crashes = new CrashReport();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean isReading;
     private volatile long waitsCutShort;
-    private volatile String lastFailure = "";
-    private volatile String endCause = "";
 
     // Guarded by this.
     private final byte[] buffer = new byte[READ_BYTES];
@@ -53,7 +46,6 @@ public final class ServerLog implements AutoCloseable {
 
     // Guarded by the sink.
     private String unfinishedLine = "";
-    private boolean isDropping;
 
     /** Stores or prints complete lines. */
     @FunctionalInterface
@@ -87,6 +79,7 @@ public final class ServerLog implements AutoCloseable {
                 int count = in.read(buffer, 0, Math.min(left, buffer.length));
                 left -= count;
                 String text = new String(buffer, 0, count, StandardCharsets.ISO_8859_1);
+                crashes.read(text);
                 String searched = tail + text;
                 waitsCutShort = waitsCutShort + (searched.contains(CUT_SHORT) ? 1 : 0);
                 tail = searched.substring(Math.max(0, searched.length() - CUT_SHORT.length() + 1));
@@ -108,20 +101,32 @@ public final class ServerLog implements AutoCloseable {
     /** The last message with which PostgreSQL ended a process; empty if there was none. */
     String lastFailure() throws IOException {
         passOn();
-        return lastFailure;
+        return filter.lastFailure();
     }
 
     /** Why the server has ended. */
     String endCause() throws IOException {
         passOn();
+        String endCause = filter.endCause();
         return endCause.isEmpty() ? "It has logged no error, and may have been killed or stopped" : endCause;
     }
 
     /** Forgets the failures of the server's previous run. */
     void restart() throws IOException {
         passOn();
-        lastFailure = "";
-        endCause = "";
+        filter.forgetFailures();
+        crashes.clear();
+    }
+
+    /** What PostgreSQL has logged about a crash before the call. Does not wait for a disk or for PostgreSQL. */
+    public CrashReport crashReport() throws IOException {
+        long _ = read();
+        return crashes;
+    }
+
+    /** The listener gets each message that points to damaged files. It must not block, and a client can fake the message. */
+    public void onCorruption(Consumer<String> listener) {
+        filter.onCorruption(listener);
     }
 
     private void passOn() throws IOException {
@@ -136,9 +141,8 @@ public final class ServerLog implements AutoCloseable {
         var kept = new StringBuilder();
         text.substring(0, complete)
                 .lines()
-                .filter(this::isKept)
-                .forEach(line ->
-                        kept.append(PROCESS_TYPE.matcher(line).replaceFirst("")).append('\n'));
+                .forEach(line -> filter.pass(line)
+                        .ifPresent(logged -> kept.append(logged).append('\n')));
         try {
             if (!kept.isEmpty()) {
                 sink.write(kept.toString().getBytes(StandardCharsets.ISO_8859_1));
@@ -146,25 +150,6 @@ public final class ServerLog implements AutoCloseable {
         } catch (IOException fullDisk) {
             LOG.debugf("Lines of PostgreSQL's log are lost: cause=%s", fullDisk.getMessage());
         }
-    }
-
-    /** A line without a severity continues the message before it. */
-    private boolean isKept(String line) {
-        Matcher severity = SEVERITY.matcher(line);
-        if (!line.startsWith("\t") && severity.find()) {
-            String name = severity.group(1);
-            isDropping = (name.equals("WARNING") || name.equals("ERROR"))
-                    && !line.contains(CUT_SHORT)
-                    && !line.startsWith("<logical replication ");
-            if (name.equals("FATAL") || name.equals("PANIC")) {
-                lastFailure = line.substring(severity.start());
-            }
-            if (endCause.isEmpty()
-                    && (name.equals("PANIC") || ENDS_SERVER.matcher(line).lookingAt())) {
-                endCause = line.substring(severity.start());
-            }
-        }
-        return !isDropping;
     }
 
     private void run() {

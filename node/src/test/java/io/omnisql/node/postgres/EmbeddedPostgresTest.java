@@ -170,6 +170,20 @@ class EmbeddedPostgresTest {
     }
 
     @Test
+    void logKeepsTheErrorsOfAutovacuum() throws IOException {
+        try (var postgres = TestPostgres.start(Map.of("autovacuum_naptime", "1"))) {
+            try (PostgresSession session = postgres.session()) {
+                session.execute("""
+                        CREATE TABLE item AS SELECT generate_series(0, 99) AS id;
+                        CREATE STATISTICS inverse ON (1 / id) FROM item""");
+            }
+
+            Path log = postgres.folder().resolve("log/postgresql.log");
+            await().atMost(SOON).untilAsserted(() -> assertThat(log).content().contains("ERROR:  division by zero"));
+        }
+    }
+
+    @Test
     void logKeepsEventsAndDropsTheErrorsOfClients() throws IOException {
         try (var postgres = TestPostgres.start();
                 PostgresSession session = postgres.session()) {
