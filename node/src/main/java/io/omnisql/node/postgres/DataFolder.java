@@ -57,7 +57,8 @@ public final class DataFolder {
         return folder;
     }
 
-    Path data() {
+    /** The folder {@code pgdata}, only for reading it. */
+    public Path data() {
         return folder.resolve("pgdata");
     }
 
@@ -87,6 +88,15 @@ public final class DataFolder {
     /** Reads the control file. */
     public ControlFile control() throws IOException {
         return ControlFile.decode(head(data().resolve("global/pg_control"), ControlFile.BYTES));
+    }
+
+    /** Whether the control file is missing or has a wrong checksum. Other failures, such as too many open files, prove nothing. */
+    public boolean isControlDamaged() {
+        try {
+            return !ControlFile.isIntact(head(data().resolve("global/pg_control"), ControlFile.BYTES));
+        } catch (IOException e) {
+            return e instanceof NoSuchFileException;
+        }
     }
 
     /** Whether a running PostgreSQL has announced that it accepts sessions. */
