@@ -25,10 +25,13 @@ final class OpenSegments implements AutoCloseable {
         this.files = files;
     }
 
-    /** Opens the newest segments. PostgreSQL must not run. */
+    /** Opens the newest segments up to the last checkpoint; later ones are recycled files. PostgreSQL must have shut down. */
     void open() throws IOException {
+        long checkpoint = files.control().checkpoint();
+        String last = segmentOf(checkpoint >>> Integer.SIZE, Integer.toUnsignedLong((int) checkpoint));
         List<String> names = files.walFiles().reversed().stream()
                 .filter(name -> !name.endsWith(".history"))
+                .filter(name -> name.substring(DataFolder.TIMELINE_DIGITS).compareTo(last) <= 0)
                 .limit(SEGMENTS_MAX)
                 .toList();
         for (String name : names) {
@@ -56,9 +59,11 @@ final class OpenSegments implements AutoCloseable {
         if (!position.find()) {
             throw new IOException("The backup_label of pg_rewind lacks its " + field);
         }
-        return "%08X%08X"
-                .formatted(
-                        Long.parseLong(position.group(1), 16), Long.parseLong(position.group(2), 16) >> SEGMENT_BITS);
+        return segmentOf(Long.parseLong(position.group(1), 16), Long.parseLong(position.group(2), 16));
+    }
+
+    private static String segmentOf(long high, long low) {
+        return "%08X%08X".formatted(high, low >> SEGMENT_BITS);
     }
 
     @Override

@@ -24,6 +24,9 @@ public interface Primary {
     /** Completes when all WAL that was written before the call is decided. Concurrent callers share one flush. */
     CompletionStage<Void> barrier();
 
+    /** How far this primary's WAL is decided, also within a record. It changes only while a majority answers. */
+    long decidedPosition();
+
     /**
      * Completes when the log and the standbys are close to the primary; usually it is complete already. A session that streams COPY
      * data waits for it, so that the commits of other sessions do not queue behind its WAL.

@@ -37,6 +37,9 @@ public interface Replication {
     @Nullable
     Standby standby();
 
+    /** Whether this member's standby follows the log but cannot accept sessions for now, so that logins too depend on the primary. */
+    boolean isForwarding();
+
     /** The pool of this node's PostgreSQL. Its calls block, and its answers count only while there is a {@link #primary} or a {@link #standby}. */
     Queries queries();
 

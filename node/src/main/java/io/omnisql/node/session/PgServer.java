@@ -10,6 +10,7 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.session.admission.PasswordAttempts;
 import io.omnisql.node.session.admission.UnauthenticatedConnections;
+import io.omnisql.node.session.backend.PrimaryQuery;
 import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.node.session.leader.Relay;
@@ -90,7 +91,7 @@ public final class PgServer implements ClientSessions {
                 encryption,
                 new UnauthenticatedConnections(settings.unauthenticatedConnectionsMax()),
                 new PasswordAttempts(),
-                new LoginVerifiers(replication),
+                new LoginVerifiers(replication, new PrimaryQuery(vertx, shared.servers())),
                 settings.routerSecret());
         replication.onChange(this::clusterChanged);
     }

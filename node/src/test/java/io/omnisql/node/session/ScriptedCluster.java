@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,7 @@ final class ScriptedCluster implements AutoCloseable {
     volatile boolean mayAnswer = true;
 
     volatile CompletableFuture<Void> barrier = completedFuture(null);
+    volatile LongSupplier decidedPosition = () -> 0;
     volatile CompletableFuture<Void> capacity = completedFuture(null);
     /** The grant for linearizable reads at the leader. */
     volatile CompletableFuture<ReadGrant> confirmation = completedFuture(new ReadGrant.Local(1));
@@ -186,6 +188,11 @@ final class ScriptedCluster implements AutoCloseable {
         }
 
         @Override
+        public long decidedPosition() {
+            return decidedPosition.getAsLong();
+        }
+
+        @Override
         public CompletionStage<Void> awaitCapacity() {
             return capacity;
         }
@@ -242,6 +249,11 @@ final class ScriptedCluster implements AutoCloseable {
         @Override
         public Queries queries() {
             return queries;
+        }
+
+        @Override
+        public boolean isForwarding() {
+            return false;
         }
 
         @Override

@@ -80,6 +80,7 @@ class ScriptedClusterTest {
     @BeforeEach
     void reset() throws SQLException {
         cluster.mayAnswer = true;
+        cluster.decidedPosition = () -> 0;
         cluster.barrier = CompletableFuture.completedFuture(null);
         cluster.confirmation = CompletableFuture.completedFuture(new ReadGrant.Local(1));
         cluster.outcome = CompletableFuture.completedFuture(new WatchedWrite.Outcome.RolledBack());
@@ -197,6 +198,16 @@ class ScriptedClusterTest {
             assertThat(client.answer()).startsWith("E[40003").endsWith("Z[I]");
             assertThat(client.value("SELECT 1")).isEqualTo("1");
             direct("SELECT pg_advisory_unlock_all()");
+        }
+
+        @Test
+        void commitBehindALargeWriteWaitsWhileTheLogAdvances() throws IOException {
+            WireClient client = open(FOLLOWER, "omnisql.timeout=100ms");
+            cluster.barrier = new CompletableFuture<>();
+            cluster.decidedPosition = System::nanoTime;
+
+            assertThat(client.query("INSERT INTO t SELECT 1 FROM pg_sleep(1.3)"))
+                    .isEqualTo("C[INSERT 0 1] Z[I]");
         }
 
         @Test

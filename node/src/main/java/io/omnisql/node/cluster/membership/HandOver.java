@@ -57,7 +57,8 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
         }
         return Reply.unavailable(
                 "not_handed_over",
-                "no member with a usable PostgreSQL took over the leadership within " + timeout.toSeconds() + " s");
+                "no member with a usable PostgreSQL took over the leadership within " + timeout.toSeconds()
+                        + " s; if the leader still runs a checkpoint, the handover follows after it");
     }
 
     private boolean isReached(Status status, @Nullable NodeId before, @Nullable NodeId to) {

@@ -39,14 +39,14 @@ public final class ReplicationConnection implements AutoCloseable {
     }
 
     /** Reports this position as written, flushed and applied. The report is dropped if the socket is full, so it must be repeated. */
-    public synchronized void acknowledge(long position) throws IOException {
+    public synchronized void acknowledge(long position, boolean needsReply) throws IOException {
         if (begin('r', STATUS_BYTES)) {
-            // PostgreSQL only displays the time; no answer is requested.
+            // PostgreSQL only displays the time.
             channel.write(out.putLong(position)
                     .putLong(position)
                     .putLong(position)
                     .putLong(0)
-                    .put((byte) 0)
+                    .put((byte) (needsReply ? 1 : 0))
                     .flip());
         }
     }

@@ -2,28 +2,29 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.postgres.guard.LibraryCheck;
+import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.standby.WalSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out whether this node can do its job: whether its disk has space, and PostgreSQL answers, replays and has its libraries. */
+/**
+ * Finds out whether this node can serve: whether its disk has space, and PostgreSQL admits sessions, delivers or replays WAL, and has its
+ * libraries. It judges by progress, so slow work is no problem.
+ */
 final class HealthCheck {
     private static final Logger LOG = Logger.getLogger(HealthCheck.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration LIBRARY_PERIOD = Duration.ofSeconds(5);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
-
-    /** One missed answer is normal on a busy machine. */
-    private static final int MISSED_ANSWERS_MAX = 2;
-
-    private static final int MISSED_ANSWERS_BEFORE_RESTART = 15;
+    private static final Duration STREAM_STALL_MAX = Duration.ofSeconds(8);
+    private static final Duration STREAM_STALL_BEFORE_RESTART = Duration.ofSeconds(40);
+    private static final int CHECKS_WITHOUT_TAKEOVER_MAX = 15;
     private static final int CHECKS_WITHOUT_REPLAY_MAX = 10;
     private static final int CHECKS_WITHOUT_SOURCE_MAX = 5;
 
@@ -33,22 +34,28 @@ final class HealthCheck {
     /** Less than two segments of PostgreSQL's WAL. */
     private static final long USABLE_BYTES_MIN = 32L << 20;
 
+    private static final String DISK_FULL = "the disk is full";
+
     private final PostgresServer server;
     private final LocalDatabase database;
     private final WalProgress progress;
+    private final Supplier<Activity> activity;
     private final LibraryCheck libraries;
     private volatile Optional<String> problem = Optional.empty();
 
     // Only the check's own thread uses these.
-    private int missedAnswers;
+    private final LoginCheck logins;
+    private int checksWithoutTakeover;
     private int checksWithoutReplay;
     private int checksWithoutSource;
     private long lastReplayed;
 
-    HealthCheck(PostgresServer server, LocalDatabase database, WalProgress progress) {
+    HealthCheck(PostgresServer server, LocalDatabase database, WalProgress progress, Supplier<Activity> activity) {
         this.server = server;
         this.database = database;
         this.progress = progress;
+        this.activity = activity;
+        this.logins = new LoginCheck(server, database);
         this.libraries = new LibraryCheck(server);
     }
 
@@ -69,6 +76,7 @@ final class HealthCheck {
         return failure == null
                 ? problem.or(libraries::problem)
                 : LibraryCheck.problemIn(failure)
+                        .or(() -> problem.filter(DISK_FULL::equals))
                         .or(() -> Optional.of("PostgreSQL has failed; the node's log has the cause"));
     }
 
@@ -83,26 +91,41 @@ final class HealthCheck {
     }
 
     private Optional<String> check() {
-        missedAnswers =
-                !database.hasAcceptedSessions() || answers() || !database.hasAcceptedSessions() ? 0 : missedAnswers + 1;
-        if (missedAnswers >= MISSED_ANSWERS_BEFORE_RESTART) {
+        Optional<String> login = logins.run();
+        Optional<String> stream = checkStream();
+        Optional<String> replay = checkReplay();
+        return server.files().usableBytes() < USABLE_BYTES_MIN
+                ? Optional.of(DISK_FULL)
+                : login.or(() -> stream).or(() -> replay);
+    }
+
+    /** Without a member that takes over, only a restart can help. */
+    private Optional<String> checkStream() {
+        RunningPrimary primary = database.running();
+        Duration stall = primary == null ? Duration.ZERO : primary.stalledFor();
+        if (stall.compareTo(STREAM_STALL_BEFORE_RESTART) >= 0) {
             database.reportHung();
         }
+        return stall.compareTo(STREAM_STALL_MAX) >= 0
+                ? Optional.of("PostgreSQL does not deliver its WAL")
+                : Optional.empty();
+    }
+
+    private Optional<String> checkReplay() {
         long replayed = database.replayed();
+        boolean isTakingOver = activity.get() == Activity.PROMOTING && database.running() == null;
+        checksWithoutTakeover = isTakingOver && replayed == lastReplayed ? checksWithoutTakeover + 1 : 0;
         boolean isStuck = replayed != 0
                 && replayed == lastReplayed
                 && replayed < progress.durable().point().end();
         checksWithoutReplay = isStuck ? checksWithoutReplay + 1 : 0;
         lastReplayed = replayed;
         checksWithoutSource = isSourceUnreachable() ? checksWithoutSource + 1 : 0;
-        if (server.files().usableBytes() < USABLE_BYTES_MIN) {
-            return Optional.of("the disk is full");
-        }
-        if (missedAnswers >= MISSED_ANSWERS_MAX) {
-            return Optional.of("PostgreSQL does not answer");
-        }
         if (checksWithoutSource >= CHECKS_WITHOUT_SOURCE_MAX) {
             return Optional.of("PostgreSQL cannot reach its WAL source");
+        }
+        if (checksWithoutTakeover >= CHECKS_WITHOUT_TAKEOVER_MAX) {
+            return Optional.of("the takeover does not advance");
         }
         return checksWithoutReplay >= CHECKS_WITHOUT_REPLAY_MAX
                 ? Optional.of("PostgreSQL has stopped replaying")
@@ -119,15 +142,6 @@ final class HealthCheck {
         } catch (IOException e) {
             LOG.debugf("PostgreSQL's log could not be read: cause=%s", e.getMessage());
             return false;
-        }
-    }
-
-    /** A new session proves that the main process works. A refusal, for example of too many sessions, is an answer too. */
-    private boolean answers() {
-        try (PostgresSession _ = server.session(ANSWER_MAX)) {
-            return true;
-        } catch (IOException e) {
-            return e instanceof PostgresError;
         }
     }
 }

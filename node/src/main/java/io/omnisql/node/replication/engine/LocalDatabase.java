@@ -38,8 +38,10 @@ final class LocalDatabase implements Database {
     private static final Logger LOG = Logger.getLogger(LocalDatabase.class);
     private static final Duration SESSION_MAX = Duration.ofSeconds(30);
     private static final Duration TRANSACTIONS_MAX = Duration.ofSeconds(2);
-    private static final Duration LAST_WAL_MAX = Duration.ofSeconds(4);
-    private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(15);
+    private static final Duration PREPARATION_MAX = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_POLL = Duration.ofSeconds(1);
+    private static final int SHUTDOWN_POLLS_MAX = 45;
+    private static final int POLLS_WITHOUT_MAJORITY_MAX = 4;
 
     private final Replicator.Parts parts;
     private final PostgresServer server;
@@ -54,10 +56,12 @@ final class LocalDatabase implements Database {
     private volatile @Nullable Standby standby;
     private volatile boolean hasAcceptedSessions;
     private volatile boolean isHung;
+    private volatile boolean isForwarding;
 
     /** False until PostgreSQL is known to be stopped: an earlier run of the node, or a failed stop, may have left processes. */
     private boolean isKnown;
 
+    private @Nullable ClosedStandby closed;
     private @Nullable WalEnd walEnd;
     private @Nullable SnapshotContents fetched;
 
@@ -112,7 +116,7 @@ final class LocalDatabase implements Database {
         return hasAcceptedSessions;
     }
 
-    /** PostgreSQL has not answered for so long that only a restart can help. */
+    /** PostgreSQL has not worked for so long that only a restart can help. */
     void reportHung() {
         isHung = true;
     }
@@ -173,7 +177,7 @@ final class LocalDatabase implements Database {
             throw new IOException("PostgreSQL has ended. " + server.endCause());
         }
         if (isHung) {
-            throw new IOException("PostgreSQL has not answered for too long");
+            throw new IOException("PostgreSQL has not worked for too long");
         }
         server.checkStandbyLimits();
         if (standby != null && server.files().control().isInProduction()) {
@@ -250,13 +254,33 @@ final class LocalDatabase implements Database {
     @Override
     public boolean offerStandby() throws IOException {
         if (!server.acceptsSessions()) {
+            noteClosedStandby();
             return false;
         }
         standby = new OfferedStandby(server.socketAddress(), UUID.randomUUID());
+        isForwarding = false;
         hasAcceptedSessions = true;
         listener.offerChanged();
         server.files().deleteReplaced();
         return true;
+    }
+
+    private void noteClosedStandby() {
+        long now = System.nanoTime();
+        if (closed == null) {
+            closed = new ClosedStandby(now, log.progress().decided().point().end());
+        }
+        if (!isForwarding && closed.waitsForTransaction(replayed(), now)) {
+            LOG.warn(
+                    "The standby accepts no sessions until a transaction with more than 64 subtransactions has ended at the leader."
+                            + " Meanwhile a member sends all reads to the leader, and a read replica is not ready");
+            isForwarding = true;
+        }
+    }
+
+    /** Whether the standby is a {@link ClosedStandby} that waits for a transaction. */
+    boolean isForwarding() {
+        return isForwarding;
     }
 
     /** @param run makes each offer differ from all others */
@@ -264,6 +288,8 @@ final class LocalDatabase implements Database {
 
     @Override
     public void withdrawStandby() {
+        closed = null;
+        isForwarding = false;
         WalSource current = source;
         if (current != null) {
             current.hurry();
@@ -337,10 +363,19 @@ final class LocalDatabase implements Database {
     }
 
     @Override
+    public boolean prepareShutdown() {
+        return Objects.requireNonNull(running).prepareShutdown().isDone();
+    }
+
+    @Override
     public void shutDown() throws IOException {
         Primary admitted = primary;
         if (admitted != null) {
-            Objects.requireNonNull(running).prepareShutdown();
+            try {
+                Blocking.await(Objects.requireNonNull(running).prepareShutdown(), PREPARATION_MAX, "A checkpoint runs");
+            } catch (IOException slow) {
+                LOG.info("A checkpoint still runs; the primary stops nevertheless");
+            }
             try {
                 Blocking.await(listener.hold(admitted), TRANSACTIONS_MAX, "Transactions are open");
             } catch (IOException open) {
@@ -349,14 +384,23 @@ final class LocalDatabase implements Database {
         }
         endTerm();
         withdrawStandby();
-        // The primary ends when the record of its shutdown is acknowledged. Without a majority only the end of the
-        // stream lets it go.
-        RunningPrimary current = running;
-        if (!server.shutDown(LAST_WAL_MAX)) {
-            if (current != null) {
-                current.close();
+        hasAcceptedSessions = false;
+        awaitShutdown(running);
+    }
+
+    /** A primary ends when the record of its shutdown is acknowledged. Without a majority only the end of the stream lets it go. */
+    private void awaitShutdown(@Nullable RunningPrimary stopping) throws IOException {
+        long decided = 0;
+        int pollsWithoutMajority = 0;
+        for (int poll = 0; poll < SHUTDOWN_POLLS_MAX && !server.shutDown(SHUTDOWN_POLL); poll++) {
+            if (stopping != null) {
+                long before = decided;
+                decided = stopping.decidedPosition();
+                pollsWithoutMajority = stopping.waitsForLog() && decided == before ? pollsWithoutMajority + 1 : 0;
+                if (pollsWithoutMajority == POLLS_WITHOUT_MAJORITY_MAX) {
+                    stopping.close();
+                }
             }
-            boolean _ = server.shutDown(SHUTDOWN_MAX);
         }
     }
 

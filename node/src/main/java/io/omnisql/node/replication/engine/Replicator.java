@@ -129,7 +129,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                 new SecureRandom(),
                 step -> LOG.infof("Replication step: step=%s", step.text()),
                 System.nanoTime());
-        this.health = new HealthCheck(parts.server, database, progress);
+        this.health = new HealthCheck(parts.server, database, progress, machine::activity);
         this.guards = new LogicalReplicationGuards(parts.server, database);
         this.collations = new CollationCheck(parts.server, database);
         this.leadership = new Leadership(parts, log, database, machine, reports, collations);
@@ -407,6 +407,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     }
 
     @Override
+    public boolean isForwarding() {
+        return database.isForwarding() && !isReadReplica();
+    }
+
+    @Override
     public Queries queries() {
         return parts.server.queries();
     }
@@ -469,12 +474,14 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     /** What this node's PostgreSQL does now. */
     public Activity activity() {
-        return machine.activity();
+        Activity activity = machine.activity();
+        return activity == Activity.STARTING && isForwarding() ? Activity.STANDBY : activity;
     }
 
     /** Why this node cannot do its job, for example a full disk or a standby that has stopped replaying; empty if it can. */
     public Optional<String> problem() {
-        return health.problem(machine.failure()).or(collations::problem);
+        return health.problem(database.isForwarding() ? null : machine.failure())
+                .or(collations::problem);
     }
 
     /** Whether this node's data allow it to run the primary. */

@@ -1,6 +1,5 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.node.postgres.client.PostgresSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ final class CommitVisibility {
     }
 
     /** Returns when all commits that were decided before the call are visible. One thread at a time. */
-    void await(PostgresSession session) throws IOException, InterruptedException {
+    void await(ReconnectingSession session) throws IOException, InterruptedException {
         List<Integer> waiting;
         synchronized (this) {
             waiting = unchecked;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.postgres.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * its call. The rounds run on their own thread; after a failure or {@link #close} all callers fail.
  */
 final class Rounds implements AutoCloseable {
-    private final PostgresSession session;
+    private final ReconnectingSession session;
     private final Work work;
     private final Duration period;
     private final Thread thread;
@@ -23,12 +23,12 @@ final class Rounds implements AutoCloseable {
     /** One round. */
     @FunctionalInterface
     interface Work {
-        void run(PostgresSession session) throws IOException, InterruptedException;
+        void run(ReconnectingSession session) throws IOException, InterruptedException;
     }
 
     /** @param period a round also runs after this time without one; zero for never */
-    Rounds(String name, PostgresSession session, Duration period, Work work) {
-        this.session = session;
+    Rounds(String name, PostgresServer server, Duration period, Work work) {
+        this.session = new ReconnectingSession(server);
         this.work = work;
         this.period = period;
         this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
@@ -68,6 +68,7 @@ final class Rounds implements AutoCloseable {
     private void run() {
         var round = new CompletableFuture<Void>();
         try (session) {
+            String _ = session.single("SELECT 1"); // Logs in before clients can use up what a login needs.
             while (failure() == null) {
                 round = take();
                 work.run(session);

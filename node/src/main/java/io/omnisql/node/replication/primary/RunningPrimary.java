@@ -3,7 +3,6 @@ package io.omnisql.node.replication.primary;
 import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.PrimaryTuning;
-import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
@@ -13,8 +12,6 @@ import io.omnisql.node.replication.wal.Lsn;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class RunningPrimary implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(RunningPrimary.class);
     private static final Duration SESSION_MAX = Duration.ofSeconds(30);
-    private static final Duration CHECKPOINT_MAX = Duration.ofSeconds(5);
     private static final Duration TUNING_PERIOD = Duration.ofSeconds(1);
 
     /** Keeps the list of unchecked commits short while nobody asks. */
@@ -43,8 +39,10 @@ public final class RunningPrimary implements AutoCloseable {
     private final PostgresServer server;
     private final CommitVisibility visibility = new CommitVisibility();
     private final GroupCommit groupCommit = new GroupCommit();
-    private final Periodic periodic = new Periodic();
+    private final Periodic tuning = new Periodic();
+    private final Periodic checks = new Periodic();
     private final WalThrottle throttle = new WalThrottle(this::pauseAt);
+    private final StreamCheck streamCheck;
     private final Rounds barriers;
     private final Rounds throttling;
     private final Rounds visibilityChecks;
@@ -55,34 +53,25 @@ public final class RunningPrimary implements AutoCloseable {
     private volatile StandbyLag lag = StandbyLag.NONE;
     private volatile long waitsCutShort;
     private volatile boolean hasEnded;
+    private @Nullable CompletableFuture<Void> preparation; // Guarded by this.
 
     /** Only the thread that tunes uses this; 0 while unknown. */
     private long flushedAtLastTuning;
 
     /** Opens the node's sessions on a PostgreSQL that has ended its recovery. */
-    public RunningPrimary(PostgresServer server) throws IOException {
+    public RunningPrimary(PostgresServer server) {
         this.server = server;
-        List<PostgresSession> sessions = openSessions(server, 3);
-        this.barriers = new Rounds("barrier", sessions.get(0), Duration.ZERO, this::runBarrier);
-        this.visibilityChecks = new Rounds("commit-visibility", sessions.get(1), VISIBILITY_PERIOD, visibility::await);
-        this.throttling = new Rounds("wal-throttle", sessions.get(2), Duration.ZERO, throttle::run);
+        this.barriers = new Rounds("barrier", server, Duration.ZERO, this::runBarrier);
+        this.visibilityChecks = new Rounds("commit-visibility", server, VISIBILITY_PERIOD, visibility::await);
+        this.throttling = new Rounds("wal-throttle", server, Duration.ZERO, throttle::run);
+        this.streamCheck = new StreamCheck(server.queries(), () -> {
+            var _ = barriers.request();
+        });
         barriers.start();
         visibilityChecks.start();
         throttling.start();
-        periodic.start("primary-tuning", TUNING_PERIOD, this::tune);
-    }
-
-    private static List<PostgresSession> openSessions(PostgresServer server, int count) throws IOException {
-        List<PostgresSession> sessions = new ArrayList<>();
-        try {
-            while (sessions.size() < count) {
-                sessions.add(server.session(SESSION_MAX));
-            }
-            return sessions;
-        } catch (IOException e) {
-            sessions.forEach(PostgresSession::close);
-            throw e;
-        }
+        tuning.start("primary-tuning", TUNING_PERIOD, this::tune);
+        checks.start("stream-check", StreamCheck.PERIOD, () -> streamCheck.run(stream));
     }
 
     /**
@@ -104,22 +93,14 @@ public final class RunningPrimary implements AutoCloseable {
         }
     }
 
-    /**
-     * Runs a checkpoint, which shortens that of the shutdown, during which clients wait. Neither removes WAL: if the epoch ends meanwhile,
-     * they are never decided, and a rewind needs the one before them.
-     */
-    public void prepareShutdown() {
-        periodic.close();
-        try {
-            server.tune(PrimaryTuning.UNDECIDED, CHECKPOINT_MAX);
-            // PostgreSQL admits a new session only after it has told its processes of the new settings.
-            try (PostgresSession session = server.session(CHECKPOINT_MAX)) {
-                session.deadline(CHECKPOINT_MAX);
-                session.execute("CHECKPOINT");
-            }
-        } catch (IOException e) {
-            LOG.infof("The primary stops without a checkpoint before: cause=%s", e.getMessage());
+    /** Starts the {@link ShutdownPreparation} at the first call. Completes when that has ended, also without success. */
+    public synchronized CompletableFuture<Void> prepareShutdown() {
+        if (preparation == null) {
+            tuning.close();
+            preparation = CompletableFuture.runAsync(
+                    new ShutdownPreparation(server), Thread.ofVirtual().name("shutdown-preparation")::start);
         }
+        return preparation.copy();
     }
 
     /** Appends the WAL from this position on in this epoch, instead of the previous one. */
@@ -157,6 +138,23 @@ public final class RunningPrimary implements AutoCloseable {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** For how long PostgreSQL has failed to deliver its WAL to the log; zero while it works. */
+    public Duration stalledFor() {
+        return streamCheck.failingFor();
+    }
+
+    /** Whether the log has WAL of this primary that is not decided yet. */
+    public boolean waitsForLog() {
+        WalStream current = stream;
+        return current != null && current.waitsForLog();
+    }
+
+    /** See {@link Primary#decidedPosition}. */
+    public long decidedPosition() {
+        WalStream current = stream;
+        return current == null ? end : current.decided();
     }
 
     /** A commit in the log is decided. Must be called before {@link #decided} covers it. */
@@ -223,7 +221,7 @@ public final class RunningPrimary implements AutoCloseable {
     }
 
     /** The message needs no transaction, and so does not depend on PostgreSQL's own wait for the standby. */
-    private void runBarrier(PostgresSession session) throws IOException, InterruptedException {
+    private void runBarrier(ReconnectingSession session) throws IOException, InterruptedException {
         long known = server.log().waitsCutShort();
         long position = Lsn.parse(
                 session.single("SELECT pg_logical_emit_message(false, $1, ''::text, true)", WatchedWrite.PREFIX));
@@ -296,6 +294,11 @@ public final class RunningPrimary implements AutoCloseable {
         }
 
         @Override
+        public long decidedPosition() {
+            return RunningPrimary.this.decidedPosition();
+        }
+
+        @Override
         public CompletionStage<Void> awaitCapacity() {
             if (hasCapacity() && !hasEnded) {
                 return CompletableFuture.completedFuture(null);
@@ -310,7 +313,8 @@ public final class RunningPrimary implements AutoCloseable {
     /** No answer leaves from now on. The stream goes on, so that the WAL of a shutdown is still decided. */
     public void endTerm() {
         hasEnded = true;
-        periodic.close();
+        tuning.close();
+        checks.close();
         barriers.close();
         visibilityChecks.close();
         throttling.close();

@@ -32,6 +32,7 @@ final class WalStream implements AutoCloseable {
     private volatile long decided;
     private volatile long appended;
     private volatile long flushed;
+    private volatile boolean awaitsReply;
     private volatile boolean isClosed;
     private volatile @Nullable IOException failure;
     private long acknowledged; // Guarded by this.
@@ -103,6 +104,16 @@ final class WalStream implements AutoCloseable {
         return flushed;
     }
 
+    /** The position up to which the bytes are decided, also those of an incomplete record. */
+    long decided() {
+        return decided;
+    }
+
+    /** Whether it has appended WAL that is not decided yet. */
+    boolean waitsForLog() {
+        return appended > decided;
+    }
+
     /** The bytes before this position that are not decided yet. */
     long backlogBytes(long position) {
         return position - decided;
@@ -127,11 +138,23 @@ final class WalStream implements AutoCloseable {
         acknowledged = Math.max(acknowledged, end);
         try {
             if (acknowledged > 0) {
-                connection.acknowledge(acknowledged);
+                connection.acknowledge(acknowledged, false);
             }
         } catch (IOException e) {
             failure = e;
         }
+    }
+
+    /** Asks the sender for a message, which writes no WAL. Returns whether it has sent one since the last call. Does not block. */
+    synchronized boolean ping() {
+        boolean hasReplied = !awaitsReply;
+        awaitsReply = true;
+        try {
+            connection.acknowledge(acknowledged, true);
+        } catch (IOException e) {
+            failure = e;
+        }
+        return hasReplied;
     }
 
     /** See {@link ReplicationConnection#keepRowsFrom}. */
@@ -161,6 +184,7 @@ final class WalStream implements AutoCloseable {
 
     /** Keepalives need no answer of their own, because acknowledgements are repeated regularly. */
     private void append(ByteBuffer message) {
+        awaitsReply = false;
         if (message.get() == 'w') {
             long start = message.getLong();
             flushed = message.getLong();

@@ -1,6 +1,5 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.wal.Lsn;
 import java.io.IOException;
@@ -35,6 +34,10 @@ final class WalThrottle {
             SELECT pg_logical_emit_message(false, $1, ''::text, true)
             FROM set_config('commit_delay', $2, true) AS delay, set_config('commit_siblings', '0', true) AS siblings""";
 
+    /** The sender of a new epoch releases no commit until it has once sent all WAL, so it tolerates no backlog. */
+    private static final String IS_CATCHING_UP =
+            "SELECT count(*) > 0 FROM pg_stat_get_wal_senders() WHERE state = 'catchup' AND sync_priority > 0";
+
     private final LongFunction<Duration> pauseAt;
     private volatile long lastPausedAt;
 
@@ -60,15 +63,19 @@ final class WalThrottle {
     }
 
     /** Pauses the writing of WAL again and again, until the log has caught up or the sessions write little. */
-    void run(PostgresSession session) throws IOException {
-        for (long end = walEnd(session); isDue(end); end = walEnd(session)) {
+    void run(ReconnectingSession session) throws IOException {
+        for (long end = walEnd(session); end - lastPausedAt >= GROWTH_BYTES_MIN; end = walEnd(session)) {
+            Duration pause = session.single(IS_CATCHING_UP).equals("t") ? PAUSE_MAX : pauseAt.apply(end);
+            if (pause.isZero()) {
+                return;
+            }
             lastPausedAt = end;
-            String micros = Long.toString(TimeUnit.MICROSECONDS.convert(pauseAt.apply(end)));
+            String micros = Long.toString(TimeUnit.MICROSECONDS.convert(pause));
             String _ = session.single(FLUSH_AFTER_PAUSE, WatchedWrite.PREFIX, micros);
         }
     }
 
-    private static long walEnd(PostgresSession session) throws IOException {
+    private static long walEnd(ReconnectingSession session) throws IOException {
         return Lsn.parse(session.single("SELECT pg_current_wal_insert_lsn()"));
     }
 }

@@ -78,6 +78,9 @@ public interface Database {
     /** Lets clients use the primary. */
     void admit(Term term);
 
+    /** Prepares a quick {@link #shutDown} in the background, while the primary serves. Returns whether that has ended. */
+    boolean prepareShutdown();
+
     /** Stops the primary cleanly, after its open transactions, and lets its last WAL be decided. Every wait has a bound. */
     void shutDown() throws IOException;
 

@@ -125,14 +125,14 @@ public final class RoleMachine {
         this.yields = yields;
     }
 
-    /** Requests a planned handover. The next step forgets the request unless this node runs the primary then. */
+    /** Requests a planned handover. The request holds for as long as this node runs the primary. */
     public void handOver(NodeId to) {
         handOverTo.set(to);
     }
 
     /** Takes the next action, if one is due. It may block for as long as a rewind or a snapshot takes. */
     public void step(LongSupplier clock) {
-        NodeId successor = handOverTo.getAndSet(null);
+        NodeId successor = handOverTo.updateAndGet(to -> activity() == Activity.PRIMARY ? to : null);
         try {
             // In this order: the entries are at least as recent as the status.
             Status status = log.status();
@@ -147,7 +147,7 @@ public final class RoleMachine {
             } else if (isDeposed(status, decided.point())) {
                 stop(clock);
                 steps.accept(Step.DEPOSED);
-            } else if (successor != null && activity() == Activity.PRIMARY && status.isLeading()) {
+            } else if (successor != null && status.isLeading() && database.prepareShutdown()) {
                 handOver(successor, clock);
             } else if (Epochs.isCurrentLeader(status, decided) && epochs.holds(status, decided)) {
                 lead(status, decided.point());

@@ -35,6 +35,12 @@ public final class WalSource implements AutoCloseable {
     private static final Duration COPY_DONE_MAX = Duration.ofSeconds(30);
     private static final int FILE_READ_BYTES = 512 << 10;
 
+    /**
+     * The WAL position in the answer to IDENTIFY_SYSTEM. A standby whose files end with half a record asks for WAL beyond the end of the
+     * log. If it knew that end, it would wait instead of streaming, and never report how far it has replayed.
+     */
+    private static final String UNLIMITED_POSITION = "FFFFFFFF/FFFFFFFF";
+
     private final ServerSocketChannel listener;
     private final DataFolder files;
     private final WalProgress progress;
@@ -118,7 +124,7 @@ public final class WalSource implements AutoCloseable {
                 standby.sendRow(
                         Long.toUnsignedString(point.timelines().getFirst().systemId()),
                         Integer.toString(point.timeline()),
-                        Lsn.text(point.end()),
+                        UNLIMITED_POSITION,
                         "");
             case "TIMELINE_HISTORY" -> {
                 int timeline = Integer.parseInt(command.get(1));

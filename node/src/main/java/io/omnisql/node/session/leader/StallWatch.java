@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a request that waits for a majority from one that is just slow. After half of the timeout it starts a barrier; the request is
- * stalled if the barrier is still open after the other half. Fast requests share one timer. Event loop only.
+ * stalled if the barrier is still open after the other half, and no WAL was decided meanwhile. So a barrier behind a large write may
+ * take any time. Fast requests share one timer. Event loop only.
  */
 final class StallWatch {
     /** A barrier may take this long on a busy, healthy cluster. */
@@ -25,6 +26,7 @@ final class StallWatch {
     private boolean isWatching;
     private long intervalNanos;
     private long checkNanos;
+    private long decidedPosition;
     private @Nullable CompletableFuture<Void> probe;
 
     StallWatch(Context loop, Primary primary, Runnable onStall) {
@@ -66,11 +68,14 @@ final class StallWatch {
             return;
         }
         if (System.nanoTime() - checkNanos >= 0) {
-            if (probe != null && !probe.isDone()) {
+            long before = decidedPosition;
+            decidedPosition = primary.decidedPosition();
+            if (probe == null || probe.isDone()) {
+                probe = primary.barrier().toCompletableFuture();
+            } else if (decidedPosition == before) {
                 onStall.run();
                 return;
             }
-            probe = primary.barrier().toCompletableFuture();
             checkNanos = System.nanoTime() + intervalNanos;
         }
         schedule();

@@ -6,9 +6,11 @@ import io.omnisql.node.postgres.scram.ScramVerifier;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.node.session.backend.PrimaryQuery;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,18 +41,20 @@ public final class LoginVerifiers implements AutoCloseable {
      */
     private static final String QUERY = """
             SELECT (SELECT rolpassword FROM pg_catalog.pg_authid
-                     WHERE rolname = ?::pg_catalog.text AND (rolvaliduntil IS NULL OR rolvaliduntil >= pg_catalog.now())
-                       AND (rolcanlogin OR NOT ?::pg_catalog.bool)),
+                     WHERE rolname = %s::pg_catalog.text AND (rolvaliduntil IS NULL OR rolvaliduntil >= pg_catalog.now())
+                       AND (rolcanlogin OR NOT %s::pg_catalog.bool)),
                    (SELECT rolpassword FROM pg_catalog.pg_authid
                      WHERE oid >= 16384 AND rolpassword IS NOT NULL ORDER BY oid LIMIT 1)
             """;
 
     private final Replication replication;
+    private final PrimaryQuery primary;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("login").daemon().factory());
 
-    /** Asks nothing yet. */
-    public LoginVerifiers(Replication replication) {
+    /** Asks the primary only while the node's own standby cannot accept sessions. */
+    public LoginVerifiers(Replication replication, PrimaryQuery primary) {
+        this.primary = primary;
         this.replication = replication;
     }
 
@@ -105,13 +109,18 @@ public final class LoginVerifiers implements AutoCloseable {
         if (lookup.isOlderThan(QUEUE_MAX)) {
             throw new IOException("Too many clients are logging in");
         }
+        if (replication.isForwarding()) {
+            List<@Nullable String> row =
+                    primary.row(QUERY.formatted("$1", "$2"), lookup.role, String.valueOf(lookup.checksLogin));
+            return verifier(lookup.role, row.get(0), row.get(1));
+        }
         if (replication.primary() == null && replication.standby() == null) {
             throw new IOException("This node's PostgreSQL is neither a primary nor a standby now");
         }
         return replication
                 .queries()
                 .single(
-                        QUERY,
+                        QUERY.formatted("?", "?"),
                         row -> verifier(lookup.role, row.getString(1), row.getString(2)),
                         lookup.role,
                         lookup.checksLogin);

@@ -326,7 +326,7 @@ class RunningPrimaryTest {
         String segment = segmentOfADistantCheckpoint();
         setMajority(false);
 
-        running.prepareShutdown();
+        assertThat(running.prepareShutdown()).succeedsWithin(SOON);
         running.close();
         assertThat(postgres.server().shutDown(SOON)).isTrue();
 

@@ -26,6 +26,7 @@ final class SimulatedDatabase implements Database {
     private final NodeProcess process;
     private final Node node;
     private @Nullable PostgresRun run;
+    private int preparationSteps;
     private boolean isOffered;
     private long xmin;
     private @Nullable Snapshot fetched;
@@ -278,6 +279,11 @@ final class SimulatedDatabase implements Database {
     private boolean hasSameOrigin(@Nullable Folder other) {
         return other != null
                 && other.last.branch().systemId() == folder().last.branch().systemId();
+    }
+
+    @Override
+    public boolean prepareShutdown() {
+        return ++preparationSteps % 3 == 0;
     }
 
     @Override

@@ -1,0 +1,65 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.node.postgres.client.PostgresSession;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/** Proves that a new session can log in to this node's PostgreSQL. For one thread, which calls it once a second. */
+final class LoginCheck {
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+
+    /** A login starts a process, so after a success so many calls do without one. */
+    private static final int CALLS_WITHOUT_LOGIN = 3;
+
+    /** One failure is normal on a busy machine. */
+    private static final int FAILURES_MAX = 2;
+
+    private static final int FAILURES_BEFORE_RESTART = 15;
+
+    /** Clients have used up the connections or the lock table. They would do the same to the next leader. */
+    private static final Set<String> EXHAUSTED = Set.of("53300", "53200");
+
+    private final PostgresServer server;
+    private final LocalDatabase database;
+    private int callsUntilLogin;
+    private int failures;
+
+    LoginCheck(PostgresServer server, LocalDatabase database) {
+        this.server = server;
+        this.database = database;
+    }
+
+    /** Returns the problem if logins fail repeatedly. If they keep failing, it has PostgreSQL restarted. */
+    Optional<String> run() {
+        if (callsUntilLogin > 0) {
+            callsUntilLogin--;
+            return Optional.empty();
+        }
+        Optional<String> failure = database.hasAcceptedSessions() ? logIn() : Optional.empty();
+        if (failure.isEmpty() || !database.hasAcceptedSessions()) {
+            failures = 0;
+            callsUntilLogin = CALLS_WITHOUT_LOGIN;
+            return Optional.empty();
+        }
+        if (++failures % FAILURES_BEFORE_RESTART == 0) {
+            database.reportHung();
+        }
+        return failures >= FAILURES_MAX ? failure : Optional.empty();
+    }
+
+    private Optional<String> logIn() {
+        try (PostgresSession _ = server.session(ANSWER_MAX)) {
+            return Optional.empty();
+        } catch (PostgresError refusal) {
+            return EXHAUSTED.contains(refusal.sqlState())
+                    ? Optional.empty()
+                    : Optional.of("PostgreSQL refuses new sessions with SQLSTATE " + refusal.sqlState());
+        } catch (IOException silence) {
+            return Optional.of("PostgreSQL does not answer");
+        }
+    }
+}

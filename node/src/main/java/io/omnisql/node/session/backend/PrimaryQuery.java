@@ -1,0 +1,55 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.node.postgres.Names;
+import io.omnisql.node.postgres.Superuser;
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.node.postgres.protocol.StartupPacket;
+import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
+import io.omnisql.node.session.routing.Site;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a query of the node itself on the primary, whichever node has that. Thread-safe. */
+public record PrimaryQuery(Vertx vertx, Servers servers) {
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+
+    /** Returns the first row as text, from a new session of the superuser. Blocks. */
+    public List<@Nullable String> row(String sql, String... values) throws IOException {
+        Server server = servers.at(Site.LEADER);
+        if (server == null) {
+            throw new IOException("There is no primary");
+        }
+        Buffer query = FrontendMessage.run(sql, Arrays.<@Nullable String>asList(values))
+                .appendBuffer(FrontendMessage.SYNC);
+        var answer = new CompletableFuture<Answer>();
+        Context loop = vertx.getOrCreateContext();
+        loop.runOnContext(_ -> {
+            var target = new Target(loop, server, Runnable::run);
+            var _ = target.open(startup(), query, ANSWER_MAX)
+                    .andThen(_ -> target.close(true))
+                    .onComplete(answer::complete, answer::completeExceptionally);
+        });
+        return Blocking.await(answer, ANSWER_MAX, "The primary has not answered").all('D').stream()
+                .findFirst()
+                .map(BackendMessage::texts)
+                .orElseThrow(() -> new IOException("The primary has returned no row"));
+    }
+
+    private static Buffer startup() {
+        var parameters = new HashMap<>(Superuser.SETTINGS);
+        parameters.put("user", Names.SUPERUSER);
+        parameters.put("database", Names.MAINTENANCE_DATABASE);
+        parameters.put("client_encoding", "UTF8");
+        return new StartupMessage(StartupPacket.VERSION, parameters).encode();
+    }
+}
