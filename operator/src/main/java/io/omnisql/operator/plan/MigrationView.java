@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * The observed state of a migration from the old engine.
  *
- * @param nodes by the UID of the pod; only outdated pods and those that are not ready are asked
+ * @param nodes by the UID of the pod
  */
 public record MigrationView(Map<String, NodeReadiness> nodes, PreparedTransactions prepared) {
     /** No node has data of the old engine. */

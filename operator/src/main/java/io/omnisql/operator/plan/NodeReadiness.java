@@ -6,10 +6,11 @@ import org.jspecify.annotations.Nullable;
  * What the readiness check of a node reports beyond ready or not.
  *
  * @param problem why the node is not ready, as a sentence for users; null if it names no cause
+ * @param takesWrites whether its PostgreSQL executes writes, provided that the node leads
  */
-public record NodeReadiness(Engine engine, @Nullable String problem) {
+public record NodeReadiness(Engine engine, @Nullable String problem, boolean takesWrites) {
     /** A node that was not asked, does not answer, or has not started far enough to tell. */
-    public static final NodeReadiness UNKNOWN = new NodeReadiness(Engine.UNKNOWN, null);
+    public static final NodeReadiness UNKNOWN = new NodeReadiness(Engine.UNKNOWN, null, false);
 
     /** Whether the node is of a new release and still has old data. What it says about its membership does not count yet. */
     public boolean isUnmigrated() {

@@ -15,6 +15,7 @@ import io.omnisql.operator.plan.CertificateStep;
 import io.omnisql.operator.plan.ImportStatus;
 import io.omnisql.operator.plan.MigrationStatus;
 import io.omnisql.operator.plan.Obstacle;
+import io.omnisql.operator.plan.PrimaryStatus;
 import io.omnisql.operator.plan.RestoreStatus;
 import java.time.Clock;
 import java.time.ZoneOffset;
@@ -90,14 +91,29 @@ public final class ClusterEvents {
         }
     }
 
+    /** The events tell a lost quorum from a leader without a primary. */
+    private void availability(OmniSqlCluster cluster, StatusChange change) {
+        var before = change.before().condition(Condition.AVAILABLE);
+        boolean lackedPrimary = before.filter(ClusterEvents::lacksPrimary).isPresent();
+        Condition lost = lackedPrimary
+                ? change.isFalseForAnotherReason(Condition.AVAILABLE)
+                : change.becameFalse(Condition.AVAILABLE);
+        if (lost != null) {
+            warning(cluster, lacksPrimary(lost) ? lost.reason() : "QuorumLost", lost.message());
+        }
+        Optional.ofNullable(change.becameTrue(Condition.AVAILABLE))
+                .ifPresent(condition -> normal(cluster, "QuorumRestored", condition.message()));
+    }
+
+    private static boolean lacksPrimary(Condition available) {
+        return available.reason().equals(PrimaryStatus.NO_PRIMARY);
+    }
+
     /** Publishes events for changes of conditions that may need action by a user. */
     void transitions(OmniSqlCluster cluster, StatusChange change) {
         Optional.ofNullable(change.becameTrue("Initialized"))
                 .ifPresent(condition -> normal(cluster, "Initialized", condition.message()));
-        Optional.ofNullable(change.becameFalse("Available"))
-                .ifPresent(condition -> warning(cluster, "QuorumLost", condition.message()));
-        Optional.ofNullable(change.becameTrue("Available"))
-                .ifPresent(condition -> normal(cluster, "QuorumRestored", condition.message()));
+        availability(cluster, change);
         Optional.ofNullable(change.becameTrue("Degraded"))
                 .ifPresent(condition -> warning(cluster, condition.reason(), condition.message()));
         Optional.ofNullable(change.isNewlyFalse(Condition.CERTIFICATES_VALID))

@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.readiness.Readiness;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.OmniSqlClusterStatus;
 import io.omnisql.operator.api.StorageSpec.Retention.Policy;
@@ -69,7 +68,7 @@ public final class ClusterObserver {
                 .withLabels(names.labels())
                 .list()
                 .getItems();
-        var asked = ask(pods.stream().filter(pod -> isUnusual(pod, podSet)).toList(), pass, admin::readiness);
+        var asked = ask(pods, pass, admin::readiness);
         var answers = answers(ask(pods, pass, admin::observe));
         var readiness = answers(asked);
         answers.keySet()
@@ -121,14 +120,6 @@ public final class ClusterObserver {
                 credentials.adminToken(),
                 cluster.getSpec().tls().encrypted(),
                 current == null ? null : new NodeTrust(Pem.text(current.authorities()), names.peerHost(names.pod(0))));
-    }
-
-    /** Whether the pod is outdated or not ready. Only then do the details of its readiness matter. */
-    private static boolean isUnusual(Pod pod, @Nullable StatefulSet podSet) {
-        boolean isNewest = podSet != null
-                && isSettled(podSet)
-                && revision(pod).equals(podSet.getStatus().getUpdateRevision());
-        return !isNewest || !Readiness.isPodReady(pod);
     }
 
     private static String revision(Pod pod) {

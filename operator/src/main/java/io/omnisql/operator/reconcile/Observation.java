@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The observed state of a cluster for the planner, and the Kubernetes objects from which it was derived.
  *
- * @param readiness by the UID of the pod, for pods that are outdated or not ready
+ * @param readiness by the UID of the pod
  */
 record Observation(
         ClusterView view,

@@ -43,6 +43,7 @@ import io.omnisql.operator.plan.Monitoring;
 import io.omnisql.operator.plan.MonitoringStatus;
 import io.omnisql.operator.plan.NameConflict;
 import io.omnisql.operator.plan.NextStep;
+import io.omnisql.operator.plan.PrimaryStatus;
 import io.omnisql.operator.plan.ReadersPlan;
 import io.omnisql.operator.plan.ReadersStatus;
 import io.omnisql.operator.plan.RestoreStatus;
@@ -121,7 +122,8 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         }
         var statusContext = statusContext(cluster);
         var status = StatusPlan.of(view, outcome.action(), statusContext);
-        var withMigration = MigrationStatus.in(status, view, migration, statusContext);
+        var withPrimary = PrimaryStatus.in(status, view, observation.readiness(), statusContext);
+        var withMigration = MigrationStatus.in(withPrimary, view, migration, statusContext);
         var withReaders = ReadersStatus.in(withMigration, view, observation.readers(), statusContext);
         var withRestore = withRestore(withReaders, cluster, observation, statusContext);
         var withObstacles = parts.obstacles().in(withRestore, cluster, observation);
@@ -131,7 +133,7 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         var backup = cluster.getSpec().backup();
         var withBackups = backup == null ? withImport : BackupStatus.in(withImport, backup, backups, statusContext);
         return report(cluster, NameConflict.in(withBackups, outcome.foreign(), statusContext))
-                .rescheduleAfter(outcome.action() instanceof Action.Idle ? LATER : SOON);
+                .rescheduleAfter(outcome.action() instanceof Action.Idle && withPrimary.equals(status) ? LATER : SOON);
     }
 
     private static OmniSqlClusterStatus withRestore(

@@ -21,7 +21,14 @@ final class ReadinessJson {
         String problem = data.path("problem").asText().replaceAll("\\p{Cntrl}+", " ");
         return new NodeReadiness(
                 engine(data, problem),
-                problem.isEmpty() ? null : problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX)));
+                problem.isEmpty() ? null : problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX)),
+                takesWrites(data));
+    }
+
+    /** A node of the old engine reports no activity: each of its servers executes the writes. */
+    private static boolean takesWrites(JsonNode data) {
+        return data.path("postgres").asBoolean()
+                && data.path("activity").asText("primary").equals("primary");
     }
 
     /** Old and new releases have the same version number, but only a running node of the new engine reports its activity. */

@@ -49,6 +49,7 @@ final class FakeNodes implements AutoCloseable {
     private @Nullable Configuration configuration;
     private String clusterUid = UUID.randomUUID().toString();
     private long leader = 1;
+    private String leaderActivity = "primary";
     private boolean refusesRecovery;
     private long preparedTransactions;
 
@@ -237,14 +238,20 @@ final class FakeNodes implements AutoCloseable {
         exchange.close();
     }
 
+    /** Sets what the leader reports about its PostgreSQL. */
+    synchronized void setLeaderActivity(String activity) {
+        leaderActivity = activity;
+    }
+
     private synchronized void readiness(HttpExchange exchange) throws IOException {
         var disk = running.get(ordinal(exchange));
         if (disk == null || disk.silent) {
             exchange.close();
             return;
         }
+        String activity = Objects.equals(disk.memberId, leader) ? leaderActivity : "standby";
         Map<String, Object> started =
-                disk.runsOldImage ? Map.of("postgres", true) : Map.of("postgres", true, "activity", "standby");
+                disk.runsOldImage ? Map.of("postgres", true) : Map.of("postgres", true, "activity", activity);
         String problem = disk.migrates() ? "Upgrade: waiting for the other nodes" : restore;
         Map<String, Object> data = problem == null ? started : Map.of("started", false, "problem", problem);
         answer(

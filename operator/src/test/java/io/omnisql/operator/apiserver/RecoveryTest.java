@@ -57,6 +57,19 @@ class RecoveryTest {
     }
 
     @Test
+    void clusterIsAvailableOnlyWhenItsLeaderHasAPrimary() {
+        operator.nodes().setLeaderActivity("promoting");
+        operator.apply(SPEC);
+
+        assertThat(operator.awaitReady(3).condition(Condition.AVAILABLE).orElseThrow())
+                .extracting(Condition::status, Condition::reason)
+                .containsExactly(Condition.FALSE, "NoPrimary");
+
+        operator.nodes().setLeaderActivity("primary");
+        operator.awaitStatus(status -> status.holds(Condition.AVAILABLE));
+    }
+
+    @Test
     void survivorFormsANewClusterThatNewMembersJoin() {
         // given
         operator.apply(SPEC);
