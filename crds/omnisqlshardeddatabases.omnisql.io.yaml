@@ -528,9 +528,10 @@ spec:
                             \ 'max_slot_wal_keep_size', 'max_sync_workers_per_subscription',\
                             \ 'max_wal_senders', 'max_wal_size', 'max_worker_processes',\
                             \ 'min_wal_size', 'random_page_cost', 'seq_page_cost',\
-                            \ 'shared_buffers', 'shared_preload_libraries', 'temp_buffers',\
-                            \ 'track_io_timing', 'wal_buffers', 'wal_compression',\
-                            \ 'wal_level', 'work_mem']"
+                            \ 'shared_buffers', 'shared_preload_libraries', 'tcp_keepalives_count',\
+                            \ 'tcp_keepalives_idle', 'tcp_keepalives_interval', 'temp_buffers',\
+                            \ 'temp_file_limit', 'track_io_timing', 'wal_buffers',\
+                            \ 'wal_compression', 'wal_level', 'work_mem']"
                           rule: "self.all(k, k in ['autovacuum_analyze_scale_factor',\
                             \ 'autovacuum_analyze_threshold', 'autovacuum_max_workers',\
                             \ 'autovacuum_naptime', 'autovacuum_vacuum_cost_delay',\
@@ -548,9 +549,10 @@ spec:
                             \ 'max_slot_wal_keep_size', 'max_sync_workers_per_subscription',\
                             \ 'max_wal_senders', 'max_wal_size', 'max_worker_processes',\
                             \ 'min_wal_size', 'random_page_cost', 'seq_page_cost',\
-                            \ 'shared_buffers', 'shared_preload_libraries', 'temp_buffers',\
-                            \ 'track_io_timing', 'wal_buffers', 'wal_compression',\
-                            \ 'wal_level', 'work_mem'] || (k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$')\
+                            \ 'shared_buffers', 'shared_preload_libraries', 'tcp_keepalives_count',\
+                            \ 'tcp_keepalives_idle', 'tcp_keepalives_interval', 'temp_buffers',\
+                            \ 'temp_file_limit', 'track_io_timing', 'wal_buffers',\
+                            \ 'wal_compression', 'wal_level', 'work_mem'] || (k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$')\
                             \ && (k.startsWith('pg_stat_statements.') || ('shared_preload_libraries'\
                             \ in self && self['shared_preload_libraries'].matches('(^|,)\
                             \ *(pg_)?' + k.find('^[^.]+') + ' *(,|$)')))))"
@@ -841,6 +843,32 @@ spec:
                             \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
                             \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['shared_buffers'].find('[A-Za-z]+$')]\
                             \ <= 8589934584.0)"
+                        - message: "tcp_keepalives_count must be a number from 0 to\
+                            \ 2147483647"
+                          rule: "!('tcp_keepalives_count' in self) || (self['tcp_keepalives_count'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
+                            \ && double(self['tcp_keepalives_count']) >= 0.0 && double(self['tcp_keepalives_count'])\
+                            \ <= 2147483647.0)"
+                        - message: "tcp_keepalives_idle must be a number from 0 to\
+                            \ 2147483647 (s), or with a unit: us, ms, s, min, h, d"
+                          rule: "!('tcp_keepalives_idle' in self) || (self['tcp_keepalives_idle'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
+                            \ ?(us|ms|s|min|h|d)?$') && double(self['tcp_keepalives_idle'].find('^[-0-9.]+'))\
+                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
+                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['tcp_keepalives_idle'].find('[A-Za-z]+$')]\
+                            \ >= 0.0 && double(self['tcp_keepalives_idle'].find('^[-0-9.]+'))\
+                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
+                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['tcp_keepalives_idle'].find('[A-Za-z]+$')]\
+                            \ <= 2147483647000.0)"
+                        - message: "tcp_keepalives_interval must be a number from\
+                            \ 0 to 2147483647 (s), or with a unit: us, ms, s, min,\
+                            \ h, d"
+                          rule: "!('tcp_keepalives_interval' in self) || (self['tcp_keepalives_interval'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
+                            \ ?(us|ms|s|min|h|d)?$') && double(self['tcp_keepalives_interval'].find('^[-0-9.]+'))\
+                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
+                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['tcp_keepalives_interval'].find('[A-Za-z]+$')]\
+                            \ >= 0.0 && double(self['tcp_keepalives_interval'].find('^[-0-9.]+'))\
+                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
+                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['tcp_keepalives_interval'].find('[A-Za-z]+$')]\
+                            \ <= 2147483647000.0)"
                         - message: "temp_buffers must be a number from 100 to 1073741823\
                             \ (8kB), or with a unit: B, kB, MB, GB, TB"
                           rule: "!('temp_buffers' in self) || (self['temp_buffers'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
@@ -851,6 +879,16 @@ spec:
                             \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
                             \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['temp_buffers'].find('[A-Za-z]+$')]\
                             \ <= 8589934584.0)"
+                        - message: "temp_file_limit must be a number from -1 to 2147483647\
+                            \ (kB), or with a unit: B, kB, MB, GB, TB"
+                          rule: "!('temp_file_limit' in self) || (self['temp_file_limit'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
+                            \ ?(B|kB|MB|GB|TB)?$') && double(self['temp_file_limit'].find('^[-0-9.]+'))\
+                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
+                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['temp_file_limit'].find('[A-Za-z]+$')]\
+                            \ >= -1.0 && double(self['temp_file_limit'].find('^[-0-9.]+'))\
+                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
+                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['temp_file_limit'].find('[A-Za-z]+$')]\
+                            \ <= 2147483647.0)"
                         - message: "track_io_timing must be on or off"
                           rule: "!('track_io_timing' in self) || self['track_io_timing'].matches('^(?i:on|off|true|false|yes|no|1|0)$')"
                         - message: "wal_buffers must be a number from -1 to 8192 (8kB),\

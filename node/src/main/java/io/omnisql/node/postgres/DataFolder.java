@@ -85,6 +85,11 @@ public final class DataFolder {
         return folder.toFile().getUsableSpace();
     }
 
+    /** Size of the disk, in bytes. */
+    public long totalBytes() {
+        return folder.toFile().getTotalSpace();
+    }
+
     /** Reads the control file. */
     public ControlFile control() throws IOException {
         return ControlFile.decode(head(data().resolve("global/pg_control"), ControlFile.BYTES));

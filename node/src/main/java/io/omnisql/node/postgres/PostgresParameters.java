@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The PostgreSQL settings that an administrator may change: memory, disk, planner costs, logging, libraries and logical replication.
+ * The PostgreSQL settings that an administrator may change: memory, disk, planner costs, keepalives, logging, libraries and logical replication.
  * The node controls all settings that could make replicas diverge, lose acknowledged writes or allow unauthorized access.
  */
 public final class PostgresParameters {
@@ -35,7 +35,8 @@ public final class PostgresParameters {
             log_autovacuum_min_duration log_checkpoints log_line_prefix log_lock_waits log_min_duration_statement
             log_temp_files maintenance_work_mem max_parallel_maintenance_workers max_parallel_workers
             max_parallel_workers_per_gather max_wal_size min_wal_size random_page_cost seq_page_cost shared_buffers
-            temp_buffers track_io_timing wal_buffers wal_compression work_mem""".split("\\s+", -1)));
+            tcp_keepalives_count tcp_keepalives_idle tcp_keepalives_interval
+            temp_buffers temp_file_limit track_io_timing wal_buffers wal_compression work_mem""".split("\\s+", -1)));
 
     /** Settings for connections, extensions and logical replication. Their values have rules of their own. */
     private static final Map<String, Rule> RULES = new TreeMap<>(Map.ofEntries(

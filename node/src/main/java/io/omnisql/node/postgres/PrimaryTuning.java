@@ -6,7 +6,7 @@ import java.time.Duration;
  * The settings that change while a primary runs.
  *
  * @param commitDelay PostgreSQL's {@code commit_delay}
- * @param keepsAllWal whether checkpoints remove no WAL
+ * @param keepsAllWal whether checkpoints remove no WAL, and subscriptions confirm no rows, because WAL stays undecided
  */
 public record PrimaryTuning(Duration commitDelay, boolean keepsAllWal) {
     /** No delay, and checkpoints remove WAL. */

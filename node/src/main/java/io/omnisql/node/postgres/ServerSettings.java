@@ -22,8 +22,8 @@ record ServerSettings(
     private static final int PREPARED_TRANSACTIONS_MAX = 200;
     private static final String TUNING_FILE = "commit-delay.conf";
 
-    /** The value of {@code wal_keep_size} with which checkpoints remove no WAL. */
-    private static final String ALL_WAL = "1TB";
+    /** Checkpoints remove no WAL, and subscriptions confirm no rows unless their publisher demands an answer. */
+    private static final String WHILE_UNDECIDED = "wal_keep_size = 1TB\nwal_receiver_status_interval = 0\n";
 
     /** The libpq connection string of the socket with this port. */
     static String connection(Path socketFolder, int port) {
@@ -63,7 +63,7 @@ record ServerSettings(
     /** Writes the settings that change while a primary runs. They take precedence over all others. */
     void write(PrimaryTuning tuning) throws IOException {
         String delay = "commit_delay = " + TimeUnit.MICROSECONDS.convert(tuning.commitDelay()) + "\n";
-        files.write(TUNING_FILE, tuning.keepsAllWal() ? delay + "wal_keep_size = " + ALL_WAL + "\n" : delay);
+        files.write(TUNING_FILE, tuning.keepsAllWal() ? delay + WHILE_UNDECIDED : delay);
     }
 
     private void putGeneral(Map<String, String> values) {
@@ -81,6 +81,7 @@ record ServerSettings(
             values.put("shared_buffers", "64MB");
             values.put("max_wal_size", "512MB");
         }
+        values.put("temp_file_limit", Long.toString(new TemporaryFiles(files).defaultLimitKib()));
         values.put("fsync", "on");
         values.put("password_encryption", "scram-sha-256");
         // After a crash recovery undecided commits are visible, so only the node may start PostgreSQL.

@@ -14,7 +14,7 @@ import java.util.List;
 import org.awaitility.Awaitility;
 
 /** Gives each node a file system of its own that a test can fill. Needs the right to mount; close it after the cluster. */
-final class SmallDisks implements AutoCloseable {
+public final class SmallDisks implements AutoCloseable {
     private static final String OPTIONS = "size=1g,mode=700";
     private static final String FILLER = "filler";
 
@@ -25,7 +25,7 @@ final class SmallDisks implements AutoCloseable {
     private final List<Path> mounted = new ArrayList<>();
 
     /** Mounts the folders of nodes that were not started yet. Mounts nothing without the right to do so. */
-    void mount(TestCluster cluster) throws IOException {
+    public void mount(TestCluster cluster) throws IOException {
         for (int id : cluster.ids()) {
             Path folder = Files.createDirectories(cluster.node(id).folder());
             if (run("mount", "-t", "tmpfs", "-o", OPTIONS, "tmpfs", folder.toString())
@@ -93,7 +93,7 @@ final class SmallDisks implements AutoCloseable {
     }
 
     /** Skips the test if the nodes have no file systems of their own. */
-    void assumeMounted() {
+    public void assumeMounted() {
         String reason = "SKIPPED: faults of a disk need the right to mount file systems";
         if (mounted.isEmpty()) {
             System.err.println(reason);
@@ -114,6 +114,16 @@ final class SmallDisks implements AutoCloseable {
         }
     }
 
+    /** Takes the free space of the node's disk except for these bytes. */
+    public void leaveFree(TestNode node, long bytes) {
+        long taken = node.folder().toFile().getUsableSpace() - bytes;
+        require(
+                "fallocate",
+                "--length",
+                Long.toString(taken),
+                Path.of(own(node), FILLER).toString());
+    }
+
     /** A node frees space by itself, for example that of a segment that it could not complete. So the disk is filled again. */
     void fillUntilUnready(TestNode node) {
         Awaitility.await("the node with the full disk is not ready")
@@ -125,7 +135,7 @@ final class SmallDisks implements AutoCloseable {
     }
 
     /** Returns the space that {@link #fill} took. */
-    void free(TestNode node) throws IOException {
+    public void free(TestNode node) throws IOException {
         Files.delete(node.folder().resolve(FILLER));
     }
 

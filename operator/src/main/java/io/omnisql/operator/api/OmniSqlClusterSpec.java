@@ -273,7 +273,8 @@ public record OmniSqlClusterSpec(
                 'max_prepared_transactions', 'max_replication_slots', 'max_slot_wal_keep_size', \
                 'max_sync_workers_per_subscription', 'max_wal_senders', 'max_wal_size', 'max_worker_processes', \
                 'min_wal_size', 'random_page_cost', 'seq_page_cost', 'shared_buffers', 'shared_preload_libraries', \
-                'temp_buffers', 'track_io_timing', 'wal_buffers', 'wal_compression', 'wal_level', 'work_mem']""";
+                'tcp_keepalives_count', 'tcp_keepalives_idle', 'tcp_keepalives_interval', \
+                'temp_buffers', 'temp_file_limit', 'track_io_timing', 'wal_buffers', 'wal_compression', 'wal_level', 'work_mem']""";
 
         /** Whether the key {@code k} is LIBRARY.NAME for pg_stat_statements or a preloaded library. Some, such as pg_cron, omit their pg_. */
         private static final String OF_A_LIBRARY = """

@@ -1,5 +1,6 @@
 package io.omnisql.node.session.wire;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.buffer.Buffer;
@@ -38,6 +39,11 @@ public final class SocketLink implements Link {
             drained();
         });
         socket.endHandler(ignored -> ended());
+    }
+
+    /** The channel, only for its options. */
+    public Channel channel() {
+        return ((NetSocketInternal) socket).channelHandlerContext().channel();
     }
 
     @Override
