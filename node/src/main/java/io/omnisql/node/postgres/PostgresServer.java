@@ -33,8 +33,8 @@ public final class PostgresServer implements AutoCloseable {
 
     static final int PORT = 5432;
 
-    /** A standby must reconnect to the node at once. On a primary the same setting is the pause of a subscription that has failed. */
-    private static final Map<String, String> AS_PRIMARY = Map.of("wal_retrieve_retry_interval", "2s");
+    /** A standby must reconnect to the node at once. On a primary the same setting keeps the workers of subscriptions from restarting. */
+    private static final Map<String, String> AS_PRIMARY = Map.of("wal_retrieve_retry_interval", WorkerRestarts.NEVER);
 
     /** For data that are not the cluster's: no worker may act for them, such as a subscription that confirms rows to its publisher. */
     private static final Map<String, String> WITHOUT_WORKERS =

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,64 @@ class LogicalReplicationIT {
                 awaitRows(next, rows, "111|111");
                 execute(next, "DROP SUBSCRIPTION incoming");
             }
+        }
+    }
+
+    @Test
+    void workerOfASubscriptionRestartsOnlyWhenItsLastCommitIsDecided() throws SQLException {
+        String worker = " FROM pg_stat_activity WHERE backend_type = 'logical replication apply worker'";
+        try (Connection publisher = plain.connectAsSuperuser(DATABASE)) {
+            execute(
+                    publisher,
+                    "CREATE TABLE fed (n int)",
+                    "CREATE PUBLICATION fed FOR TABLE fed",
+                    "CREATE ROLE feeder LOGIN REPLICATION PASSWORD '" + PASSWORD + "'");
+            cluster.execute(
+                    "CREATE TABLE fed (n int)",
+                    "CREATE SUBSCRIPTION fed CONNECTION " + connection("127.0.0.1", plain.port(), "feeder")
+                            + " PUBLICATION fed WITH (synchronous_commit = on, copy_data = false)");
+            TestNode leader = cluster.leader();
+            leader.awaitInPostgres("pg_terminate_backend(pid, 5000)" + worker);
+            execute(publisher, "INSERT INTO fed VALUES (1)");
+            leader.awaitInPostgres("count(*) = 1 FROM fed");
+            leader.awaitInPostgres("backend_start < now() - interval '2s'" + worker);
+
+            cluster.isolate(leader.id());
+            execute(publisher, "INSERT INTO fed VALUES (2)");
+            leader.awaitInPostgres("pg_terminate_backend(pid, 5000)" + worker + " AND wait_event = 'SyncRep'");
+            await("a new worker would confirm the row")
+                    .during(Duration.ofSeconds(3))
+                    .atMost(TIMEOUT)
+                    .until(leader::isRunning);
+            leader.kill();
+            execute(publisher, "INSERT INTO fed VALUES (3)");
+
+            TestNode next = cluster.awaitLeaderOtherThan(leader.id());
+            next.awaitInPostgres("max(n) = 3 FROM fed");
+            cluster.execute("DROP SUBSCRIPTION fed");
+            assertThat(cluster.query("SELECT n FROM fed ORDER BY n")).containsExactly("1", "2", "3");
+        }
+    }
+
+    @Test
+    void copyOfATableIsTriedAgainAfterItHasFailed() throws SQLException {
+        try (Connection publisher = plain.connectAsSuperuser(DATABASE)) {
+            execute(
+                    publisher,
+                    "CREATE TABLE copied AS SELECT 1 n",
+                    "CREATE PUBLICATION copied FOR TABLE copied",
+                    "CREATE ROLE copier LOGIN REPLICATION PASSWORD '" + PASSWORD + "'");
+            cluster.execute(
+                    "CREATE TABLE copied (n int)",
+                    "CREATE SUBSCRIPTION copied CONNECTION " + connection("127.0.0.1", plain.port(), "copier")
+                            + " PUBLICATION copied WITH (synchronous_commit = on)");
+            cluster.leader().awaitInPostgres("sync_error_count > 0 FROM pg_stat_subscription_stats");
+
+            execute(publisher, "GRANT SELECT ON copied TO copier");
+
+            cluster.leader().awaitInPostgres("srsubstate = 'r' FROM pg_subscription_rel");
+            cluster.execute("DROP SUBSCRIPTION copied");
+            assertThat(cluster.query("TABLE copied")).containsExactly("1");
         }
     }
 

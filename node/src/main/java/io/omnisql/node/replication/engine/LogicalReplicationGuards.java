@@ -4,6 +4,8 @@ import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.guard.SlotGuard;
 import io.omnisql.node.postgres.guard.SubscriptionGuard;
+import io.omnisql.node.postgres.guard.WorkerGuard;
+import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,6 +25,7 @@ final class LogicalReplicationGuards {
 
     private final PostgresServer server;
     private final LocalDatabase database;
+    private final WorkerGuard workers;
 
     /** Only the periodic thread uses it. */
     private long periods;
@@ -33,10 +36,12 @@ final class LogicalReplicationGuards {
     LogicalReplicationGuards(PostgresServer server, LocalDatabase database) {
         this.server = server;
         this.database = database;
+        this.workers = new WorkerGuard(server);
     }
 
     void start(Periodic periodic) {
         periodic.start("logical-replication-guards", PERIOD, this::run);
+        periodic.start("subscription-workers", PERIOD, this::restartWorkers);
     }
 
     /** The primary streams its WAL. If it is a new one, it has admitted no client yet. */
@@ -47,7 +52,7 @@ final class LogicalReplicationGuards {
         }
         checked = primary;
         try {
-            // A promotion has changed the pause of failed subscriptions.
+            // A promotion has changed when the workers of subscriptions restart.
             server.queries().execute("SELECT pg_reload_conf()");
             new SubscriptionGuard(server).disableUnsecured();
         } catch (IOException e) {
@@ -68,6 +73,19 @@ final class LogicalReplicationGuards {
             }
         } catch (IOException e) {
             LOG.debugf("Subscriptions and slots could not be checked: cause=%s", e.getMessage());
+        }
+    }
+
+    /** Has a thread of its own, so that nothing prolongs the one period in which workers restart. */
+    private void restartWorkers() {
+        try {
+            workers.forbidRestarts();
+            Primary primary = database.primary();
+            if (primary != null) {
+                workers.allowRestarts(primary::barrier);
+            }
+        } catch (IOException e) {
+            LOG.debugf("The workers of subscriptions are not restarted now: cause=%s", e.getMessage());
         }
     }
 }
