@@ -1,0 +1,111 @@
+package io.omnisql.node.replication.damage;
+
+import io.omnisql.node.replication.Term;
+import io.omnisql.omnipaxos.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The other members in one check. A member that misses an answer takes no further part. For one thread. */
+final class Comparison {
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final int FILES_PER_CALL = 50_000;
+    private static final int GAPS_PER_CALL = 256;
+
+    private final Witness own;
+    private final DamageCalls calls;
+    private final Set<NodeId> members;
+    private long checkpointIndex;
+
+    Comparison(Witness own, DamageCalls calls) {
+        this.own = own;
+        this.calls = calls;
+        this.members = new HashSet<>(own.node().otherMembers());
+    }
+
+    /** The members that have answered every question so far. */
+    Set<NodeId> members() {
+        return Set.copyOf(members);
+    }
+
+    /** The files that are larger at another member, with their largest size in bytes. */
+    Map<String, Long> largerFiles(int ownFileCount) throws IOException {
+        Map<String, Long> larger = new HashMap<>();
+        int parts = ownFileCount / FILES_PER_CALL + 1;
+        for (int part = 0; part < parts; part++) {
+            Map<String, Long> largest = new HashMap<>();
+            ask(new Question.GetSizes(part, parts), Question.Sizes.class, ANSWER_MAX)
+                    .values()
+                    .forEach(sizes -> sizes.bytes().forEach((file, size) -> largest.merge(file, size, Math::max)));
+            for (Map.Entry<String, Long> file : largest.entrySet()) {
+                if (own.files().size(file.getKey()) < file.getValue()) {
+                    larger.put(file.getKey(), file.getValue());
+                }
+            }
+        }
+        return larger;
+    }
+
+    /** The gaps that a member fills although it has replayed as far as this node, each with such a member. */
+    Map<Gap, NodeId> filled(List<Gap> gaps) {
+        long index = Math.max(checkpointIndex, own.node().progress().applied().index());
+        Map<Gap, NodeId> filled = new HashMap<>();
+        for (int from = 0; from < gaps.size(); from += GAPS_PER_CALL) {
+            var question =
+                    new Question.FindPages(index, gaps.subList(from, Math.min(gaps.size(), from + GAPS_PER_CALL)));
+            ask(question, Question.Filled.class, Witness.REPLAY_MAX.plus(ANSWER_MAX))
+                    .forEach((member, answer) -> answer.gaps().forEach(gap -> filled.put(gap, member)));
+        }
+        return filled;
+    }
+
+    /** Has the primary run a checkpoint, and waits until this node has written its pages for it. */
+    void checkpoint() throws IOException {
+        Term term = own.node().progress().decided().point().term();
+        boolean isPrimary = own.node().primary() != null;
+        Question.Written written = null;
+        if (isPrimary) {
+            written = own.checkpoint(0);
+        } else if (term != null && members.contains(term.node())) {
+            written = calls.ask(
+                            List.of(term.node()),
+                            new Question.Checkpoint(0),
+                            Question.Written.class,
+                            Witness.CHECKPOINT_MAX)
+                    .get(term.node());
+        }
+        if (written == null || !written.byPrimary()) {
+            throw new IOException("The leader has not run a checkpoint");
+        }
+        checkpointIndex = written.index();
+        if (!isPrimary) {
+            var _ = own.checkpoint(checkpointIndex);
+        }
+    }
+
+    /** The same, and the other standbys write their pages too. */
+    void checkpointEverywhere() throws IOException {
+        checkpoint();
+        Term term = own.node().progress().decided().point().term();
+        List<NodeId> standbys = members.stream()
+                .filter(member -> term == null || !member.equals(term.node()))
+                .toList();
+        members.removeAll(standbys);
+        members.addAll(calls.ask(
+                        standbys,
+                        new Question.Checkpoint(checkpointIndex),
+                        Question.Written.class,
+                        Witness.CHECKPOINT_MAX)
+                .keySet());
+    }
+
+    private <T> Map<NodeId, T> ask(Question question, Class<T> type, Duration timeout) {
+        Map<NodeId, T> answers = calls.ask(members, question, type, timeout);
+        members.retainAll(answers.keySet());
+        return answers;
+    }
+}

@@ -1,0 +1,94 @@
+package io.omnisql.node.replication.damage;
+
+import io.omnisql.node.cluster.membership.Json;
+import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.omnipaxos.NodeId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import org.jboss.logging.Logger;
+
+/**
+ * Carries a {@link Question} to a member. It travels as a request for progress with a payload, because a node of an earlier version would
+ * close its link after a new kind of request. Thread-safe.
+ */
+final class DamageCalls {
+    private static final Logger LOG = Logger.getLogger(DamageCalls.class);
+
+    /** The first byte of a question and of its answer. */
+    private static final byte MARK = 3;
+
+    private static final int ANSWERS_MAX = 32;
+
+    private final PeerCalls peers;
+    private final Semaphore answers = new Semaphore(ANSWERS_MAX);
+
+    DamageCalls(PeerCalls peers) {
+        this.peers = peers;
+    }
+
+    /** Asks the members at once, and returns the answers that arrive in time. Members of earlier versions give none. */
+    <T> Map<NodeId, T> ask(Collection<NodeId> members, Question question, Class<T> type, Duration timeout) {
+        byte[] payload = encode(question);
+        Map<NodeId, CompletionStage<byte[]>> calls = new HashMap<>();
+        members.forEach(member -> calls.put(member, peers.call(member, PeerCalls.Kind.PROGRESS, payload, timeout)));
+        Map<NodeId, T> received = new HashMap<>();
+        calls.forEach((member, call) -> {
+            try {
+                received.put(member, decode(Blocking.await(call, timeout, "No answer"), type));
+            } catch (IOException e) {
+                LOG.debugf("A member takes no part in a check: member=%s cause=%s", member, e.getMessage());
+            }
+        });
+        return received;
+    }
+
+    /** A handler that lets the witness answer questions, and passes all other requests on. */
+    PeerCalls.Handler answering(Witness witness, PeerCalls.Handler others) {
+        return (from, kind, payload) -> kind == PeerCalls.Kind.PROGRESS && isMarked(payload)
+                ? answer(witness, payload)
+                : others.handle(from, kind, payload);
+    }
+
+    private CompletionStage<byte[]> answer(Witness witness, byte[] payload) {
+        if (!answers.tryAcquire()) {
+            return CompletableFuture.failedFuture(new IOException("Too many checks of peers run on this node"));
+        }
+        var answer = new CompletableFuture<byte[]>();
+        // Reads of files would occupy one of the few carriers of virtual threads.
+        Thread.ofPlatform().name("damage-answer").daemon().start(() -> {
+            try {
+                answer.complete(encode(witness.answer(decode(payload, Question.class))));
+            } catch (IOException | RuntimeException e) {
+                answer.completeExceptionally(e);
+            } finally {
+                answers.release();
+            }
+        });
+        return answer;
+    }
+
+    private static boolean isMarked(byte[] bytes) {
+        return bytes.length > 0 && bytes[0] == MARK;
+    }
+
+    private static byte[] encode(Object message) {
+        byte[] json = Json.write(message);
+        return ByteBuffer.allocate(1 + json.length).put(MARK).put(json).array();
+    }
+
+    private static <T> T decode(byte[] bytes, Class<T> type) throws IOException {
+        if (!isMarked(bytes)) {
+            throw new IOException("The member has an earlier version");
+        }
+        return Json.read(Arrays.copyOfRange(bytes, 1, bytes.length), type);
+    }
+}

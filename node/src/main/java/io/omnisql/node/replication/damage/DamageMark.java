@@ -1,0 +1,126 @@
+package io.omnisql.node.replication.damage;
+
+import io.omnisql.node.cluster.membership.Json;
+import io.omnisql.node.log.replica.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jboss.logging.Logger;
+
+/** The confirmed damage of this node's copy. A file keeps it across restarts. Thread-safe; only changes wait for the disk. */
+public final class DamageMark {
+    static final int FINDINGS_MAX = 20;
+
+    private static final Logger LOG = Logger.getLogger(DamageMark.class);
+
+    private final Path file;
+    private final AtomicLong timesFound = new AtomicLong();
+    private volatile List<Finding> findings = List.of();
+    private volatile boolean isLastCopy;
+    private boolean isStored = true; // Guarded by this.
+
+    /** The contents of the file. */
+    record Stored(List<Finding> findings) {}
+
+    /** Reads the file, if it exists. */
+    public DamageMark(Path file) {
+        this.file = file;
+        if (Files.exists(file)) {
+            try {
+                findings = List.copyOf(
+                        Json.read(Files.readAllBytes(file), Stored.class).findings());
+            } catch (IOException e) {
+                findings = List.of(new Finding(
+                        Finding.Kind.UNREADABLE,
+                        "../" + file.getFileName(),
+                        "the record of earlier damage cannot be read"));
+            }
+            LOG.warnf("This node's copy of the database was damaged before the restart: findings=%s", findings);
+        }
+    }
+
+    /** Whether the copy is damaged. It is then no source of a rewind, a snapshot or a backup. */
+    public boolean isSet() {
+        return !findings.isEmpty();
+    }
+
+    /** Whether the copy is damaged and a better one may exist, so that PostgreSQL must not run on it. */
+    public boolean needsReplacement() {
+        return isSet() && !isLastCopy;
+    }
+
+    /** Why the node is not ready; empty if damage is no reason. */
+    public Optional<String> problem() {
+        return needsReplacement()
+                ? Optional.of("the copy of the database is damaged; the node replaces it")
+                : Optional.empty();
+    }
+
+    /** How often this run of the node has found its copy damaged. */
+    public long timesFound() {
+        return timesFound.get();
+    }
+
+    /** Throws {@link IOException} if the copy is damaged. */
+    public void requireIntact() throws IOException {
+        List<Finding> known = findings;
+        if (!known.isEmpty()) {
+            throw new IOException("The source has a damaged copy: " + known.getFirst());
+        }
+    }
+
+    List<Finding> findings() {
+        return findings;
+    }
+
+    /** Keeps the first findings, and prefers those that can cause wrong results. */
+    synchronized void add(List<Finding> found) {
+        List<Finding> all = Stream.concat(findings.stream(), found.stream())
+                .distinct()
+                .sorted(Comparator.comparing(finding -> !finding.isSilent()))
+                .limit(FINDINGS_MAX)
+                .toList();
+        if (!all.equals(findings)) {
+            timesFound.addAndGet(isSet() ? 0 : 1);
+            findings = all;
+            isStored = false;
+            store();
+            LOG.errorf("This node's copy of the database is damaged: findings=%s", all);
+        }
+    }
+
+    /** Writes the file if it is out of date. On a full disk the mark counts nevertheless, and the caller tries again. */
+    synchronized void store() {
+        try {
+            if (!isStored) {
+                DurableFile.write(file, Json.write(new Stored(findings)));
+                isStored = true;
+            }
+        } catch (IOException e) {
+            LOG.debugf("The damage is not recorded yet: cause=%s", e.getMessage());
+        }
+    }
+
+    synchronized void setLastCopy(boolean isLast) {
+        if (isLast && !isLastCopy) {
+            LOG.warn("No member has an intact copy, so this node keeps its damaged one. Repair it or restore a backup");
+        }
+        isLastCopy = isLast;
+    }
+
+    /** The copy was replaced or repaired. */
+    public synchronized void clear() throws IOException {
+        DurableFile.delete(file);
+        if (isSet()) {
+            LOG.info("This node's copy of the database is no longer damaged");
+        }
+        findings = List.of();
+        isLastCopy = false;
+        isStored = true;
+    }
+}

@@ -1,0 +1,77 @@
+package io.omnisql.node.replication.damage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.util.Arrays;
+
+/** One page of a table or an index, in the format of PostgreSQL's {@code bufpage.h} and {@code checksum_impl.h}. For one thread. */
+final class Page {
+    static final int BYTES = 8192;
+
+    private static final int PRIME = 16_777_619;
+    private static final int CHECKSUM_WORD = 2;
+    private static final int[] ZEROS = new int[BYTES / Integer.BYTES];
+
+    /** The format fixes these start values of its 32 interleaved hashes. */
+    private static final int[] SEEDS = {
+        0x5B1F36E9, 0xB8525960, 0x02AB50AA, 0x1DE66D2A, 0x79FF467A, 0x9BB9F8A3, 0x217E7CD2, 0x83E13D2C,
+        0xF8D4474F, 0xE39EB970, 0x42C6AE16, 0x993216FA, 0x7B093B5D, 0x98DAFF3C, 0xF718902A, 0x0B1C9CDB,
+        0xE58F764B, 0x187636BC, 0x5D7B3BB1, 0xE73DE7DE, 0x92BEC979, 0xCCA6C0B2, 0x304A0979, 0x85AA43D4,
+        0x783125BB, 0x6CA8EAA2, 0xE407EAC6, 0x4B5CFC3E, 0x9FBF8C76, 0x15CA20BE, 0xF2CA9FD3, 0x959BD756
+    };
+
+    private final ByteBuffer bytes = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private final int[] words = new int[ZEROS.length];
+    private int storedChecksum;
+
+    /** Reads a block of the file. Returns false if the file ends before the block does. */
+    boolean read(FileChannel file, int block) throws IOException {
+        bytes.clear();
+        while (bytes.hasRemaining()) {
+            if (file.read(bytes, (long) block * BYTES + bytes.position()) < 0) {
+                return false;
+            }
+        }
+        bytes.flip().asIntBuffer().get(words);
+        storedChecksum = words[CHECKSUM_WORD] & 0xFFFF;
+        words[CHECKSUM_WORD] -= storedChecksum;
+        return true;
+    }
+
+    /** PostgreSQL extends files by zeros, and reads them as an empty page. */
+    boolean isZero() {
+        return storedChecksum == 0 && Arrays.equals(words, ZEROS);
+    }
+
+    /** The end of the last WAL record that has changed the page. */
+    long position() {
+        return (long) words[0] << Integer.SIZE | Integer.toUnsignedLong(words[1]);
+    }
+
+    int storedChecksum() {
+        return storedChecksum;
+    }
+
+    /** The right checksum for this block number, which counts across all files of the relation. */
+    int checksum(int relationBlock) {
+        int[] hashes = SEEDS.clone();
+        mix(hashes, words, words.length);
+        mix(hashes, ZEROS, 2 * hashes.length);
+        int folded = relationBlock;
+        for (int hash : hashes) {
+            folded ^= hash;
+        }
+        return Integer.remainderUnsigned(folded, 0xFFFF) + 1;
+    }
+
+    private static void mix(int[] hashes, int[] input, int length) {
+        for (int row = 0; row < length; row += hashes.length) {
+            for (int column = 0; column < hashes.length; column++) {
+                int value = hashes[column] ^ input[row + column];
+                hashes[column] = (value * PRIME) ^ (value >>> 17);
+            }
+        }
+    }
+}

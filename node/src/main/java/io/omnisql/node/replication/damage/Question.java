@@ -1,0 +1,47 @@
+package io.omnisql.node.replication.damage;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.List;
+import java.util.Map;
+
+/** What a node that checks its copy asks a member. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+    @JsonSubTypes.Type(value = Question.GetCondition.class, name = "condition"),
+    @JsonSubTypes.Type(value = Question.GetSizes.class, name = "sizes"),
+    @JsonSubTypes.Type(value = Question.FindPages.class, name = "pages"),
+    @JsonSubTypes.Type(value = Question.Checkpoint.class, name = "checkpoint")
+})
+sealed interface Question {
+    /** Asks for the member's {@link Condition}. */
+    record GetCondition() implements Question {}
+
+    /** Asks for the {@link Sizes} of one part of the files. The hash of a name decides its part. */
+    record GetSizes(int part, int parts) implements Question {}
+
+    /** Asks which gaps are {@link Filled} at the member, once it has applied this many entries. */
+    record FindPages(long index, List<Gap> gaps) implements Question {}
+
+    /** Asks the member to write its changed pages, once it has applied this many entries. The answer is {@link Written}. */
+    record Checkpoint(long index) implements Question {}
+
+    /** Whether a member could take the place of a damaged node. */
+    enum Condition {
+        /** Its PostgreSQL serves, and it knows of no damage. */
+        INTACT,
+        /** It may have an intact copy, but does not serve now. */
+        UNKNOWN,
+        /** Its copy is damaged, or needs a rewind or a snapshot. */
+        UNUSABLE
+    }
+
+    /** The bytes of each file that is not empty. */
+    record Sizes(Map<String, Long> bytes) {}
+
+    /** The gaps in which the member has pages. */
+    record Filled(List<Gap> gaps) {}
+
+    /** If the member runs the primary, the first {@code index} entries contain the new checkpoint. */
+    record Written(boolean byPrimary, long index) {}
+}

@@ -1,0 +1,91 @@
+package io.omnisql.node.replication.damage;
+
+import io.omnisql.omnipaxos.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Runs checks, marks the damage that they find, and decides whether a damaged copy is the last usable one. Thread-safe. */
+final class Verdicts {
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
+
+    private final Witness own;
+    private final DamageCalls calls;
+    private final DamageMark mark;
+
+    /** The members whose last answer was that they have no usable copy. Guarded by this. */
+    private final Set<NodeId> unusable = new HashSet<>();
+
+    Verdicts(Witness own, DamageCalls calls) {
+        this.own = own;
+        this.calls = calls;
+        this.mark = own.mark();
+    }
+
+    /** See {@link Check#run}. The result counts only if this run of PostgreSQL outlasts the check. */
+    Check.Result check(Object run, Check.Depth depth, Collection<Blocks> blocks) throws IOException {
+        Check.Result result = new Check(own, calls, depth).run(blocks);
+        own.require(run);
+        if (!result.findings().isEmpty()) {
+            found(result.findings());
+        }
+        return result;
+    }
+
+    /** Asks the members first, so that the last copy keeps running. */
+    synchronized void found(List<Finding> findings) {
+        if (!mark.isSet()) {
+            unusable.clear();
+            mark.setLastCopy(isLastCopy(findings));
+        }
+        mark.add(findings);
+    }
+
+    /** Follows the condition of the members while this copy is damaged. Must be called regularly. */
+    synchronized void review() {
+        if (mark.isSet()) {
+            mark.store();
+            mark.setLastCopy(isLastCopy(mark.findings()));
+        }
+    }
+
+    /** Whether a check without findings would have seen the marked damage. Lost pages show only beside a member that has them. */
+    boolean refutesMark(Check.Result result) {
+        return mark.isSet()
+                && result.findings().isEmpty()
+                && (result.compared().containsAll(own.node().otherMembers())
+                        || mark.findings().stream().noneMatch(this::needsComparison));
+    }
+
+    private boolean needsComparison(Finding finding) {
+        try {
+            return finding.isSilent()
+                    && (!Blocks.hasPages(finding.file())
+                            || Catalogs.read(own.server(), Catalogs.folderOf(finding.file())::equals)
+                                    .uses(new Blocks(finding.file(), 0, 0)));
+        } catch (IOException unknown) {
+            return true;
+        }
+    }
+
+    /** A member that does not serve may have an intact copy. A majority goes on without it only if the damage causes no wrong results. */
+    private boolean isLastCopy(List<Finding> findings) {
+        List<NodeId> others = own.node().otherMembers();
+        Map<NodeId, Question.Condition> answers =
+                calls.ask(others, new Question.GetCondition(), Question.Condition.class, ANSWER_MAX);
+        unusable.addAll(answers.keySet());
+        unusable.retainAll(others);
+        unusable.removeIf(
+                member -> answers.getOrDefault(member, Question.Condition.UNUSABLE) != Question.Condition.UNUSABLE);
+        if (!own.node().isMember() || answers.containsValue(Question.Condition.INTACT)) {
+            return false;
+        }
+        boolean isMajority = 2 * (unusable.size() + 1) > others.size() + 1;
+        return unusable.size() == others.size()
+                || (isMajority && findings.stream().noneMatch(Finding::isSilent));
+    }
+}

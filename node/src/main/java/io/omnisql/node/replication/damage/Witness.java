@@ -1,0 +1,110 @@
+package io.omnisql.node.replication.damage;
+
+import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.node.replication.primary.RunningPrimary;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+
+/** Answers questions about this node's copy. The methods block. Thread-safe. */
+record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
+    static final Duration REPLAY_MAX = Duration.ofSeconds(10);
+    static final Duration CHECKPOINT_MAX = Duration.ofMinutes(2);
+
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    DataFiles files() {
+        return new DataFiles(server.files());
+    }
+
+    Object answer(Question question) throws IOException {
+        return switch (question) {
+            case Question.GetCondition() -> condition();
+            case Question.GetSizes(int part, int parts) -> sizes(part, parts);
+            case Question.FindPages(long index, List<Gap> gaps) -> filled(index, gaps);
+            case Question.Checkpoint(long index) -> checkpoint(index);
+        };
+    }
+
+    private Question.Condition condition() {
+        if (mark.isSet() || !node.copy().mayLead(node.progress().decided().point())) {
+            return Question.Condition.UNUSABLE;
+        }
+        return node.run() == null ? Question.Condition.UNKNOWN : Question.Condition.INTACT;
+    }
+
+    private Question.Sizes sizes(int part, int parts) throws IOException {
+        var _ = run();
+        DataFiles files = files();
+        Map<String, Long> sizes = new HashMap<>();
+        for (String file : files.names()) {
+            boolean isMap = file.contains("_fsm") || file.contains("_vm");
+            long size = !isMap && Math.floorMod(file.hashCode(), parts) == part ? files.size(file) : 0;
+            if (size > 0) {
+                sizes.put(file, size);
+            }
+        }
+        return new Question.Sizes(sizes);
+    }
+
+    private Question.Filled filled(long index, List<Gap> gaps) throws IOException {
+        Object run = run();
+        awaitApplied(run, index);
+        boolean hasChecksums = server.files().control().hasChecksums();
+        List<Gap> filled = new ArrayList<>();
+        for (Gap gap : gaps) {
+            if (files().fills(gap, hasChecksums)) {
+                filled.add(gap);
+            }
+        }
+        require(run);
+        return new Question.Filled(filled);
+    }
+
+    /** A standby writes its pages only if it has replayed a new checkpoint of the primary. */
+    Question.Written checkpoint(long index) throws IOException {
+        awaitApplied(run(), index);
+        RunningPrimary primary = node.primary();
+        try (PostgresSession session = server.session(REPLAY_MAX)) {
+            session.deadline(CHECKPOINT_MAX);
+            session.execute("CHECKPOINT");
+        }
+        if (primary != null) {
+            Blocking.await(primary.barrier(), REPLAY_MAX, "The checkpoint is not decided");
+        }
+        return new Question.Written(primary != null, node.progress().decided().index());
+    }
+
+    private void awaitApplied(Object run, long index) throws IOException {
+        long start = System.nanoTime();
+        while (node.progress().applied().index() < index) {
+            require(run);
+            if (System.nanoTime() - start > REPLAY_MAX.toNanos()) {
+                throw new IOException("This node's PostgreSQL is behind");
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    /** The current run of PostgreSQL. Throws {@link IOException} if there is none. */
+    Object run() throws IOException {
+        Object run = node.run();
+        if (run == null) {
+            throw new IOException("This node's PostgreSQL is neither a primary nor a standby now");
+        }
+        return run;
+    }
+
+    /** Throws {@link IOException} if this run has ended, because the files may then have been replaced. */
+    void require(Object run) throws IOException {
+        if (!run.equals(node.run())) {
+            throw new IOException("This node's PostgreSQL has stopped or changed its role during the check");
+        }
+    }
+}
