@@ -8,6 +8,7 @@ import io.omnisql.backup.leader.Problem;
 import io.omnisql.backup.leader.Refusal;
 import io.omnisql.backup.leader.Task;
 import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.node.replication.damage.DamageChecks;
 import io.omnisql.node.replication.engine.Replicator;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,6 +44,9 @@ final class Worker implements AutoCloseable {
         Replicator node = parts.replicator();
         if ((node.standby() == null && node.primary() == null) || node.problem().isPresent()) {
             throw Refusal.unavailable("starting", "its PostgreSQL is not ready");
+        }
+        if (task.verified() == null && node.damage().mark().isSet()) {
+            throw Refusal.unavailable("damaged", "its copy of the database is damaged");
         }
         var started = new Run(task);
         run = started;
@@ -120,6 +124,8 @@ final class Worker implements AutoCloseable {
                 }
                 LockSupport.parkNanos(REPLAY_PAUSE.toNanos());
             }
+            report("checking", 0, 0);
+            parts.replicator().damage().verify(DamageChecks.Purpose.BACKUP).awaitIntact();
             try (BackupWriter writer = archive.writeBackup(task.id())) {
                 return new BaseCopy(writer, this).run(parts.server());
             }

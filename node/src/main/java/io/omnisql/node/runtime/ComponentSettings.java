@@ -6,6 +6,7 @@ import io.omnisql.node.cluster.transport.TransportSettings;
 import io.omnisql.node.log.replica.TrimPolicy;
 import io.omnisql.node.postgres.Names;
 import io.omnisql.node.postgres.PostgresParameters;
+import io.omnisql.node.replication.damage.CheckSettings;
 import io.omnisql.node.replication.snapshot.SnapshotSource;
 import io.omnisql.node.runtime.settings.Limits;
 import io.omnisql.node.runtime.settings.NodeConfig;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param postgresParameters PostgreSQL's own settings
  * @param trimPolicy which entries the log keeps
  * @param snapshotRateKib maximum rate at which a snapshot is taken and sent, in KiB/s
+ * @param checks the pace of the checks for damage
  * @param backup empty if backups are off
  * @param timing of the protocol
  */
@@ -36,6 +38,7 @@ record ComponentSettings(
         Map<String, String> postgresParameters,
         TrimPolicy trimPolicy,
         int snapshotRateKib,
+        CheckSettings checks,
         Optional<Policy> backup,
         NodeConfig.Timing timing,
         @Nullable RouterSecret routerSecret) {
@@ -53,6 +56,7 @@ record ComponentSettings(
                 PostgresParameters.checked(config.postgres().parameters()),
                 trimPolicy(config.log()),
                 SnapshotSource.checkedRate(config.snapshot().rateKib()),
+                new CheckSettings(config.verify().period(), config.verify().rateKib()),
                 BackupSettings.of(config.backup()),
                 checked(config.timing()),
                 config.sql()

@@ -171,6 +171,7 @@ final class NodeRuntime implements AutoCloseable {
                 initialLeader().map(NodeId::new),
                 bootstrap(),
                 settings.snapshotRateKib(),
+                settings.checks(),
                 new ProcessHalt());
         Replicator replicator = closing(new Replicator(replication, stored));
         Components built = assemble(replication, replicator, configuration);
@@ -279,7 +280,7 @@ final class NodeRuntime implements AutoCloseable {
                 () -> replicator.primary() != null || replicator.standby() != null,
                 closing(new Periodic()));
         built.backups.ifPresent(backups -> closing(backups).start());
-        PeerCalls.Handler calls = parts.console().answering(built);
+        PeerCalls.Handler calls = replicator.damage().answering(parts.console().answering(built));
         components = built;
         transport.start(
                 cluster.directory(built.configuration.current()),

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.omnisql.node.cluster.transport.Traffic;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.replication.Activity;
+import io.omnisql.node.replication.damage.DamageMark;
 import io.omnisql.node.replication.engine.Replicator;
 import io.omnisql.node.replication.snapshot.Snapshots;
 import io.omnisql.omnipaxos.NodeId;
@@ -39,6 +40,7 @@ final class NodeMetrics {
         metrics.replica();
         metrics.bindPeers();
         metrics.replication();
+        metrics.damage();
         metrics.requests();
         metrics.storage();
         metrics.unused();
@@ -88,6 +90,12 @@ final class NodeMetrics {
                 "omnisql.peer.refused.handshakes",
                 "Connections that ended before their handshake did",
                 facts.transport().traffic()::refusedHandshakes);
+    }
+
+    private void damage() {
+        DamageMark mark = replicator.damage().mark();
+        flag("omnisql.copy.damaged", "1 while this node's copy of the database is damaged", mark::isSet);
+        counter("omnisql.copy.damage.found", "Times that this node has found its copy damaged", mark::timesFound);
     }
 
     private void peer(NodeId peer) {

@@ -9,6 +9,7 @@ import io.omnisql.node.postgres.client.PostgresSession;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.damage.DamageMark;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.role.Copy;
@@ -49,6 +50,7 @@ final class LocalDatabase implements Database {
     private final NodeLog log;
     private final Snapshots snapshots;
     private final Listener listener;
+    private final DamageMark damage;
     private volatile Copy copy;
     private volatile @Nullable WalSource source;
     private volatile @Nullable RunningPrimary running;
@@ -88,7 +90,12 @@ final class LocalDatabase implements Database {
         this.log = log;
         this.snapshots = snapshots;
         this.listener = listener;
+        this.damage = new DamageMark(files.damageFile());
         this.copy = files.copy();
+    }
+
+    DamageMark damage() {
+        return damage;
     }
 
     @Nullable
@@ -133,6 +140,11 @@ final class LocalDatabase implements Database {
     @Override
     public Copy copy() {
         return copy;
+    }
+
+    @Override
+    public boolean needsReplacement() {
+        return damage.needsReplacement();
     }
 
     @Override
@@ -430,6 +442,7 @@ final class LocalDatabase implements Database {
     @Override
     public void replaceData() throws IOException {
         server.files().replaceByStaged();
+        damage.clear();
     }
 
     @Override

@@ -19,6 +19,9 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.node.replication.damage.CheckSettings;
+import io.omnisql.node.replication.damage.DamageChecks;
+import io.omnisql.node.replication.damage.Verification;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.primary.RunningPrimary;
@@ -82,6 +85,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final HealthCheck health;
     private final LogicalReplicationGuards guards;
     private final CollationCheck collations;
+    private final DamageChecks damage;
     private final Leadership leadership;
     private final Reads reads;
     private final NetClient rewindClient;
@@ -113,6 +117,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             Optional<NodeId> initialLeader,
             Bootstrap bootstrap,
             int snapshotRateKib,
+            CheckSettings checks,
             FatalError fatalError) {}
 
     /** Reads the entries that were decided before the restart. PostgreSQL does not run before {@link #start}. */
@@ -120,7 +125,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         this.parts = parts;
         this.progress = new WalProgress(stored.base(), new LogEvents());
         this.log = new NodeLog(parts.replica, progress, stored.files(), reports);
-        var source = new SnapshotSource(parts.server, this::snapshotPoint, parts.replica::mark, parts.snapshotRateKib);
+        var source = new SnapshotSource(
+                parts.server, this::snapshotPoint, this::verifyForSnapshot, parts.replica::mark, parts.snapshotRateKib);
         this.snapshots = new Snapshots(parts.dataFolder.resolve("snapshots"), source, parts.peers);
         this.database = new LocalDatabase(parts, stored.files(), log, snapshots, new DatabaseEvents());
         this.machine = new RoleMachine(
@@ -132,6 +138,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         this.health = new HealthCheck(parts.server, database, progress, machine::activity);
         this.guards = new LogicalReplicationGuards(parts.server, database);
         this.collations = new CollationCheck(parts.server, database);
+        this.damage = new DamageChecks(
+                new NodeUnderCheck(parts, log, database), parts.server, database.damage(), parts.peers, parts.checks);
         this.leadership = new Leadership(parts, log, database, machine, reports, collations);
         this.reads = new Reads(parts.replica, appliedIndex, parts.peers, parts.askedMembers, WAITERS_MAX);
         this.rewindClient = parts.loop.owner().createNetClient();
@@ -154,6 +162,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         reads.start(periodic);
         health.start(healthChecks);
         collations.start(healthChecks);
+        damage.start(healthChecks);
         guards.start(healthChecks);
         thread.start();
     }
@@ -324,12 +333,35 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         };
     }
 
-    /** Takes a connection of a peer's pg_rewind. */
+    /** Takes a connection of a peer's pg_rewind. It waits until this node has checked its copy. Runs on an event loop. */
     public void acceptRewind(NetSocket peer) {
-        RewindTunnel.serve(peer, primary(), rewindClient);
+        Primary source = primary();
+        if (source == null || damage.mark().isSet()) {
+            var _ = peer.close();
+            return;
+        }
+        peer.pause();
+        Future.fromCompletionStage(
+                        damage.verify(DamageChecks.Purpose.REWIND).isIntact(),
+                        parts.loop.owner().getOrCreateContext())
+                .onSuccess(isIntact ->
+                        RewindTunnel.serve(peer, isIntact && source.equals(primary()) ? source : null, rewindClient));
+    }
+
+    /** Before the first term the data are new, and no other copy exists. */
+    private Optional<Verification> verifyForSnapshot() {
+        LogPoint point = progress.decided().point();
+        boolean isNew = point.term() == null && point.timelines().size() == 1;
+        return isNew ? Optional.empty() : Optional.of(damage.verify(DamageChecks.Purpose.SNAPSHOT));
+    }
+
+    /** The checks of this node's copy. */
+    public DamageChecks damage() {
+        return damage;
     }
 
     private LogPoint snapshotPoint() throws IOException {
+        damage.mark().requireIntact();
         if (!database.canServeSnapshot()) {
             throw new IOException("This node has no PostgreSQL that could provide a snapshot");
         }
@@ -480,7 +512,9 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     /** Why this node cannot do its job, for example a full disk or a standby that has stopped replaying; empty if it can. */
     public Optional<String> problem() {
-        return health.problem(database.isForwarding() ? null : machine.failure())
+        return damage.mark()
+                .problem()
+                .or(() -> health.problem(database.isForwarding() ? null : machine.failure()))
                 .or(collations::problem);
     }
 

@@ -29,6 +29,10 @@ record StateFiles(Path dataFolder) {
         return postgresFolder().resolve("copy.json");
     }
 
+    Path damageFile() {
+        return postgresFolder().resolve("damage.json");
+    }
+
     private Path noInitdbFile() {
         return postgresFolder().resolve("no-initdb");
     }

@@ -14,6 +14,9 @@ public interface Database {
     /** What is recorded about the data. */
     Copy copy();
 
+    /** Whether a check has found the data damaged, and another member may have better ones. Does not block. */
+    boolean needsReplacement();
+
     /** Records this durably. */
     void record(Copy copy) throws IOException;
 

@@ -99,7 +99,7 @@ public final class RoleMachine {
     /** What PostgreSQL does now. */
     public Activity activity() {
         return switch (state) {
-            case State _ when rejoin.isCopying() -> Activity.REJOINING;
+            case State _ when rejoin.isCopying() || database.needsReplacement() -> Activity.REJOINING;
             case Stopped _ ->
                 database.copy().mayLead(log.progress().decided().point()) ? Activity.STARTING : Activity.REJOINING;
             case Following(boolean isOffered) -> isOffered ? Activity.STANDBY : Activity.STARTING;
@@ -112,6 +112,7 @@ public final class RoleMachine {
     /** Whether this node's data allow it to run the primary now. */
     public boolean canLead() {
         return !rejoin.isCopying()
+                && !database.needsReplacement()
                 && database.copy().mayLead(log.progress().decided().point());
     }
 
@@ -142,7 +143,9 @@ public final class RoleMachine {
                 return;
             }
             database.checkRunning();
-            if (state instanceof Following || state instanceof CatchingUp) {
+            if (database.needsReplacement()) {
+                stop(clock);
+            } else if (state instanceof Following || state instanceof CatchingUp) {
                 follow(status, decided, clock);
             } else if (isDeposed(status, decided.point())) {
                 stop(clock);
@@ -163,6 +166,11 @@ public final class RoleMachine {
         }
         if (database.isRunning()) {
             database.kill(); // It is of an earlier run of the node, or an attempt to stop it has failed.
+        }
+        if (database.needsReplacement()) {
+            // The record of the copy stays, because the data may turn out to be the last usable ones.
+            boolean _ = rejoin.replaceBySnapshot();
+            return;
         }
         if (rejoin.undoUnfinishedPromotion()) {
             return;

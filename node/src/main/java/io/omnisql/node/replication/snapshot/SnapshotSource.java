@@ -1,17 +1,20 @@
 package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.replication.damage.Verification;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.SnapshotMark;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /** What a node needs to take a snapshot. The rate in KiB/s limits the taking, and the sending to each peer. */
 public record SnapshotSource(
         PostgresServer server,
         Applied applied,
+        Supplier<Optional<Verification>> verification,
         LongFunction<CompletableFuture<Optional<SnapshotMark>>> mark,
         int rateKib) {
     /** How far PostgreSQL has applied the log. */

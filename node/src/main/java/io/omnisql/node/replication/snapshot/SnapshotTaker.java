@@ -2,6 +2,7 @@ package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.concurrent.Blocking;
 import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.node.replication.damage.Verification;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.SnapshotMark;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
@@ -37,12 +39,16 @@ record SnapshotTaker(SnapshotSource source) {
     private SnapshotContents taken(Spool spool, SnapshotFolder folder) throws IOException {
         MessageDigest digest = SnapshotFolder.sha256();
         var applied = new AppliedPoints(spool.point());
+        Optional<Verification> verification = source.verification().get();
         LogPoint point;
         try (OutputStream out = new DigestOutputStream(spool.begin(folder), digest);
                 var sampling = new Periodic()) {
             sampling.start("snapshot-points", SAMPLE_PERIOD, () -> sample(applied));
             point = applied.coveredBy(BaseBackup.write(source.server(), source.rateKib(), out))
                     .orElseThrow(() -> new IOException("The backup ends before the applied position: take it again"));
+        }
+        if (verification.isPresent()) {
+            verification.get().awaitIntact(); // No peer installs a snapshot before it is complete.
         }
         SnapshotMark mark = Blocking.await(source.mark().apply(point.slot()), MARK_MAX, "The replica returned no mark")
                 .orElseThrow(() -> new IOException("The configuration changed meanwhile: take it again"));

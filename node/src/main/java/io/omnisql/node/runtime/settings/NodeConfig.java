@@ -50,6 +50,9 @@ public interface NodeConfig {
     /** Snapshots for nodes that need entries which the log no longer holds. */
     Snapshot snapshot();
 
+    /** The background checks of this node's copy of the database. */
+    Verify verify();
+
     /** Base backups and the archive of WAL. */
     BackupConfig backup();
 
@@ -239,6 +242,17 @@ public interface NodeConfig {
     interface Snapshot {
         /** Maximum rate at which a snapshot is taken and sent, in KiB/s. */
         @WithDefault("102400")
+        int rateKib();
+    }
+
+    /** The background checks for damage. */
+    interface Verify {
+        /** How often the node reads all pages, if the rate allows it. */
+        @WithDefault("6h")
+        Duration period();
+
+        /** Maximum rate of that reading, in KiB/s. */
+        @WithDefault("8192")
         int rateKib();
     }
 

@@ -2,6 +2,7 @@ package io.omnisql.node.replication.simulation;
 
 import static io.omnisql.node.replication.simulation.SafetyChecker.check;
 
+import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
@@ -296,6 +297,11 @@ final class SimulatedDatabase implements Database {
             }
             crash();
         });
+    }
+
+    @Override
+    public boolean needsReplacement() {
+        return false;
     }
 
     @Override
