@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * protocol step, so callers must only enqueue there.
  */
 public interface Replication {
+    /** The {@link #catalogVersion} while PostgreSQL may or may not show a decided change. */
+    long CATALOG_CHANGING = -1;
+
     /** This node. */
     NodeId self();
 
@@ -60,6 +63,9 @@ public interface Replication {
      * serves as {@code not_before} on other nodes.
      */
     long appliedIndex();
+
+    /** While one run of this node's PostgreSQL has the same version, no decided transaction has changed the catalog of any database. */
+    long catalogVersion();
 
     /** Starts to watch this node's log for the outcome of a write. Call it before the write is sent to the primary of this term. */
     WatchedWrite watch(Term term);

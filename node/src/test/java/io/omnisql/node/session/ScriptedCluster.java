@@ -279,6 +279,11 @@ final class ScriptedCluster implements AutoCloseable {
         }
 
         @Override
+        public long catalogVersion() {
+            return 0;
+        }
+
+        @Override
         public WatchedWrite watch(Term term) {
             return new WatchedWrite() {
                 @Override

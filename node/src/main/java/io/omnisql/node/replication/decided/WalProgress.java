@@ -43,6 +43,9 @@ public final class WalProgress {
         /** A transaction has committed in the last of the first {@code index} entries. */
         default void committed(int transaction, long index) {}
 
+        /** See {@link RecordListener#catalogChanged}. */
+        default void catalogChanged(long index) {}
+
         /** See {@link RecordListener#message}. */
         default void message(int transaction, ByteBuffer content) {}
 
@@ -176,6 +179,11 @@ public final class WalProgress {
         @Override
         public void committed(int transaction) {
             events.committed(transaction, wal.index());
+        }
+
+        @Override
+        public void catalogChanged() {
+            events.catalogChanged(wal.index());
         }
 
         @Override

@@ -74,6 +74,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     private final Parts parts;
     private final WatchedWrites writes = new WatchedWrites();
+    private final CatalogVersion catalog = new CatalogVersion();
     private final StandbyReports reports = new StandbyReports();
     private final AppliedIndex appliedIndex = new AppliedIndex(WAITERS_MAX);
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -272,6 +273,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                 primary.committed(transaction);
             }
             writes.committed(transaction, index);
+        }
+
+        @Override
+        public void catalogChanged(long index) {
+            catalog.changed(index);
         }
 
         @Override
@@ -490,6 +496,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     @Override
     public long appliedIndex() {
         return appliedIndex.get();
+    }
+
+    @Override
+    public long catalogVersion() {
+        return catalog.at(appliedIndex.get(), database.running());
     }
 
     @Override

@@ -16,6 +16,9 @@ public interface RecordListener {
     /** A transaction has committed, also a prepared one. */
     void committed(int transaction);
 
+    /** The transaction that has just committed may have changed a catalog. */
+    default void catalogChanged() {}
+
     /** A transaction has emitted a transactional logical message with the node's prefix. */
     void message(int transaction, ByteBuffer content);
 }

@@ -18,6 +18,7 @@ final class Records {
     private static final int OPERATION_MASK = 0x70;
     private static final int COMMIT = 0x00;
     private static final int COMMIT_PREPARED = 0x30;
+    private static final int HAS_PARTS = 0x80;
 
     private static final int HAS_DATABASE = 0x1;
     private static final int HAS_SUBTRANSACTIONS = 0x2;
@@ -56,11 +57,16 @@ final class Records {
         return resourceManager(header) == XLOG && (header.get(16) & 0xF0) == SEGMENT_SWITCH;
     }
 
+    private static boolean isCommitWithParts(ByteBuffer header) {
+        return operation(header) == COMMIT_PREPARED
+                || (operation(header) == COMMIT && (header.get(16) & HAS_PARTS) != 0);
+    }
+
     /** Whether {@link #decode} needs the bytes after this header. */
     static boolean needsBody(ByteBuffer header) {
         return switch (resourceManager(header)) {
             case LOGICAL_MESSAGE -> transaction(header) != 0 && length(header) <= MESSAGE_RECORD_BYTES_MAX;
-            case TRANSACTION -> operation(header) == COMMIT_PREPARED && length(header) <= COMMIT_RECORD_BYTES_MAX;
+            case TRANSACTION -> isCommitWithParts(header) && length(header) <= COMMIT_RECORD_BYTES_MAX;
             default -> false;
         };
     }
@@ -74,18 +80,29 @@ final class Records {
     static Consumer<RecordListener> decode(long start, ByteBuffer header, @Nullable ByteBuffer body) throws InvalidWal {
         boolean isOfTransaction = resourceManager(header) == TRANSACTION;
         if (body == null) {
-            return isOfTransaction && operation(header) == COMMIT ? commit(transaction(header)) : _ -> {};
+            return isOfTransaction && operation(header) == COMMIT
+                    ? commit(transaction(header), isCommitWithParts(header))
+                    : _ -> {};
         }
         try {
             ByteBuffer data = mainData(body);
-            return isOfTransaction ? commit(preparedTransaction(data)) : message(transaction(header), data);
+            if (!isOfTransaction) {
+                return message(transaction(header), data);
+            }
+            boolean invalidates = (data.getInt(Long.BYTES) & HAS_INVALIDATIONS) != 0;
+            return commit(operation(header) == COMMIT ? transaction(header) : preparedTransaction(data), invalidates);
         } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException outsideTheBody) {
             throw new InvalidWal(start, "wrong record body");
         }
     }
 
-    private static Consumer<RecordListener> commit(int transaction) {
-        return listener -> listener.committed(transaction);
+    private static Consumer<RecordListener> commit(int transaction, boolean changesCatalog) {
+        return listener -> {
+            listener.committed(transaction);
+            if (changesCatalog) {
+                listener.catalogChanged();
+            }
+        };
     }
 
     private static Consumer<RecordListener> message(int transaction, ByteBuffer data) {
