@@ -7,6 +7,7 @@ import io.omnisql.node.postgres.protocol.Outbox;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.routing.ClientSettings;
+import io.omnisql.node.session.sql.Pin;
 import io.omnisql.node.session.wire.Link;
 import io.vertx.core.buffer.Buffer;
 
@@ -88,6 +89,9 @@ final class ClientOutput {
         String own = setting.startsWith(ClientSettings.PREFIX) ? setting.substring(ClientSettings.PREFIX.length()) : "";
         if (own.equals(ClientSettings.APPLIED_INDEX)) {
             add(BackendMessage.row(Long.toString(Math.max(replication.appliedIndex(), state.seenIndex()))));
+        } else if (own.equals(ClientSettings.PINNED)) {
+            Pin pin = state.pin();
+            add(BackendMessage.row(pin == null ? "no" : pin.text()));
         } else if (ClientSettings.NAMES.contains(own) && !own.equals(ClientSettings.IDEMPOTENCY_KEY)) {
             add(BackendMessage.row(
                     state.shown(own, String.valueOf(BackendMessage.texts(row).getFirst()))));

@@ -2,6 +2,7 @@ package io.omnisql.node.session;
 
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.session.sql.Pin;
 
 /** The errors with which the node itself ends a request, a login or a session. */
 final class Errors {
@@ -59,10 +60,6 @@ final class Errors {
             SqlState.ADMIN_SHUTDOWN,
             "terminating connection: this node is being drained",
             "Connect again, to another node.");
-    static final SqlError STATE_LOST = SqlError.withHint(
-            SqlState.ADMIN_SHUTDOWN,
-            "terminating connection: the leader was lost, and with it the temporary tables, locks, cursors or subscriptions of this session",
-            "Connect again.");
     static final SqlError SETTINGS_LOST = SqlError.withHint(
             SqlState.ADMIN_SHUTDOWN,
             "terminating connection: the settings of this session cannot be restored on another server",
@@ -73,4 +70,22 @@ final class Errors {
             "The node's log has the cause.");
 
     private Errors() {}
+
+    static SqlError stateLost(Pin pin) {
+        return SqlError.withHint(
+                SqlState.ADMIN_SHUTDOWN,
+                pin.reason() == Pin.Reason.RESOURCES
+                        ? "terminating connection: the server was lost, and with it the temporary tables, locks, cursors or subscriptions of this session"
+                        : "terminating connection: the server was lost to which this session was pinned (" + pin.text()
+                                + ")",
+                "Connect again.");
+    }
+
+    static SqlError needsPrimary(Pin pin) {
+        return SqlError.withHint(
+                SqlState.SERIALIZATION_FAILURE,
+                "a READ ONLY transaction on a follower cannot run code with unknown effects on the session ("
+                        + pin.text() + ")",
+                "Repeat the transaction. This session now runs on the leader.");
+    }
 }

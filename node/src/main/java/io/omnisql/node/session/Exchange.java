@@ -237,7 +237,8 @@ final class Exchange {
             case "SET", "RESET" -> state.completed(statement);
             case "PREPARE" -> state.prepared(target, nameOf(statement), Prepared.bySql(statement));
             case "DEALLOCATE" -> state.prepared(target, nameOf(statement), null);
-            case "DEALLOCATE ALL", "DISCARD ALL" -> state.deallocatedAll(target);
+            case "DEALLOCATE ALL" -> state.deallocatedAll(target);
+            case "DISCARD ALL" -> state.discardedAll(target);
             default -> {}
         }
     }
@@ -259,7 +260,7 @@ final class Exchange {
     /** After an error in the extended protocol, PostgreSQL skips all messages up to the next Sync. */
     private void failed(Frames frame, @Nullable Message asked) {
         error = frame.bytes();
-        state.failed();
+        state.failed(BackendMessage.sqlState(error));
         awaitsCopyIn = false;
         earlyCopyEnds = 0;
         if (asked != null && asked.endsRequest()) {

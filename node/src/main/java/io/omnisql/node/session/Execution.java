@@ -311,6 +311,7 @@ final class Execution {
     }
 
     private void survey(Exchange exchange, boolean isIdle) {
+        state.executed(exchange.target());
         Future<List<SqlError>> survey = isIdle ? state.transactionEnded(exchange.target()) : null;
         if (survey == null) {
             complete(exchange);
@@ -399,6 +400,9 @@ final class Execution {
 
     /** Reports the loss of a target that has got the request. */
     private void abandon(Exchange exchange, SqlError error) {
+        if (output.hasDelivered() || error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN)) {
+            state.executed(exchange.target());
+        }
         if (!output.hasDelivered()) {
             output.discard();
         } else {

@@ -6,15 +6,20 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.node.session.backend.Routines;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
+import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.Route;
 import io.omnisql.node.session.routing.Route.Freshness;
 import io.omnisql.node.session.routing.Router;
 import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.sql.Footprint;
+import io.omnisql.node.session.sql.Pin;
+import io.omnisql.node.session.sql.Statement.Trait;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -112,7 +117,23 @@ final class Preparation {
 
     /** The route of the request or of a later part, with the servers that it can use now. */
     Route route(Request part, @Nullable Site block) {
-        return Router.route(part, state.view(block), session.shared().servers().view(unreachable));
+        Route route =
+                Router.route(part, state.view(block), session.shared().servers().view(unreachable));
+        SqlError refusal = block == Site.STANDBY && route instanceof Route.Run ? refusalAtStandby(part) : null;
+        return refusal == null ? route : new Route.Refuse(refusal);
+    }
+
+    /** The error for a part that cannot leave the standby, if it needs the primary. A pin lets the client's next attempt succeed. */
+    private @Nullable SqlError refusalAtStandby(Request part) {
+        Footprint footprint = state.isPinning() ? state.footprintAtStandby(part.executed()) : Footprint.NONE;
+        Pin pin = footprint.pin();
+        if (pin != null && !replication.isReadReplica()) {
+            state.pinFor(pin);
+            return Errors.needsPrimary(pin);
+        }
+        return footprint.traits().contains(Trait.ADVISORY_LOCK)
+                ? Router.lockRefusal(replication.isReadReplica())
+                : null;
     }
 
     /** Completes when this node's data are fresh enough for the part; usually it is complete already. */
@@ -170,6 +191,8 @@ final class Preparation {
             await(Wait.CALL, session.targets().open(run.site(), callLimit(run)), opened -> {
                 if (opened.succeeded()) {
                     open(run);
+                } else if (Targets.isDatabaseReplaced(opened.cause()) && isLastResort(run)) {
+                    session.end(Targets.DATABASE_REPLACED);
                 } else if (opened.cause() instanceof SqlFailure refused && isLastResort(run)) {
                     execution.giveUp(refused.error());
                 } else {
@@ -185,12 +208,22 @@ final class Preparation {
     }
 
     private void copyState(Route.Run run, Target target) {
+        if (state.isMoveUnprepared(target)) {
+            await(Wait.CALL, state.prepareMove(target), prepared -> {
+                if (state.isStateLost()) {
+                    session.end(Errors.SETTINGS_LOST);
+                } else {
+                    execution.dispatch();
+                }
+            });
+            return;
+        }
         if (request.replacesUnnamedStatement() && !state.isAt(target)) {
             state.statements().set("", null);
         }
         await(Wait.CALL, state.copyTo(target, recovery.mustBeReadOnly(), callLimit(run)), copied -> {
             if (copied.succeeded()) {
-                checkFunctions(run, target);
+                checkRepetition(run, target);
             } else if (copied.cause() instanceof SqlFailure && isLastResort(run)) {
                 session.end(Errors.SETTINGS_LOST);
             } else {
@@ -199,28 +232,50 @@ final class Preparation {
         });
     }
 
-    /** A query must not repeat the write of a function. A standby would grant an advisory lock, although it excludes nobody there. */
-    private void checkFunctions(Route.Run run, Target target) {
-        boolean isRepeated = recovery.mayQueryHaveWritten();
-        if (!isRepeated && (isLastResort(run) || run.freshness() == Freshness.ANY)) {
-            execution.run(run, target);
+    /** A query must not repeat the write of a function. */
+    private void checkRepetition(Route.Run run, Target target) {
+        if (!recovery.mayQueryHaveWritten()) {
+            checkCode(run, target);
             return;
         }
-        Future<Boolean> isUnsafe = isRepeated
-                ? state.routines().isAnyVolatile(target, request.executed(), callLimit(run))
-                : state.mayTakeAdvisoryLock(target, request.executed(), callLimit(run));
-        await(Wait.CALL, isUnsafe, found -> {
+        await(Wait.CALL, Routines.isAnyVolatile(target, request.executed(), callLimit(run)), found -> {
             if (target.loss() != null) {
                 execution.dispatch();
             } else if (found.succeeded() && !found.result()) {
-                execution.run(run, target);
-            } else if (isRepeated) {
+                checkCode(run, target);
+            } else {
                 execution.giveUp(Errors.UNKNOWN_OUTCOME);
+            }
+        });
+    }
+
+    /** A standby must not get state that the node cannot copy. It would also grant an advisory lock, which excludes nobody there. */
+    private void checkCode(Route.Run run, Target target) {
+        if (run.site() == Site.LEADER) {
+            execution.run(run, target);
+            return;
+        }
+        Future<?> code = run.freshness() == Freshness.ANY ? Future.succeededFuture() : state.readCode(target);
+        await(Wait.CALL, code, read -> {
+            SqlError refusal = isLastResort(run) ? refusalAtStandby(request) : null;
+            if (Targets.isDatabaseReplaced(read.cause())) {
+                session.end(Targets.DATABASE_REPLACED);
+            } else if (target.loss() != null) {
+                execution.dispatch();
+            } else if (refusal != null) {
+                execution.giveUp(refusal);
+            } else if (isLastResort(run) || (read.succeeded() && suitsStandby())) {
+                execution.run(run, target);
             } else {
                 requirePrimary();
                 execution.dispatch();
             }
         });
+    }
+
+    private boolean suitsStandby() {
+        Footprint footprint = state.footprintAtStandby(request.executed());
+        return !footprint.traits().contains(Trait.ADVISORY_LOCK) && (footprint.pin() == null || !state.isPinning());
     }
 
     /** Whether no other server could run the request. */

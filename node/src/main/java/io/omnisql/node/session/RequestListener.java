@@ -1,6 +1,7 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.node.session.sql.Pin;
 import java.time.Duration;
 
 /** Receives the end of client requests, for metrics. Called on event loops, so implementations must only count. */
@@ -25,6 +26,11 @@ public interface RequestListener {
 
     /** A write ended {@code taken} after its arrival. */
     default void writeEnded(WriteOutcome outcome, Duration taken) {}
+
+    /** A session has become pinned. It runs the result when that ends. */
+    default Runnable pinned(Pin.Reason reason) {
+        return () -> {};
+    }
 
     /** A read was sent to its place, or refused, after it had waited for this time. */
     default void readRouted(ReadLevel level, ReadPlace place, Duration waited) {}

@@ -18,6 +18,7 @@ import io.omnisql.node.session.routing.RequestReader;
 import io.omnisql.node.session.routing.Router;
 import io.omnisql.node.session.routing.Router.ClusterView;
 import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.sql.Pin;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Context;
@@ -25,8 +26,10 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.Objects;
 import java.util.Set;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The session of one authenticated client. It runs one request at a time, and is the only place that pauses input. Every event passes
@@ -77,6 +80,8 @@ final class Session implements Link.Listener, Target.Owner {
     private boolean isHandling;
     private boolean isClientGone;
     private long pauseTimer = NO_TIMER;
+    private @Nullable Pin countedPin;
+    private Runnable uncountPin = () -> {};
 
     /** @param isLocal whether the client is a part of this process, which a drain does not affect */
     Session(Shared shared, Context loop, Link client, Startup startup, boolean isLocal) {
@@ -86,8 +91,7 @@ final class Session implements Link.Listener, Target.Owner {
         this.startup = startup;
         this.isLocal = isLocal;
         var statements = new PreparedStatements(shared.statementMemory());
-        this.state = new SessionState(
-                statements, shared.defaults(), shared.implicitCalls().of(startup.database()));
+        this.state = new SessionState(statements, shared.defaults(), shared.code());
         this.reader = new RequestReader(statements, shared.requestMemory(), shared.defaults());
         this.output = new ClientOutput(client, state, shared.replication());
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
@@ -222,6 +226,8 @@ final class Session implements Link.Listener, Target.Owner {
         Transaction between = current instanceof Ready ready ? ready.transaction : null;
         if (isClientGone && !(current instanceof Busy busy && busy.execution.mustFinish())) {
             close();
+        } else if (between != null && state.isStateLost()) {
+            end(Errors.SETTINGS_LOST);
         } else if (between != null && shared.registry().isStopping()) {
             end(Errors.STOPPED);
         } else if (between instanceof Transaction.None
@@ -272,12 +278,21 @@ final class Session implements Link.Listener, Target.Owner {
             return;
         }
         state.confirm();
+        count(state.pin());
         boolean hasClientsSync = isReadyDue && !busy.isSyncOwn;
         if (hasFailed && !hasClientsSync) {
             current = new Skipping(transaction);
             output.release();
         } else {
             becomeReady(transaction, hasClientsSync);
+        }
+    }
+
+    private void count(@Nullable Pin pin) {
+        if (!Objects.equals(pin, countedPin)) {
+            uncountPin.run();
+            uncountPin = pin == null ? () -> {} : shared.listener().get().pinned(pin.reason());
+            countedPin = pin;
         }
     }
 
@@ -324,12 +339,14 @@ final class Session implements Link.Listener, Target.Owner {
             return;
         }
         Buffer fatal = loss.fatal();
+        Pin pin = state.pinAt(target);
         boolean mayKnowOfLock = !(current instanceof Busy busy) || busy.execution.hasShownEffects();
         if (fatal != null && endsSession(target, BackendMessage.sqlState(fatal))) {
             end(fatal);
-        } else if (target.site() == Site.LEADER
-                && (state.isTiedToLeader() || (mayKnowOfLock && state.mayHaveNewLock()))) {
-            end(Errors.STATE_LOST);
+        } else if (pin != null) {
+            end(Errors.stateLost(pin));
+        } else if (target.site() == Site.LEADER && mayKnowOfLock && state.mayHaveNewLock()) {
+            end(Errors.stateLost(new Pin(Pin.Reason.RESOURCES)));
         } else if (state.hasUnsurveyedCommitAt(target)) {
             end(Errors.SETTINGS_LOST);
         } else {
@@ -392,6 +409,7 @@ final class Session implements Link.Listener, Target.Owner {
             busy.execution.close();
         }
         targets.close(!(last instanceof Busy));
+        count(null);
         reader.releaseMemory();
         state.statements().close();
         shared.registry().remove(this);

@@ -1,7 +1,7 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.session.backend.ImplicitCalls;
+import io.omnisql.node.session.backend.CodeCache;
 import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.MemoryBudget;
@@ -12,7 +12,7 @@ record Shared(
         Servers servers,
         ClientSettings defaults,
         SessionRegistry registry,
-        ImplicitCalls.ByDatabase implicitCalls,
+        CodeCache.All code,
         MemoryBudget statementMemory,
         MemoryBudget requestMemory,
         AtomicReference<RequestListener> listener) {
@@ -24,7 +24,7 @@ record Shared(
                 servers,
                 defaults,
                 registry,
-                new ImplicitCalls.ByDatabase(),
+                new CodeCache.All(),
                 new MemoryBudget(HEAP_BYTES / 6),
                 new MemoryBudget(HEAP_BYTES / 10),
                 new AtomicReference<>(new RequestListener() {}));

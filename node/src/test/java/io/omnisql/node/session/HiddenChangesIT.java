@@ -3,7 +3,9 @@ package io.omnisql.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.cluster.SharedCluster;
+import io.omnisql.node.cluster.TestNode;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +56,7 @@ class HiddenChangesIT {
                 "PERFORM set_config('app.tenant', n::text, false)",
                 "PERFORM set_config('app.tenant', n::text, false), set_config('app.other', '', true)",
                 "-- a comment\n set app.tenant = 7",
-                "EXECUTE format('SET SESSION app.tenant = %s', n)"
+                "SET \"app.tenant\" = 7"
             })
     void functionChangesASettingOnlyAtALaterCall(String statement) throws IOException {
         try (WireClient client = open()) {
@@ -120,8 +122,6 @@ class HiddenChangesIT {
             owner.run(
                     "INSERT INTO visit VALUES (7)",
                     definition + (definition.contains("POLICY") ? "; " + policies : ""));
-            // The node notices a new operator or default only after some seconds, but a changed function at once.
-            owner.run("ALTER FUNCTION \"Enter\" COST 1", "SELECT");
 
             client.run(statement);
 
@@ -177,6 +177,55 @@ class HiddenChangesIT {
                     .singleElement()
                     .asString()
                     .doesNotContain("pg_lock_status");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "EXECUTE format('SET SESSION app.tenant = %s', n)",
+                "PERFORM set_config('app.' || 'tenant', n::text, false)"
+            })
+    void codeThatWasJustDefinedAtAnotherNodePins(String statement) throws IOException {
+        try (WireClient owner = WireClient.open(CLUSTER, CLUSTER.leader());
+                WireClient client = open()) {
+            define(owner, statement);
+            client.run("INSERT INTO visit VALUES (0)");
+            assertThat(client.value("SELECT pg_is_in_recovery()")).isEqualTo("t");
+
+            defineTrigger(owner);
+            client.run("INSERT INTO visit VALUES (7)");
+
+            assertThat(client.value(TENANT)).isEqualTo("7|f");
+            String gauge = "omnisql_sessions_pinned\\{.*reason=\""
+                    + client.value("SHOW omnisql.pinned").replace(" in Enter", "") + "\".*} ";
+            assertThat(CLUSTER.follower().get("/q/metrics")).containsPattern(gauge + "1");
+            client.run("DISCARD ALL");
+            assertThat(CLUSTER.follower().get("/q/metrics")).containsPattern(gauge + "0");
+        }
+    }
+
+    @Test
+    void sessionsAtAStandbyEndWhenTheirDatabaseIsSwappedByRenaming() throws Exception {
+        TestNode leader = CLUSTER.leader();
+        leader.executeInPostgres("CREATE DATABASE swapped");
+        leader.executeInPostgres("CREATE DATABASE swapped_in");
+        int port = CLUSTER.follower().sqlPort();
+        CLUSTER.follower().awaitInPostgres("EXISTS (SELECT FROM pg_database WHERE datname = 'swapped_in')");
+        try (WireClient reader = WireClient.open(port, CLUSTER.role(), "swapped", "omnisql.read_level=linearizable");
+                WireClient writer =
+                        WireClient.open(port, CLUSTER.role(), "swapped", "omnisql.read_level=linearizable")) {
+            reader.run("SELECT");
+
+            leader.executeInPostgres(
+                    "ALTER DATABASE swapped RENAME TO swapped_out; ALTER DATABASE swapped_in RENAME TO swapped");
+
+            assertThat(writer.query("NOTIFY news")).startsWith("E[57P01").endsWith("closed");
+            assertThat(reader.query("SELECT")).startsWith("E[57P01").endsWith("closed");
+        } finally {
+            for (String name : List.of("swapped", "swapped_in", "swapped_out")) {
+                leader.executeInPostgres("DROP DATABASE IF EXISTS " + name + " WITH (FORCE)");
+            }
         }
     }
 

@@ -1,14 +1,17 @@
 package io.omnisql.node.api.admin;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.omnisql.node.replication.reads.ReadLevel;
 import io.omnisql.node.session.RequestListener;
+import io.omnisql.node.session.sql.Pin;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
 
 /** Counts and times clients' requests. */
 final class RequestMetrics implements RequestListener {
@@ -17,6 +20,7 @@ final class RequestMetrics implements RequestListener {
 
     private final Map<WriteOutcome, Counter> writes = new EnumMap<>(WriteOutcome.class);
     private final Map<ReadLevel, ReadMeters> reads = new EnumMap<>(ReadLevel.class);
+    private final Map<Pin.Reason, LongAdder> pinned = new EnumMap<>(Pin.Reason.class);
     private final Timer writeLatency;
 
     private record ReadMeters(Map<ReadPlace, Counter> places, Timer waited) {}
@@ -31,6 +35,14 @@ final class RequestMetrics implements RequestListener {
         }
         writeLatency = histogram("omnisql.write.latency", "From a write's arrival until its client gets the result")
                 .register(registry);
+        for (Pin.Reason reason : Pin.Reason.values()) {
+            var sessions = new LongAdder();
+            pinned.put(reason, sessions);
+            Gauge.builder("omnisql.sessions.pinned", sessions::sum)
+                    .description("Sessions of this node's clients that cannot move to another server")
+                    .tag("reason", new Pin(reason).text())
+                    .register(registry);
+        }
         for (ReadLevel level : ReadLevel.values()) {
             reads.put(level, readMeters(registry, level));
         }
@@ -61,6 +73,13 @@ final class RequestMetrics implements RequestListener {
     public void writeEnded(WriteOutcome outcome, Duration taken) {
         Objects.requireNonNull(writes.get(outcome)).increment();
         writeLatency.record(taken);
+    }
+
+    @Override
+    public Runnable pinned(Pin.Reason reason) {
+        LongAdder sessions = Objects.requireNonNull(pinned.get(reason));
+        sessions.increment();
+        return sessions::decrement;
     }
 
     @Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The whole messages that answer a call of the node, without ReadyForQuery and notifications. Too many bytes are cut off. */
 public record Answer(List<Buffer> messages, boolean isCut) {
     /** The messages of one type. */
-    List<Buffer> all(char type) {
+    public List<Buffer> all(char type) {
         return messages.stream().filter(message -> message.getByte(0) == type).toList();
     }
 
@@ -22,7 +22,7 @@ public record Answer(List<Buffer> messages, boolean isCut) {
     }
 
     /** The values of all rows. Throws {@link SqlFailure} if a statement has failed. */
-    List<List<byte @Nullable []>> rows() {
+    public List<List<byte @Nullable []>> rows() {
         Buffer error = error();
         if (error != null) {
             throw new SqlFailure(BackendMessage.toError(error));

@@ -13,10 +13,6 @@ import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.Request;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -33,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyedWrite {
     private static final Duration INSTALLATION_MAX = Duration.ofSeconds(30);
-    private static final String INSTALLATION = resource("idempotency-keys.sql");
+    private static final String INSTALLATION = Script.resource("idempotency-keys.sql");
 
     /** Startup parameters override what the owner of the database has set for it. */
     private static final Map<String, String> INSTALLER = Map.of(
@@ -274,13 +270,5 @@ public final class KeyedWrite {
             throw new SqlFailure(TOO_LARGE);
         }
         return answer;
-    }
-
-    private static String resource(String name) {
-        try (InputStream in = Objects.requireNonNull(KeyedWrite.class.getResourceAsStream(name), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

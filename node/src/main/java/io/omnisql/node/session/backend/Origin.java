@@ -14,15 +14,23 @@ import java.util.regex.Pattern;
  * changed since.
  *
  * @param roleId the object id of the role that has logged in. Its name can pass to another role
+ * @param database the object id and the name of the database. That name can pass on too
  * @param defaults the settings on which the node and drivers rely, and the search path
  */
-record Origin(String roleId, Map<String, String> defaults) {
+record Origin(String roleId, String database, Map<String, String> defaults) {
+    /** An expression for {@link #database}, in ASCII. It avoids pg_database, which some owners hide from their clients. */
+    static final String DATABASE = """
+            (SELECT pg_catalog.textsend(pg_catalog.concat(datid, '/', pg_catalog.hashnameextended(pg_catalog.current_database(), 0)))
+              FROM pg_catalog.pg_stat_get_activity(pg_catalog.pg_backend_pid()))""";
+
     private static final String ROLE_ID = "role_id";
+    private static final String DATABASE_ID = "database_id";
 
     /** Returns rows of name and value, which {@link Survey#of} puts into {@link Survey#changed}. */
     private static final String READ = """
             VALUES ('search_path'::pg_catalog.bytea, pg_catalog.convert_to(pg_catalog.current_setting('search_path'), 'UTF8')),
-              ('%s', pg_catalog.textsend(pg_catalog.to_regrole(pg_catalog.quote_ident(session_user))::pg_catalog.oid::pg_catalog.text))""".formatted(ROLE_ID);
+              ('%s', pg_catalog.textsend(pg_catalog.to_regrole(pg_catalog.quote_ident(session_user))::pg_catalog.oid::pg_catalog.text)),
+              ('%s', %s)""".formatted(ROLE_ID, DATABASE_ID, DATABASE);
 
     /** The script that every new PostgreSQL session runs first. */
     static final Buffer SCRIPT = Survey.script().add(READ).end();
@@ -44,11 +52,14 @@ record Origin(String roleId, Map<String, String> defaults) {
                 defaults.put(name, Messages.text(report, Frames.HEADER_BYTES + name.length() + 1));
             }
         }
-        defaults.keySet().removeAll(Set.of(ROLE_ID, Survey.AUTHORIZATION));
+        defaults.keySet().removeAll(Set.of(ROLE_ID, DATABASE_ID, Survey.AUTHORIZATION));
         // A switch to read-only must reach sessions without a backend, which pg_terminate_backend cannot end.
         defaults.remove(Survey.READ_ONLY, "off");
         defaults.values().removeIf(STARTUP_VALUE.asMatchPredicate().negate());
-        return new Origin(survey.changed().getOrDefault(ROLE_ID, ""), Map.copyOf(defaults));
+        return new Origin(
+                survey.changed().getOrDefault(ROLE_ID, ""),
+                survey.changed().getOrDefault(DATABASE_ID, ""),
+                Map.copyOf(defaults));
     }
 
     boolean hasRoleOf(Origin other) {

@@ -1,53 +1,49 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.session.backend.ImplicitCallSearch.Reach;
+import io.omnisql.node.session.sql.Footprint;
+import io.omnisql.node.session.sql.Pin;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.node.session.sql.Statement.Kind;
 import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.node.session.sql.StoredCode;
+import io.omnisql.node.session.sql.Words;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What the statements since the last {@link Survey} may have changed in the session. A function counts as a change when the session first
- * calls it, and from then on if it has changed something or its source says that it may.
+ * What the statements since the last {@link Survey} may have changed in the session. Their words are looked up in the {@link StoredCode}
+ * when their request ends. If the node lacks the current code then, they are deferred, at most until the session moves.
  */
 final class PendingChanges {
     private static final int NAMES_MAX = 1_000;
+    private static final int DEFERRED_WORDS_MAX = 10_000;
 
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
-    private final Set<String> routines = new HashSet<>();
     private final Set<String> customNames = new HashSet<>();
-    private final Map<String, Boolean> changesSession = new HashMap<>();
-    private Set<String> implicitNames = Set.of();
-    private boolean mayHaveWritten;
-    private boolean mayHaveRead;
-    private boolean hasOtherStatement;
-    private boolean hasImplicitChange;
-    private boolean hasFailed;
+    private final Words.Builder running = new Words.Builder();
+    private final Words.Builder deferred = new Words.Builder();
+    private @Nullable Pin pin;
+    private boolean hasCall;
+    private boolean hasQuery;
     private boolean isCommitted;
-    private boolean hasTooManyNames;
 
     void add(List<Statement> statements) {
         for (Statement statement : statements) {
             traits.addAll(statement.traits());
-            hasOtherStatement |= statement.kind() == Kind.OTHER;
-            mayHaveWritten |= statement.kind() == Kind.WRITE
-                    || statement.kind() == Kind.COPY_IN
-                    || statement.has(Trait.OPAQUE)
-                    || !statement.routines().isEmpty();
-            mayHaveRead |= statement.kind() == Kind.READ || statement.kind() == Kind.CURSOR;
+            running.add(statement.names().words());
+            add(statement.names().footprint().unbound());
             if (statement.has(Trait.SETTINGS)) {
                 statement.customSettings().forEach(this::addCustomName);
             }
-            for (String routine : statement.routines()) {
-                if (changesSession.getOrDefault(routine, true) && routines.size() < NAMES_MAX) {
-                    routines.add(routine);
-                }
+            if (hasCall && statement.has(Trait.REPLACES_CODE)) { // The catalog will no longer show what has run.
+                add(Footprint.of(Pin.Reason.UNREAD_CODE));
             }
+            hasCall |= !statement.routines().isEmpty();
+            hasQuery |=
+                    statement.kind() == Kind.READ || statement.kind() == Kind.WRITE || statement.kind() == Kind.COPY_IN;
         }
     }
 
@@ -55,48 +51,56 @@ final class PendingChanges {
         traits.add(trait);
     }
 
-    /** A function that has failed may not have reached its changes. */
-    void failed() {
-        hasFailed = true;
+    private void add(Footprint footprint) {
+        traits.addAll(footprint.traits());
+        footprint.settings().forEach(this::addCustomName);
+        pin = pin == null ? footprint.pin() : pin;
     }
 
     boolean has(Trait trait) {
         return traits.contains(trait);
     }
 
-    /** Whether the {@link ImplicitCalls} must be current. Other statements use the known ones, so a series of definitions causes no search. */
-    boolean needsImplicitCalls() {
-        return mayHaveWritten || mayHaveRead;
-    }
-
-    /** Notes a change if the statements may have run such code. Only a primary runs that of writes. */
-    void addImplicitChanges(ImplicitCallSearch.Result code, boolean isPrimary) {
-        if ((hasOtherStatement && code.changesSessionIn(Reach.DEFINITIONS))
-                || (isPrimary && mayHaveWritten && code.changesSessionIn(Reach.WRITES))
-                || (needsImplicitCalls() && code.changesSessionIn(Reach.QUERIES))) {
-            hasImplicitChange = true;
-            implicitNames = code.customSettings();
+    /** Looks up the words of the request that has ended, or defers them if the code is null. */
+    void lookUp(@Nullable StoredCode code) {
+        if (code == null) {
+            deferred.add(running.take());
+        } else {
+            add(code.behind(running.take()));
         }
     }
 
-    /** The custom settings that implicit calls may have set. */
-    Set<String> implicitNames() {
-        return implicitNames;
+    void lookUpDeferred(StoredCode code) {
+        add(code.behind(deferred.take()));
     }
 
-    /** Whether code has run of which the node knows nothing. */
-    boolean hasUnknownCode() {
-        return !routines.isEmpty() || has(Trait.OPAQUE) || hasImplicitChange;
+    boolean hasRunning() {
+        return running.size() > 0;
     }
 
-    /** Whether a statement itself says that it changes the session. */
-    boolean isExplicit() {
-        return has(Trait.SETTINGS) || has(Trait.OWN_SETTINGS) || has(Trait.RESETS) || has(Trait.RESOURCES);
+    boolean hasDeferred() {
+        return deferred.size() > 0;
     }
 
-    /** Whether a statement says that it changes the session, or has called a function that is known to change it. */
+    /** Whether deferred words should be looked up now. Those of DDL can wait, so that a restore does not read the code at each step. */
+    boolean isLookUpDue() {
+        return hasDeferred() && (hasQuery || hasCall || has(Trait.OPAQUE) || deferred.size() > DEFERRED_WORDS_MAX);
+    }
+
+    /** Set if code has run whose effects the node cannot name. */
+    @Nullable
+    Pin pin() {
+        return pin;
+    }
+
+    /** A statement that the node does not know has turned out not to exist. */
+    void undefinedStatement() {
+        pin = pin != null && pin.equals(Statement.UNKNOWN.names().footprint().pin()) && has(Trait.UNREAD) ? null : pin;
+    }
+
+    /** Whether a statement, or code that it has reached, names a change of the session. */
     boolean isKnown() {
-        return isExplicit() || routines.stream().anyMatch(routine -> changesSession.getOrDefault(routine, false));
+        return has(Trait.SETTINGS) || has(Trait.OWN_SETTINGS) || has(Trait.RESETS) || has(Trait.RESOURCES);
     }
 
     /** The changes so far may be committed, but a new block is open, so no survey can run. */
@@ -109,39 +113,9 @@ final class PendingChanges {
         return isCommitted;
     }
 
-    Set<String> routines() {
-        return routines;
-    }
-
-    /** The routines about which no survey has told anything yet. */
-    List<String> newRoutines() {
-        return routines.stream()
-                .filter(routine -> !changesSession.containsKey(routine))
-                .toList();
-    }
-
     /** The names that may belong to custom settings of the session. */
     Set<String> customNames() {
         return customNames;
-    }
-
-    /** Whether custom settings exist that the node does not know. */
-    boolean hasTooManyNames() {
-        return hasTooManyNames;
-    }
-
-    /** Learns from a survey of everything that was pending. */
-    void surveyed(boolean hasChanged, boolean hasChangingRoutine) {
-        if (changesSession.size() >= NAMES_MAX) {
-            changesSession.clear();
-        }
-        boolean isConclusive = hasChanged ? !isExplicit() : !hasFailed;
-        if (hasChangingRoutine) {
-            routines.forEach(routine -> changesSession.put(routine, true));
-        } else if (isConclusive) {
-            routines.forEach(routine -> changesSession.merge(routine, hasChanged, Boolean::logicalOr));
-        }
-        clear();
     }
 
     /** Keeps only the names that PostgreSQL knows. */
@@ -150,26 +124,21 @@ final class PendingChanges {
         changedSettings.stream().filter(name -> name.contains(".")).forEach(this::addCustomName);
     }
 
+    /** Forgets the transaction, apart from its deferred words. */
     void clear() {
-        if (has(Trait.DEFINES_CODE)) {
-            changesSession.values().removeIf(changes -> !changes);
-        }
         traits.clear();
-        mayHaveWritten = false;
-        mayHaveRead = false;
-        hasOtherStatement = false;
-        implicitNames = Set.of();
-        hasImplicitChange = false;
-        routines.clear();
-        hasFailed = false;
+        Words _ = running.take();
+        pin = null;
+        hasCall = false;
+        hasQuery = false;
         isCommitted = false;
     }
 
     private void addCustomName(String name) {
         if (customNames.size() < NAMES_MAX) {
             customNames.add(name);
-        } else {
-            hasTooManyNames |= !customNames.contains(name);
+        } else if (!customNames.contains(name)) {
+            add(Footprint.of(Pin.Reason.COMPUTED_SETTING));
         }
     }
 }

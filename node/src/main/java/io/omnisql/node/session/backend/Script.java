@@ -2,9 +2,13 @@ package io.omnisql.node.session.backend;
 
 import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +62,15 @@ public final class Script {
     /** The messages without a Sync. */
     Buffer closed() {
         return messages.appendBuffer(CLOSE);
+    }
+
+    /** The text of an SQL file of this package. */
+    static String resource(String name) {
+        try (InputStream in = Objects.requireNonNull(Script.class.getResourceAsStream(name), name)) {
+            return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The value for a parameter that the statement reads with {@code convert_from($n, 'UTF8')}. */

@@ -14,6 +14,9 @@ import io.vertx.core.buffer.Buffer;
 
 /** One run of a PostgreSQL server, and the way to reach it. Its methods must be called on an event loop. */
 public sealed interface Server {
+    /** The servers of this node. */
+    Servers servers();
+
     /** The role of the server. */
     Site site();
 

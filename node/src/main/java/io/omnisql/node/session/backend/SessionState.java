@@ -2,19 +2,24 @@ package io.omnisql.node.session.backend;
 
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.Router;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.sql.Dialect;
+import io.omnisql.node.session.sql.Footprint;
+import io.omnisql.node.session.sql.Pin;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.node.session.sql.StoredCode;
 import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a session as its client knows it: settings and prepared statements, which the node copies to each target that it uses, and
- * resources, which tie the session to one target. The node keeps it up to date all the time, because the leader may vanish at any time.
- * Event loop only.
+ * resources and unknown state, which pin the session to one target. The node keeps it up to date all the time, because the leader may
+ * vanish at any time. Event loop only.
  */
 public final class SessionState {
     private static final Duration SURVEY_MAX = Duration.ofSeconds(30);
@@ -34,9 +39,9 @@ public final class SessionState {
 
     private final PreparedStatements statements;
     private final ClientSettings defaults;
-    private final ImplicitCalls implicitCalls;
+    private final CodeCache.All allCaches;
+    private final Map<Site, CodeCache> caches = new EnumMap<>(Site.class);
     private final PendingChanges pending = new PendingChanges();
-    private final Routines routines = new Routines();
     private Map<String, String> initialBasics = Map.of();
     private Map<String, String> basics = Map.of();
     private boolean isReadOnly;
@@ -58,15 +63,22 @@ public final class SessionState {
     private final Map<String, String> reportedBeforeBlock = new HashMap<>();
     private Dialect dialect = Dialect.STANDARD;
     private @Nullable Site holder;
+    /** Set after code with unknown effects. */
+    private @Nullable Pin pin;
+    /** The site that may run such code: the leader, or the standby of a read replica. */
+    private Site home = Site.LEADER;
+
+    private boolean isSurveyMissing;
+    private boolean isStateLost;
     private @Nullable Target last;
     private boolean hasLastAllStatements = true;
     private long writtenIndex;
     private long seenIndex;
 
     /** @param defaults the node's own defaults */
-    public SessionState(PreparedStatements statements, ClientSettings defaults, ImplicitCalls implicitCalls) {
+    public SessionState(PreparedStatements statements, ClientSettings defaults, CodeCache.All allCaches) {
         this.statements = statements;
-        this.implicitCalls = implicitCalls;
+        this.allCaches = allCaches;
         this.defaults = defaults;
         this.initial = defaults;
         this.settings = defaults;
@@ -82,6 +94,11 @@ public final class SessionState {
         }
         initial = settings;
         last = first.target();
+        home = last.server().servers().replication().isReadReplica() ? Site.STANDBY : Site.LEADER;
+        String database = Origin.of(first.greeting()).database();
+        for (Site site : Site.values()) {
+            caches.put(site, allCaches.of(database, site));
+        }
     }
 
     /** The session for the router. */
@@ -91,7 +108,7 @@ public final class SessionState {
                 initial,
                 block,
                 last == null || last.loss() != null ? null : last.site(),
-                isTiedToLeader() ? Site.LEADER : holder,
+                pin() != null ? home : holder,
                 isReadOnly,
                 isSerializable);
     }
@@ -101,24 +118,29 @@ public final class SessionState {
         return statements;
     }
 
-    /** What the session knows about functions. */
-    public Routines routines() {
-        return routines;
+    /** Brings the node's knowledge of the stored code up to date. Usually it is, and the future is complete. */
+    public Future<StoredCode> readCode(Target idle) {
+        CodeCache cache = cache(idle.site());
+        // Without pinning, a role that may not read the catalog can move too.
+        return cache.read(idle)
+                .recover(failure -> settings.isPinning() || idle.loss() != null || Targets.isDatabaseReplaced(failure)
+                        ? Future.failedFuture(failure)
+                        : Future.succeededFuture(cache.latest()));
     }
 
-    /** Whether queries may take an advisory lock that they do not name: in a function that they call, or in code such as a view. */
-    public Future<Boolean> mayTakeAdvisoryLock(Target idle, List<Statement> queries, Duration limit) {
-        if (!implicitCalls.claimQuestion(System.nanoTime())) {
-            return isLockKnownOrNamed(idle, queries, limit);
+    /** What the statements would do at this node's standby, according to the code as it was last read. */
+    public Footprint footprintAtStandby(List<Statement> planned) {
+        StoredCode code = cache(Site.STANDBY).latest();
+        Footprint all = Footprint.NONE;
+        for (Statement statement : planned) {
+            all = all.with(statement.names().footprint().unbound())
+                    .with(code.behind(statement.names().words()));
         }
-        return implicitCalls.ask(idle, limit).compose(asked -> isLockKnownOrNamed(idle, queries, limit));
+        return all;
     }
 
-    private Future<Boolean> isLockKnownOrNamed(Target idle, List<Statement> queries, Duration limit) {
-        Set<String> relations = implicitCalls.result().lockingRelations();
-        return queries.stream().anyMatch(query -> query.names().words().hasAny(relations))
-                ? Future.succeededFuture(true)
-                : routines.takesAdvisoryLock(idle, queries, limit);
+    private CodeCache cache(Site site) {
+        return Objects.requireNonNull(caches.get(site));
     }
 
     /** How PostgreSQL reads the session's next text. */
@@ -136,9 +158,35 @@ public final class SessionState {
         return target.equals(last);
     }
 
-    /** Whether the loss of the leader destroys state that the client relies on. */
-    public boolean isTiedToLeader() {
-        return holder == Site.LEADER || !statements.canBeCopied() || pending.hasTooManyNames();
+    /** Why the session cannot move; null if it can. */
+    public @Nullable Pin pin() {
+        if (pin != null) {
+            return pin;
+        }
+        if (isSurveyMissing || !statements.canBeCopied()) {
+            return new Pin(Pin.Reason.UNREAD_CODE);
+        }
+        return holder == home ? new Pin(Pin.Reason.RESOURCES) : null;
+    }
+
+    /** Why the loss of this target destroys state that the client may rely on; null if it does not. */
+    public @Nullable Pin pinAt(Target target) {
+        return target.site() == home ? pin() : null;
+    }
+
+    /** Keeps the session's later transactions on the primary. */
+    public void pinFor(Pin reason) {
+        pin = pin == null ? reason : pin;
+    }
+
+    /** Whether code with unknown effects pins this session. */
+    public boolean isPinning() {
+        return settings.isPinning();
+    }
+
+    /** Whether the session must end, because it has state at a server that it cannot use for all requests any more. */
+    public boolean isStateLost() {
+        return isStateLost;
     }
 
     /** Whether the open transaction may hold a session lock, which a rollback does not release. */
@@ -183,9 +231,35 @@ public final class SessionState {
         pending.add(executed);
     }
 
-    /** A statement has failed. */
-    public void failed() {
-        pending.failed();
+    /** A statement has failed with this SQLSTATE. */
+    public void failed(String sqlState) {
+        if (sqlState.equals(SqlState.INVALID_SQL_STATEMENT_NAME) || sqlState.equals(SqlState.INVALID_CURSOR_NAME)) {
+            pending.undefinedStatement();
+        }
+    }
+
+    /** The statements of a request have run at this target, or may have committed there. */
+    public void executed(Target target) {
+        if (pending.hasRunning()) {
+            pending.lookUp(cache(target.site()).current(target));
+        }
+        adoptPin(target);
+    }
+
+    private void adoptPin(Target target) {
+        Pin found = pending.pin();
+        if (found != null && isPinning()) {
+            pinFor(found);
+            isStateLost |= target.site() != home || target.loss() != null;
+        }
+        // The code was defined after the node had chosen the standby.
+        isStateLost |= isPinning() && target.site() == Site.STANDBY && pending.has(Trait.ADVISORY_LOCK);
+    }
+
+    /** DISCARD ALL has succeeded, so the client relies on no earlier state. */
+    public void discardedAll(Target target) {
+        deallocatedAll(target);
+        pin = null;
     }
 
     /** A SET has succeeded. A rollback to a savepoint may undo it, so reads keep the stronger settings until the transaction ends. */
@@ -251,7 +325,6 @@ public final class SessionState {
     /** A target has ended. */
     public void lost(Target target) {
         holder = holder == target.site() ? null : holder;
-        pending.failed();
     }
 
     /** A write has used the idempotency key. The targets follow when they are used next. */
@@ -304,33 +377,56 @@ public final class SessionState {
     public @Nullable Future<List<SqlError>> transactionEnded(Target target) {
         inTransaction = settings;
         reportedBeforeBlock.clear();
-        if (pending.has(Trait.DEFINES_CODE)) {
-            implicitCalls.forget();
+        if (!pending.isLookUpDue() && !isSurveyMissing) {
+            return survey(target);
         }
-        if (pending.needsImplicitCalls() && implicitCalls.claimQuestion(System.nanoTime())) {
-            return implicitCalls
-                    .ask(target, SURVEY_MAX)
-                    .compose(asked -> Objects.requireNonNullElse(survey(target), Future.succeededFuture(List.of())));
+        return readCode(target).compose(code -> surveyDeferred(target, code));
+    }
+
+    /** Whether the session may use this target only after {@link #prepareMove}. */
+    public boolean isMoveUnprepared(Target next) {
+        return pending.hasDeferred() && !isAt(next);
+    }
+
+    /** Finds out whether earlier statements have left state at the last target. The session may be pinned or lost afterwards. */
+    public Future<?> prepareMove(Target next) {
+        Target former = Objects.requireNonNull(last);
+        return readCode(next).compose(code -> surveyDeferred(former, code)).andThen(surveyed -> {
+            if (surveyed.succeeded() || (next.loss() != null && pending.hasDeferred())) {
+                return;
+            }
+            isSurveyMissing = true;
+            isStateLost |= former.site() != home || former.loss() != null;
+        });
+    }
+
+    private Future<List<SqlError>> surveyDeferred(Target target, StoredCode code) {
+        pending.lookUpDeferred(code);
+        adoptPin(target);
+        if (target.loss() != null && !pending.isKnown()) {
+            pending.clear();
         }
-        return survey(target);
+        return Objects.requireNonNullElse(survey(target), Future.succeededFuture(List.of()));
     }
 
     private @Nullable Future<List<SqlError>> survey(Target target) {
-        pending.addImplicitChanges(implicitCalls.result(), target.site() == Site.LEADER);
+        boolean hasUnknownCode = pending.pin() != null;
+        // Nothing of a pinned session is copied, so the basics suffice until a statement may have turned pinning off.
+        boolean forAll =
+                isSurveyMissing || pending.has(Trait.OPAQUE) || (pin == null ? hasUnknownCode : pending.isKnown());
         boolean resets = pending.has(Trait.RESETS) && !changed.isEmpty();
         boolean forSettings = pending.has(Trait.SETTINGS)
-                || pending.hasUnknownCode()
+                || forAll
                 || (resets && !changed.keySet().stream().allMatch(Survey::isCopiedAsBasic));
-        boolean forResources = pending.has(Trait.RESOURCES)
-                || pending.hasUnknownCode()
-                || (pending.has(Trait.RELEASES) && holder != null);
-        if (!forSettings && !forResources && !resets && !pending.has(Trait.OWN_SETTINGS)) {
+        boolean forResources =
+                pending.has(Trait.RESOURCES) || forAll || (pending.has(Trait.RELEASES) && holder != null);
+        if (!forSettings && !forResources && !resets && !hasUnknownCode && !pending.has(Trait.OWN_SETTINGS)) {
             pending.clear();
             return null;
         }
         Script script = Survey.script();
         if (forSettings) {
-            Survey.addSettings(script, pending);
+            Survey.addSettings(script, pending.customNames());
         }
         if (forResources) {
             Survey.addResources(script);
@@ -342,8 +438,7 @@ public final class SessionState {
 
     /** The state at the leader is unknown until a later survey succeeds. */
     public void surveyFailed() {
-        holder = Site.LEADER;
-        pending.add(Trait.RELEASES);
+        isSurveyMissing = true;
     }
 
     /** The ParameterStatus messages and notices of a startup, in their order. */
@@ -364,7 +459,8 @@ public final class SessionState {
         Site holderNow = !hasResources
                 ? holder
                 : survey.hasResources() ? target.site() : holder == target.site() ? null : holder;
-        pending.surveyed(!nonEmpty(now).equals(nonEmpty(changed)) || holderNow != holder, survey.hasChangingRoutine());
+        pending.clear();
+        isSurveyMissing = false;
         if (hasSettings) {
             pending.setCustomNames(survey.changed().keySet());
         }
@@ -388,18 +484,12 @@ public final class SessionState {
             }
         }
         basics = surveyed;
+        pin = isPinning() ? pin : null;
         isReadOnly = "on".equals(basics.get(Survey.READ_ONLY));
         isSerializable = "serializable".equals(basics.get(Survey.ISOLATION));
         isCommitSynchronous = WAITING_COMMIT_MODES.contains(basics.getOrDefault(Survey.COMMIT_MODE, ""));
         inTransaction = settings;
         return invalid;
-    }
-
-    /** A custom setting that was set only for a transaction stays defined, with an empty value. */
-    private static Map<String, String> nonEmpty(Map<String, String> values) {
-        Map<String, String> copy = new HashMap<>(values);
-        copy.values().removeIf(String::isEmpty);
-        return copy;
     }
 
     private static Map<String, String> with(Map<String, String> values, String name, String value) {

@@ -18,18 +18,19 @@ import org.jspecify.annotations.Nullable;
  * @param basics the settings {@code omnisql.*}, the roles, and the settings that routing depends on
  * @param changed the other settings that the session has changed; complete only if they were asked for
  * @param hasResources whether the session has state that cannot be copied; known only if it was asked for
- * @param hasChangingRoutine whether a function that was called for the first time may change the session at a later call
  */
-record Survey(
-        Map<String, String> basics, Map<String, String> changed, boolean hasResources, boolean hasChangingRoutine) {
+record Survey(Map<String, String> basics, Map<String, String> changed, boolean hasResources) {
     static final String ROLE = "role";
     static final String AUTHORIZATION = "session_authorization";
     static final String READ_ONLY = "default_transaction_read_only";
     static final String ISOLATION = "default_transaction_isolation";
     static final String COMMIT_MODE = "synchronous_commit";
 
+    /** The names in the parameter that {@link #list} makes. */
+    static final String LIST = "pg_catalog.string_to_array(pg_catalog.convert_from($1, 'UTF8'), ',')";
+
     private static final List<String> OWN = Stream.concat(
-                    ClientSettings.NAMES.stream(), Stream.of(ClientSettings.APPLIED_INDEX))
+                    ClientSettings.NAMES.stream(), Stream.of(ClientSettings.APPLIED_INDEX, ClientSettings.PINNED))
             .map(name -> ClientSettings.PREFIX + name)
             .toList();
     private static final List<String> BUILT_IN = List.of(AUTHORIZATION, ROLE, READ_ONLY, ISOLATION, COMMIT_MODE);
@@ -57,18 +58,8 @@ record Survey(
     /** pg_settings lacks custom settings. */
     private static final String READ_CUSTOM = """
             SELECT pg_catalog.convert_to(name, 'UTF8'), pg_catalog.convert_to(pg_catalog.current_setting(name, true), 'UTF8')
-            FROM (%s) AS candidates (name)
-            WHERE 'NO_SHOW_ALL' OPERATOR(pg_catalog.=) ANY (pg_catalog.pg_settings_get_flags(name))""";
-
-    private static final String GIVEN_NAMES = "SELECT pg_catalog.unnest(" + FunctionSearch.LIST + ")";
-
-    /** The custom settings that any function sets, if one of the given functions is the client's own. */
-    private static final String NAMES_IN_FUNCTIONS =
-            """
-            SELECT DISTINCT found.name[1] FROM pg_catalog.pg_proc, pg_catalog.regexp_matches(%s, $$%s$$, 'gi') AS found (name)
-            WHERE oid OPERATOR(pg_catalog.>=) 16384 AND EXISTS (SELECT FROM pg_catalog.pg_proc
-              WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[]) AND oid OPERATOR(pg_catalog.>=) 16384)
-            LIMIT 1000""".formatted(FunctionSearch.SOURCE, FunctionSearch.CUSTOM_SETTING, FunctionSearch.LIST);
+            FROM pg_catalog.unnest(%s) AS candidates (name)
+            WHERE 'NO_SHOW_ALL' OPERATOR(pg_catalog.=) ANY (pg_catalog.pg_settings_get_flags(name))""".formatted(LIST);
 
     private static final String FIND_RESOURCES = """
             SELECT true WHERE EXISTS (SELECT FROM pg_catalog.pg_listening_channels())
@@ -83,21 +74,11 @@ record Survey(
         return Script.readCommitted().add(READ_BASICS);
     }
 
-    /** Also asks for the changed settings. Custom ones are found by their names, or in the sources of functions. */
-    static void addSettings(Script script, PendingChanges pending) {
+    /** Also asks for the changed settings. Custom ones are found only by their names. */
+    static void addSettings(Script script, Set<String> customNames) {
         script.add(READ_CHANGED);
-        if (!pending.customNames().isEmpty()) {
-            script.add(READ_CUSTOM.formatted(GIVEN_NAMES), list(pending.customNames()));
-        }
-        if (!pending.implicitNames().isEmpty()) {
-            script.add(READ_CUSTOM.formatted(GIVEN_NAMES), list(pending.implicitNames()));
-        }
-        if (!pending.routines().isEmpty()) {
-            script.add(READ_CUSTOM.formatted(NAMES_IN_FUNCTIONS), list(pending.routines()));
-        }
-        List<String> newRoutines = pending.newRoutines();
-        if (!newRoutines.isEmpty()) {
-            script.add(FunctionSearch.CHANGES_SESSION, list(newRoutines));
+        if (!customNames.isEmpty()) {
+            script.add(READ_CUSTOM, list(customNames));
         }
     }
 
@@ -111,7 +92,6 @@ record Survey(
         Map<String, String> basics = new HashMap<>();
         Map<String, String> changed = new HashMap<>();
         boolean hasResources = false;
-        boolean hasChangingRoutine = false;
         for (List<byte @Nullable []> row : answer.rows()) {
             if (row.size() == BASICS.size()) {
                 for (int i = 0; i < row.size(); i++) {
@@ -119,14 +99,12 @@ record Survey(
                 }
             } else if (row.size() == 2) {
                 changed.put(text(row.get(0)).toLowerCase(Locale.ROOT), text(row.get(1)));
-            } else if (row.isEmpty()) {
-                hasChangingRoutine = true;
             } else {
                 hasResources = true;
             }
         }
         changed.keySet().removeIf(name -> TRANSIENT.contains(name) || isCopiedAsBasic(name));
-        return new Survey(basics, changed, hasResources, hasChangingRoutine);
+        return new Survey(basics, changed, hasResources);
     }
 
     /** Whether only the basics tell if the session has changed this setting. */

@@ -5,6 +5,7 @@ import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.FrontendMessage;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.Site;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A PostgreSQL session for one client, on this node or behind the leader's node. Event loop only. */
@@ -62,6 +64,7 @@ public final class Target {
         private final List<Buffer> messages = new ArrayList<>();
         private int syncs;
         private long bytes;
+        private int bytesMax = ANSWER_BYTES_MAX;
     }
 
     private final Context loop;
@@ -76,6 +79,7 @@ public final class Target {
     private @Nullable Loss loss;
     private boolean isOpen;
     private long appliedIndex;
+    private OptionalLong catalogVersion = OptionalLong.empty();
 
     Target(Context loop, Server server, Owner owner) {
         this.loop = loop;
@@ -130,6 +134,21 @@ public final class Target {
         return appliedIndex;
     }
 
+    /**
+     * The server's {@link Replication#catalogVersion}, not older than the last request. This node's own version stands in for that of a
+     * leader whose release reports none.
+     */
+    long catalogVersion() {
+        boolean isUnreported = site() == Site.LEADER && appliedIndex == 0;
+        return catalogVersion.orElseGet(() -> isUnreported
+                ? Replication.CATALOG_CHANGING
+                : server.servers().replication().catalogVersion());
+    }
+
+    Context loop() {
+        return loop;
+    }
+
     /** The prepared statements that PostgreSQL has. The caller keeps the map up to date. */
     Map<String, Prepared> statements() {
         return statements;
@@ -162,6 +181,15 @@ public final class Target {
     public Future<Answer> call(Buffer messages, int syncs, Duration limit) {
         Future<Answer> answer = limited(expect(syncs), limit);
         write(messages);
+        return answer;
+    }
+
+    /** A call with one Sync whose answer is cut only at this size. */
+    Future<Answer> callForBytes(Buffer messages, int bytesMax, Duration limit) {
+        Future<Answer> answer = call(messages, 1, limit);
+        if (call != null) {
+            call.bytesMax = bytesMax;
+        }
         return answer;
     }
 
@@ -252,7 +280,8 @@ public final class Target {
     }
 
     private void control(Control message) {
-        if (message instanceof Control.Applied(long index)) {
+        if (message instanceof Control.Applied(long index, OptionalLong version)) {
+            catalogVersion = version;
             appliedIndex = index;
         } else if (message instanceof Control.Lost(boolean hadNoEffect, boolean isStalled, Buffer answer)) {
             lose(new Loss(hadNoEffect, isStalled, null, answer.length() == 0 ? null : answer));
@@ -264,13 +293,13 @@ public final class Target {
         if (answers.type() == 'K') {
             key = CancelKey.at(message, Frames.HEADER_BYTES);
         } else if (answers.type() != 'Z') {
-            open.bytes += answers.isLast() ? message.length() + MESSAGE_OVERHEAD_BYTES : ANSWER_BYTES_MAX + 1;
-            if (open.bytes <= ANSWER_BYTES_MAX) {
+            open.bytes += answers.isLast() ? message.length() + MESSAGE_OVERHEAD_BYTES : open.bytesMax + 1;
+            if (open.bytes <= open.bytesMax) {
                 open.messages.add(message);
             }
         } else if (--open.syncs == 0) {
             call = null;
-            open.answer.complete(new Answer(open.messages, open.bytes > ANSWER_BYTES_MAX));
+            open.answer.complete(new Answer(open.messages, open.bytes > open.bytesMax));
         }
     }
 
@@ -279,7 +308,7 @@ public final class Target {
         public void received(Buffer bytes) {
             owner.handle(() -> {
                 answers.add(bytes);
-                while (loss == null && answers.next(call == null ? Frames.WHOLE_BYTES_MAX : ANSWER_BYTES_MAX)) {
+                while (loss == null && answers.next(call == null ? Frames.WHOLE_BYTES_MAX : call.bytesMax)) {
                     take();
                 }
             });

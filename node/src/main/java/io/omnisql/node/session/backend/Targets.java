@@ -30,6 +30,12 @@ public final class Targets {
             "the role of this session was dropped or renamed",
             "Connect again.");
 
+    /** The error that ends a session whose database no longer has its name. A primary does not see the sessions of standbys. */
+    public static final SqlError DATABASE_REPLACED = SqlError.withHint(
+            SqlState.ADMIN_SHUTDOWN,
+            "terminating connection: the database of this session was dropped or renamed",
+            "Connect again.");
+
     private final Context loop;
     private final Servers servers;
     private final Target.Owner owner;
@@ -74,8 +80,15 @@ public final class Targets {
             origin = found;
         } else if (!origin.hasRoleOf(found)) {
             throw new SqlFailure(ROLE_REPLACED);
+        } else if (!origin.database().equals(found.database())) {
+            throw new SqlFailure(DATABASE_REPLACED);
         }
         return new Opened(target, greeting);
+    }
+
+    /** Whether the failure is {@link #DATABASE_REPLACED}. */
+    public static boolean isDatabaseReplaced(@Nullable Throwable failure) {
+        return failure instanceof SqlFailure refused && refused.error().equals(DATABASE_REPLACED);
     }
 
     /** Runs one Query in a session of its own, on the server and in the database of the target. */

@@ -6,6 +6,7 @@ import io.omnisql.node.postgres.protocol.ProtocolViolation;
 import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
  * The messages that the client's node and the leader's node add to PostgreSQL's protocol. Their type is one that PostgreSQL never sends
@@ -37,8 +38,13 @@ public sealed interface Control {
             boolean needsConfirmation, boolean needsBarrier, boolean needsMajority, Duration timeout, String watchId)
             implements Control {}
 
-    /** Leader's node to client's node, before ReadyForQuery: this applied index covers all that the request has written or read. */
-    record Applied(long index) implements Control {}
+    /**
+     * Leader's node to client's node, before ReadyForQuery.
+     *
+     * @param index an applied index that covers all that the request has written or read
+     * @param catalogVersion that of the primary after the request. Earlier releases neither send nor read it
+     */
+    record Applied(long index, OptionalLong catalogVersion) implements Control {}
 
     /**
      * Leader's node to client's node, last message: the session is lost.
@@ -64,7 +70,10 @@ public sealed interface Control {
                                 .appendByte(bits(start.needsConfirmation, start.needsBarrier, start.needsMajority))
                                 .appendLong(start.timeout.toMillis())
                                 .appendString(start.watchId);
-                    case Applied(long index) -> out.appendByte((byte) 'a').appendLong(index);
+                    case Applied(long index, OptionalLong version) -> {
+                        out.appendByte((byte) 'a').appendLong(index);
+                        yield version.isPresent() ? out.appendLong(version.getAsLong()) : out;
+                    }
                     case Lost(boolean hadNoEffect, boolean isStalled, Buffer answer) ->
                         out.appendByte((byte) 'l')
                                 .appendByte(bits(hadNoEffect, isStalled, false))
@@ -90,7 +99,12 @@ public sealed interface Control {
                         bit(in, 2),
                         Duration.ofMillis(in.getLong(at + 1)),
                         Messages.text(in, at + 1 + Long.BYTES));
-            case 'a' -> new Applied(in.getLong(at));
+            case 'a' ->
+                new Applied(
+                        in.getLong(at),
+                        in.length() > at + Long.BYTES
+                                ? OptionalLong.of(in.getLong(at + Long.BYTES))
+                                : OptionalLong.empty());
             case 'l' -> new Lost(bit(in, 0), bit(in, 1), in.getBuffer(at + 1, in.length()));
             default -> throw new ProtocolViolation("unknown control message from the other node");
         };

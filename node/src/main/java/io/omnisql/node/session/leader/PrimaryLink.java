@@ -17,6 +17,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -248,7 +249,8 @@ final class PrimaryLink implements Link {
 
     private void deliver(Outbox out, char status, boolean isCut) {
         if (status != 0) {
-            out.add(new Control.Applied(tenure.replication().appliedIndex()).encode());
+            var version = OptionalLong.of(tenure.replication().catalogVersion());
+            out.add(new Control.Applied(tenure.replication().appliedIndex(), version).encode());
             out.add(BackendMessage.ready(status));
             running = null;
             stall.stop();

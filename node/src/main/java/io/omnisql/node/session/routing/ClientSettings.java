@@ -8,6 +8,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,23 +23,29 @@ import org.jspecify.annotations.Nullable;
  * @param maxStaleness for reads at level local: they see all writes that any node acknowledged longer ago than this; zero for no bound
  * @param idempotencyKey the key of the next write, or null
  * @param timeout maximum time that a read or a write waits for the cluster
+ * @param isPinning whether code with unknown effects pins the session to its server
  */
 public record ClientSettings(
         ReadLevel readLevel,
         long notBefore,
         Duration maxStaleness,
         @Nullable String idempotencyKey,
-        Duration timeout) {
+        Duration timeout,
+        boolean isPinning) {
     public static final String PREFIX = "omnisql.";
     public static final String READ_LEVEL = "read_level";
     public static final String NOT_BEFORE = "not_before";
     public static final String MAX_STALENESS = "max_staleness";
     public static final String IDEMPOTENCY_KEY = "idempotency_key";
     public static final String TIMEOUT = "timeout";
+    public static final String PINNING = "pinning";
+    /** Read-only for clients: SHOW returns why the session cannot move, or {@code no}. */
+    public static final String PINNED = "pinned";
     /** Read-only for clients: SHOW returns an applied index that covers everything the session has written or read. */
     public static final String APPLIED_INDEX = "applied_index";
 
-    public static final List<String> NAMES = List.of(READ_LEVEL, NOT_BEFORE, MAX_STALENESS, IDEMPOTENCY_KEY, TIMEOUT);
+    public static final List<String> NAMES =
+            List.of(READ_LEVEL, NOT_BEFORE, MAX_STALENESS, IDEMPOTENCY_KEY, TIMEOUT, PINNING);
 
     private static final int KEY_CHARACTERS_MAX = 255;
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
@@ -48,15 +55,15 @@ public record ClientSettings(
 
     /** The settings of a session that has changed none. */
     public static ClientSettings defaults(ReadLevel readLevel, Duration timeout) {
-        return new ClientSettings(readLevel, 0, Duration.ZERO, null, timeout);
+        return new ClientSettings(readLevel, 0, Duration.ZERO, null, timeout, true);
     }
 
     /** A copy with one setting changed, named without the prefix; null or empty resets it. Throws {@link SqlFailure} if invalid. */
     public ClientSettings with(String name, @Nullable String given, ClientSettings defaults) {
         String value = given == null || given.isEmpty() ? null : given;
-        if (name.equals(APPLIED_INDEX)) {
+        if (name.equals(APPLIED_INDEX) || name.equals(PINNED)) {
             throw new SqlFailure(
-                    SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"omnisql.applied_index\" cannot be changed");
+                    SqlState.CANT_CHANGE_RUNTIME_PARAM, "parameter \"" + PREFIX + name + "\" cannot be changed");
         }
         if (!NAMES.contains(name)) {
             throw unknown(name);
@@ -66,7 +73,8 @@ public record ClientSettings(
                 !name.equals(NOT_BEFORE) ? notBefore : value == null ? defaults.notBefore : index(value),
                 !name.equals(MAX_STALENESS) ? maxStaleness : value == null ? defaults.maxStaleness : staleness(value),
                 !name.equals(IDEMPOTENCY_KEY) ? idempotencyKey : value == null ? null : key(value),
-                !name.equals(TIMEOUT) ? timeout : value == null ? defaults.timeout : timeout(value));
+                !name.equals(TIMEOUT) ? timeout : value == null ? defaults.timeout : timeout(value),
+                !name.equals(PINNING) ? isPinning : value == null ? defaults.isPinning : pinning(value));
     }
 
     /** A combination that satisfies both: the stronger value of each setting. */
@@ -76,7 +84,8 @@ public record ClientSettings(
                 Math.max(notBefore, other.notBefore),
                 tighter(maxStaleness, other.maxStaleness),
                 idempotencyKey == null ? other.idempotencyKey : idempotencyKey,
-                timeout.compareTo(other.timeout) <= 0 ? timeout : other.timeout);
+                timeout.compareTo(other.timeout) <= 0 ? timeout : other.timeout,
+                isPinning || other.isPinning);
     }
 
     private static Duration tighter(Duration one, Duration other) {
@@ -94,6 +103,7 @@ public record ClientSettings(
             case MAX_STALENESS -> maxStaleness.toMillis() + "ms";
             case IDEMPOTENCY_KEY -> idempotencyKey == null ? "" : idempotencyKey;
             case TIMEOUT -> timeout.toMillis() + "ms";
+            case PINNING -> isPinning ? "on" : "off";
             default -> throw new IllegalArgumentException("No setting omnisql." + name);
         };
     }
@@ -116,6 +126,14 @@ public record ClientSettings(
     private static ReadLevel level(String value) {
         return ReadLevel.parse(value)
                 .orElseThrow(() -> invalid(READ_LEVEL, value, "Available values: local, leader, linearizable."));
+    }
+
+    private static boolean pinning(String value) {
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "on", "true", "yes", "1" -> true;
+            case "off", "false", "no", "0" -> false;
+            default -> throw invalid(PINNING, value, "Available values: on, off.");
+        };
     }
 
     private static long index(String value) {

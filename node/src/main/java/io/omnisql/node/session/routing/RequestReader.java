@@ -6,6 +6,8 @@ import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.ProtocolViolation;
 import io.omnisql.node.session.sql.Classifier;
 import io.omnisql.node.session.sql.Dialect;
+import io.omnisql.node.session.sql.Footprint;
+import io.omnisql.node.session.sql.Pin;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.node.session.sql.Statement.Kind;
 import io.omnisql.node.session.sql.Statement.Trait;
@@ -34,6 +36,12 @@ public final class RequestReader {
 
     /** Drivers use FunctionCall for large objects. */
     private static final Statement FUNCTION_CALL = Statement.of(Kind.OTHER, Set.of());
+
+    private static final Statement OTHER_FUNCTION_CALL = FUNCTION_CALL.with(Footprint.of(Pin.Reason.UNREAD_CODE));
+
+    /** The object ids of the functions for large objects, which are the same in every PostgreSQL. */
+    private static final Set<Integer> LARGE_OBJECT_FUNCTIONS =
+            Set.of(715, 952, 953, 954, 955, 956, 957, 958, 964, 1004, 3170, 3171, 3172, 3457, 3458, 3459, 3460);
 
     private final Frames input = new Frames();
     private final PreparedStatements prepared;
@@ -170,9 +178,14 @@ public final class RequestReader {
             case 'D' -> new Message(type, frame, null, List.of(described(frame)), null);
             case 'E' -> execute(frame);
             case 'C' -> close(frame);
-            case 'F' -> new Message(type, frame, null, List.of(FUNCTION_CALL), null);
+            case 'F' -> new Message(type, frame, null, List.of(functionCall(frame)), null);
             default -> Message.plain(type, frame);
         };
+    }
+
+    private static Statement functionCall(Buffer frame) {
+        boolean isKnown = frame.length() >= BODY + Integer.BYTES && LARGE_OBJECT_FUNCTIONS.contains(frame.getInt(BODY));
+        return isKnown ? FUNCTION_CALL : OTHER_FUNCTION_CALL;
     }
 
     private Buffer copyData() {
@@ -190,7 +203,16 @@ public final class RequestReader {
         }
         List<Statement> statements =
                 new ArrayList<>(Classifier.classify(frame.getBytes(BODY, frame.length() - 1), dialect));
-        statements.replaceAll(this::resolved);
+        Map<String, Statement> bodies = new HashMap<>();
+        statements.replaceAll(statement -> {
+            if (statement.body() != null) {
+                bodies.put(statement.name(), statement.body());
+            }
+            Statement body = statement.kind() == Kind.EXECUTE ? bodies.get(statement.name()) : null;
+            return body == null
+                    ? resolved(statement)
+                    : statement.executing(body).atPrimary();
+        });
         return new Message(
                 'Q',
                 isShowAll(statements) ? FrontendMessage.query(defaults.showAllQuery()) : frame,
@@ -217,12 +239,36 @@ public final class RequestReader {
 
     private Message bind(Buffer frame) {
         String portal = Messages.text(frame, BODY);
-        Statement statement = resolved(statement(Messages.text(frame, BODY + portal.length() + 1)));
+        String name = Messages.text(frame, BODY + portal.length() + 1);
+        Statement statement = resolved(statement(name));
         if (statement.has(Trait.SET_CONFIG)) {
-            statement = statement.boundTo(frame.toString(StandardCharsets.ISO_8859_1));
+            int formats = BODY + portal.length() + name.length() + 2;
+            statement = statement
+                    .boundTo(frame.toString(StandardCharsets.ISO_8859_1))
+                    .withParameters(number -> parameter(frame, formats, number));
         }
         remember(portals, truncated(portal), statement);
         return new Message('B', frame, null, List.of(statement), null);
+    }
+
+    /** The raw value of a parameter of a Bind, numbered from 1; empty if it is null or has not arrived. */
+    private static String parameter(Buffer bind, int formats, int number) {
+        if (formats + Short.BYTES > bind.length()) {
+            return "";
+        }
+        int at = formats + Short.BYTES * (bind.getUnsignedShort(formats) + 2);
+        for (int i = 1; i <= number && at + Integer.BYTES <= bind.length(); i++) {
+            int length = Math.max(0, bind.getInt(at));
+            at += Integer.BYTES;
+            if (length > bind.length() - at) {
+                break;
+            }
+            if (i == number) {
+                return new String(bind.getBytes(at, at + length), StandardCharsets.ISO_8859_1);
+            }
+            at += length;
+        }
+        return "";
     }
 
     private Statement described(Buffer frame) {

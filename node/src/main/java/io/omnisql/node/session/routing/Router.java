@@ -32,6 +32,10 @@ public final class Router {
             SqlState.FEATURE_NOT_SUPPORTED,
             "cannot take an advisory lock in a READ ONLY transaction that runs on a follower",
             "Set omnisql.read_level to leader before the transaction.");
+    private static final SqlError NO_TABLESPACES = SqlError.withHint(
+            SqlState.FEATURE_NOT_SUPPORTED,
+            "tablespaces are not supported",
+            "Snapshots and backups hold only the data folder. Enlarge its volume instead.");
     private static final SqlError KEY_NEEDS_WHOLE_REQUEST = SqlError.withHint(
             SqlState.FEATURE_NOT_SUPPORTED,
             "an idempotency key needs a request that the node can keep and repeat",
@@ -110,6 +114,11 @@ public final class Router {
                 && request.last().type() != 'F';
     }
 
+    /** The error for an advisory lock in a request that cannot leave a standby. */
+    public static SqlError lockRefusal(boolean isReadReplica) {
+        return isReadReplica ? LOCK_AT_REPLICA : LOCK_AT_STANDBY;
+    }
+
     /** Whether the statements see no data. */
     public static boolean seesNoData(Effects effects) {
         return effects.hasOnly(WITHOUT_DATA);
@@ -145,9 +154,12 @@ public final class Router {
     }
 
     private Route route() {
+        if (executed.has(Trait.CREATES_TABLESPACE)) {
+            return new Route.Refuse(NO_TABLESPACES);
+        }
         if (cluster.isReadReplica() || session.block() == Site.STANDBY) {
             if (executed.has(Trait.ADVISORY_LOCK)) {
-                return new Route.Refuse(cluster.isReadReplica() ? LOCK_AT_REPLICA : LOCK_AT_STANDBY);
+                return new Route.Refuse(lockRefusal(cluster.isReadReplica()));
             }
             // The standby itself refuses writes.
             return session.block() != null || cluster.own() != null

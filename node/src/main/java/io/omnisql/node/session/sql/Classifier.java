@@ -28,7 +28,7 @@ public final class Classifier {
     private static final Pattern HINT = Pattern.compile("(?<![^\\s,])(\\w++)=([^\\s,]*+)");
     private static final Pattern DOTTED_NAME = Pattern.compile("(?<![\\w.])[A-Za-z_]\\w{0,62}+\\.[\\w.]{1,127}+");
 
-    /** Words before a parenthesis that leave the session as it is. A word that is missing here only costs one check of the session. */
+    /** Words before a parenthesis that call no code of a client. Any other one counts as a function that may write. */
     private static final Set<String> HARMLESS = Set.of("""
             all and any array as between by case cast conflict copy cube distinct else except exists explain filter from group having in
             intersect is join lateral like limit materialized not offset on only or over returning rollup row select set sets some then
@@ -38,6 +38,9 @@ public final class Classifier {
             json_build_object jsonb_agg jsonb_build_object lastval least left length lower max md5 min nextval now nullif pg_backend_pid
             pg_notify pg_sleep random rank repeat replace round row_number row_to_json set_config setval string_agg substr substring sum
             to_char to_json to_jsonb trim unnest upper version""".split("\\s+", -1));
+
+    /** The word by which DDL reaches event triggers. */
+    private static final Words DDL = new Source("create", Dialect.STANDARD).words();
 
     private final Lexer lexer;
     private final List<String> head = new ArrayList<>();
@@ -60,7 +63,10 @@ public final class Classifier {
         INTO,
         FROM,
         ANALYZE,
-        HOLD
+        HOLD,
+        AS,
+        /** Only a {@link Source} can tell what the statement does to the session. */
+        UNUSUAL
     }
 
     private Classifier(Lexer lexer) {
@@ -143,25 +149,56 @@ public final class Classifier {
         }
         Kind kind = kind();
         if (kind == Kind.SET || kind == Kind.SHOW) {
-            return setting(kind, hints);
+            return setting(kind, hints, start);
         }
-        boolean runsQuery = clauses.contains(Clause.QUERY) && !traits.contains(Trait.DEFINES_CODE);
-        boolean isCall = kind != Kind.OTHER || head(0).equals("call") || clauses.contains(Clause.ANALYZE) || runsQuery;
-        Set<String> settings =
-                traits.contains(Trait.SETTINGS) ? dottedNames(lexer.range(start, lexer.start())) : Set.of();
         String name = head(head(0).equals("deallocate") && head(1).equals("prepare") && head.size() > 2 ? 2 : 1);
         boolean hasName = kind == Kind.EXECUTE || kind == Kind.SESSION;
-        return new Statement(
-                kind,
-                traits,
-                hasName ? name : "",
-                null,
-                null,
-                hints,
-                new Names(
-                        isCall ? Set.copyOf(routines) : Set.of(),
-                        settings,
-                        kind == Kind.READ ? words.build() : Words.NONE));
+        return new Statement(kind, traits, hasName ? name : "", null, null, hints, names(kind, start));
+    }
+
+    private Names names(Kind kind, int start) {
+        boolean runsQuery = clauses.contains(Clause.QUERY) && !traits.contains(Trait.DEFINES_CODE);
+        boolean isCall = kind != Kind.OTHER || head(0).equals("call") || clauses.contains(Clause.ANALYZE) || runsQuery;
+        Set<String> called = isCall ? Set.copyOf(routines) : Set.of();
+        Set<String> settings =
+                traits.contains(Trait.SETTINGS) ? dottedNames(lexer.range(start, lexer.start())) : Set.of();
+        if (!evaluatesExpressions(kind)) {
+            return new Names(called, settings, kind == Kind.OTHER ? DDL : Words.NONE, Footprint.NONE);
+        }
+        if (clauses.contains(Clause.INTO) || head(0).equals("refresh")) {
+            words.add(DDL);
+        }
+        Footprint footprint = Footprint.NONE;
+        boolean isWrite =
+                clauses.contains(Clause.CHANGES_ROWS) || (kind != Kind.READ && !DEFINITIONS.contains(head(0)));
+        Words all = words.take(isWrite);
+        if (traits.contains(Trait.SETTINGS) || clauses.contains(Clause.UNUSUAL)) {
+            Source source = source(start);
+            all = all.with(source.words());
+            footprint = source.footprint();
+        }
+        return new Names(called, settings, all, footprint);
+    }
+
+    /** Most DDL only stores or removes the code that it names. */
+    private boolean evaluatesExpressions(Kind kind) {
+        if (kind != Kind.OTHER) {
+            return kind == Kind.READ || kind == Kind.WRITE || kind == Kind.COPY_IN || kind == Kind.EXECUTE;
+        }
+        boolean storesQuery = traits.contains(Trait.DEFINES_CODE)
+                && !head(1).equals("materialized")
+                && !head(1).equals("table")
+                && !head(2).equals("table");
+        return switch (head(0)) {
+            case "create" -> head.contains("index") || (clauses.contains(Clause.AS) && !storesQuery);
+            case "alter" -> head(1).equals("table") || head(1).equals("domain");
+            case "drop", "grant", "revoke", "comment", "security", "import" -> false;
+            default -> true;
+        };
+    }
+
+    private Source source(int start) {
+        return new Source(lexer.range(start, lexer.start()), lexer.dialect());
     }
 
     private boolean isEnd(Token token) {
@@ -176,7 +213,8 @@ public final class Classifier {
             head.add(value);
         }
         if (isName) {
-            words.add(value);
+            words.add(Words.code(value));
+            mark(Clause.UNUSUAL, lexer.isEscapedName());
         }
         if (token == Token.WORD) {
             keyword(value);
@@ -212,8 +250,15 @@ public final class Classifier {
             case "analyze", "analyse" -> mark(Clause.ANALYZE, head(0).equals("explain"));
             case "hold" -> mark(Clause.HOLD, previous.equals("with"));
             case "temp", "temporary" -> mark(Trait.RESOURCES, isTemporaryObject());
-            case "function", "procedure", "trigger", "view", "rule", "policy" ->
+            case "tablespace" -> mark(Trait.CREATES_TABLESPACE, head.size() == 2 && previous.equals("create"));
+            case "as" -> mark(Clause.AS, depth == 0);
+            case "load" -> mark(Clause.UNUSUAL, head.size() == 1);
+            case "execute" -> mark(Clause.UNUSUAL, clauses.contains(Clause.ANALYZE) || head(0).equals("create"));
+            case "function", "procedure", "routine" -> {
                 mark(Trait.DEFINES_CODE, DEFINITIONS.contains(head(0)));
+                mark(Trait.REPLACES_CODE, previous.equals("drop") || previous.equals("replace"));
+            }
+            case "trigger", "view", "rule", "policy" -> mark(Trait.DEFINES_CODE, DEFINITIONS.contains(head(0)));
             case "only" -> mark(Trait.READ_ONLY, previous.equals("read"));
             case "write" -> mark(Trait.NEEDS_PRIMARY, previous.equals("read"));
             case "serializable" -> mark(Trait.NEEDS_PRIMARY, previous.equals("level"));
@@ -236,6 +281,7 @@ public final class Classifier {
     private void opened() {
         boolean isTable = beforePrevious.equals("into") || beforePrevious.equals("copy");
         if (followsName && !isTable && !(head(0).equals("execute") && depth == 0)) {
+            words.add(Words.code(previous) | Words.CALLED);
             call(previous);
         }
         depth++;
@@ -322,7 +368,7 @@ public final class Classifier {
                 && !head(at + 1).equals(".");
     }
 
-    private Statement setting(Kind kind, Map<String, String> hints) {
+    private Statement setting(Kind kind, Map<String, String> hints, int start) {
         boolean isSet = head(0).equals("set");
         boolean hasScope = isSet && (head(1).equals("local") || head(1).equals("session")) && !head(2).equals(".");
         int at = hasScope ? 2 : 1;
@@ -344,7 +390,11 @@ public final class Classifier {
                 isSet ? settingValue(at + 1) : null,
                 null,
                 hints,
-                new Names(Set.of(), custom, Words.NONE));
+                new Names(
+                        Set.of(),
+                        custom,
+                        Words.NONE,
+                        traits.contains(Trait.SETTINGS) ? source(start).footprint() : Footprint.NONE));
     }
 
     private @Nullable String settingValue(int at) {

@@ -23,7 +23,7 @@ public final class Lexer {
 
     private final byte[] original;
     private final byte[] text;
-    private final boolean hasBackslashEscapes;
+    private final Dialect dialect;
     private Token token = Token.END;
     private int at;
     private int start;
@@ -34,7 +34,7 @@ public final class Lexer {
     public Lexer(byte[] sql, Dialect dialect) {
         this.original = sql;
         this.text = dialect.unambiguous(sql);
-        this.hasBackslashEscapes = dialect.hasBackslashEscapes();
+        this.dialect = dialect;
     }
 
     /** Moves to the next token. */
@@ -43,6 +43,10 @@ public final class Lexer {
         start = at;
         token = at < text.length ? scan(text[at]) : Token.END;
         return token;
+    }
+
+    Dialect dialect() {
+        return dialect;
     }
 
     Token token() {
@@ -72,6 +76,11 @@ public final class Lexer {
             case STRING -> range(contentStart, contentEnd);
             case NUMBER, SYMBOL, END -> range(start, at);
         };
+    }
+
+    /** Whether the current token is a name with Unicode escapes, which {@link #value} does not resolve. */
+    boolean isEscapedName() {
+        return token == Token.QUOTED_NAME && start > 0 && text[start - 1] == '&' && value().contains("\\");
     }
 
     String range(int from, int to) {
@@ -106,7 +115,7 @@ public final class Lexer {
             return Token.NUMBER;
         }
         if (first == '\'' || first == '"') {
-            return quoted(first == '\'' && hasBackslashEscapes);
+            return quoted(first == '\'' && dialect.hasBackslashEscapes());
         }
         if (first == '$' && dollarQuoted()) {
             return Token.STRING;

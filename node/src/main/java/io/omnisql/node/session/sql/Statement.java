@@ -4,6 +4,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,19 +29,29 @@ public record Statement(
      *
      * @param routines the functions and procedures that it calls, apart from common built-in ones
      * @param customSettings names with a dot that it may set. PostgreSQL has no list of such settings
-     * @param words those of a query, among them the names of its views
+     * @param words those by which it may reach stored code
+     * @param footprint what its own text does to the session, beyond its traits
      */
-    public record Names(Set<String> routines, Set<String> customSettings, Words words) {
-        static final Names NONE = new Names(Set.of(), Set.of(), Words.NONE);
+    public record Names(Set<String> routines, Set<String> customSettings, Words words, Footprint footprint) {
+        static final Names NONE = new Names(Set.of(), Set.of(), Words.NONE, Footprint.NONE);
 
         private Names with(Names other) {
-            return new Names(union(routines, other.routines), union(customSettings, other.customSettings), words);
+            return new Names(
+                    union(routines, other.routines),
+                    union(customSettings, other.customSettings),
+                    words.with(other.words),
+                    footprint.with(other.footprint));
+        }
+
+        private Names with(Footprint replacement) {
+            return new Names(routines, customSettings, words, replacement);
         }
     }
 
     /** A statement that the node has not read, so it may do anything. */
-    public static final Statement UNKNOWN =
-            of(Kind.OTHER, EnumSet.of(Trait.UNREAD, Trait.OPAQUE, Trait.SEQUENCE, Trait.SETTINGS, Trait.RESOURCES));
+    public static final Statement UNKNOWN = of(
+                    Kind.OTHER, EnumSet.of(Trait.UNREAD, Trait.OPAQUE, Trait.SEQUENCE, Trait.SETTINGS, Trait.RESOURCES))
+            .with(Footprint.of(Pin.Reason.UNREAD_CODE));
 
     /** The text of a Parse message without a statement. */
     public static final Statement EMPTY = of(Kind.SESSION, Set.of());
@@ -95,10 +106,13 @@ public record Statement(
         RELEASES,
         /** It may create, change or drop a function, trigger, view, rule or policy. */
         DEFINES_CODE,
+        /** It may drop or replace a function or procedure. */
+        REPLACES_CODE,
         /** It runs code that has no name. */
         OPAQUE,
         /** The node has not read it, so it may even end a block. */
         UNREAD,
+        CREATES_TABLESPACE,
         READ_ONLY,
         /** It asks for READ WRITE or SERIALIZABLE, or for pg_prepared_xacts, which is empty on a standby. */
         NEEDS_PRIMARY,
@@ -135,17 +149,32 @@ public record Statement(
                 null,
                 null,
                 hints.isEmpty() ? prepared.hints : hints,
-                prepared.names.with(names));
+                prepared.names.with(prepared.names.footprint.unbound()).with(names));
     }
 
     /** This statement with the raw bytes of its parameters, which may name settings and values for set_config. */
     public Statement boundTo(String parameters) {
         Set<Trait> more = parameters.contains(Classifier.COMMIT_SETTING) ? Set.of(Trait.COMMIT_MODE) : Set.of();
-        var bound = new Names(Set.of(), Classifier.dottedNames(parameters), Words.NONE);
+        var bound = new Names(Set.of(), Classifier.dottedNames(parameters), Words.NONE, Footprint.NONE);
         return new Statement(kind, union(traits, more), name, value, body, hints, names.with(bound));
     }
 
-    private static <T> Set<T> union(Set<T> one, Set<T> other) {
+    /** This statement with the raw values of its parameters, numbered from 1. An empty value stands for an unknown one. */
+    public Statement withParameters(IntFunction<String> values) {
+        return with(names.footprint.bound(values));
+    }
+
+    /** This statement as one that no standby gets. */
+    public Statement atPrimary() {
+        return new Statement(kind, union(traits, Set.of(Trait.NEEDS_PRIMARY)), name, value, body, hints, names);
+    }
+
+    /** This statement with another footprint. */
+    public Statement with(Footprint footprint) {
+        return new Statement(kind, traits, name, value, body, hints, names.with(footprint));
+    }
+
+    static <T> Set<T> union(Set<T> one, Set<T> other) {
         Set<T> both = new HashSet<>(one);
         both.addAll(other);
         return both;

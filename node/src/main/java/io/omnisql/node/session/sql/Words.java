@@ -1,19 +1,25 @@
 package io.omnisql.node.session.sql;
 
 import java.util.Arrays;
-import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The words and quoted names of a query, as hash codes. It may claim a name that the query lacks, but never misses one. Only ASCII letters
- * and digits count, so the client's encoding does not matter.
+ * The words and quoted names of some code, as hash codes. It may claim a name that the code lacks, but never misses one. A code also tells
+ * whether the name is called, and whether it stands in a write.
  */
 public final class Words {
-    /** Those of a statement that is no query. */
+    /** Those of a statement that runs no code. */
     public static final Words NONE = new Words(new int[0]);
 
-    /** A query with more words counts as having all. */
-    static final int COUNT_MAX = 2_048;
+    static final int WRITTEN = 1;
+    static final int CALLED = 2;
+
+    /** Stands for the words beyond the limit. */
+    static final int TOO_MANY = code("\0");
+
+    private static final int COUNT_MAX = 1 << 16;
+    private static final int FNV_BASIS = 0x811C9DC5;
+    private static final int FNV_PRIME = 0x01000193;
 
     private final int[] codes;
 
@@ -21,15 +27,15 @@ public final class Words {
         this.codes = codes;
     }
 
-    /** Whether the query may have one of these names. */
-    public boolean hasAny(Collection<String> names) {
-        for (String name : names) {
-            int wanted = code(name);
-            if (codes.length == COUNT_MAX || Arrays.stream(codes).anyMatch(code -> code == wanted)) {
-                return true;
-            }
-        }
-        return false;
+    int[] codes() {
+        return codes;
+    }
+
+    Words with(Words other) {
+        var both = new Builder();
+        both.add(this);
+        both.add(other);
+        return both.take();
     }
 
     @Override
@@ -42,29 +48,68 @@ public final class Words {
         return Arrays.hashCode(codes);
     }
 
-    private static int code(String name) {
-        int code = 0;
+    /** A name counts only up to its first quote or character outside ASCII, so neither quoting nor encoding matters. */
+    static int code(String name) {
+        int hash = FNV_BASIS;
         for (int i = 0; i < name.length(); i++) {
             char each = name.charAt(i);
-            code = each < 0x80 && Character.isLetterOrDigit(each) ? 31 * code + each : code;
+            if (each >= 0x80 || each == '"') {
+                return ~hash << 2;
+            }
+            hash = (hash ^ each) * FNV_PRIME;
         }
-        return code;
+        return hash << 2;
     }
 
-    /** Collects the words of one statement. */
-    static final class Builder {
-        private int[] codes = new int[16];
+    /** Collects words. Not thread-safe. */
+    public static final class Builder {
+        private int[] codes = NONE.codes;
         private int count;
 
-        void add(String word) {
-            if (count < COUNT_MAX) {
-                codes = count == codes.length ? Arrays.copyOf(codes, 2 * count) : codes;
-                codes[count++] = code(word);
+        /** Appends words. */
+        public void add(Words words) {
+            for (int code : words.codes) {
+                add(code);
             }
         }
 
-        Words build() {
-            return new Words(Arrays.copyOf(codes, count));
+        void add(int code) {
+            if (count == codes.length) {
+                makeRoom();
+            }
+            codes[count++] = code;
+        }
+
+        private void makeRoom() {
+            if (count >= COUNT_MAX) {
+                codes = Arrays.stream(codes).distinct().toArray();
+                count = codes.length;
+                if (count > COUNT_MAX / 2) {
+                    codes[0] = TOO_MANY;
+                    count = 1;
+                }
+            }
+            codes = Arrays.copyOf(codes, Math.clamp(2L * count, 32, COUNT_MAX));
+        }
+
+        /** The number of words, some of which may be equal. */
+        public int size() {
+            return count;
+        }
+
+        /** Removes and returns the words. */
+        public Words take() {
+            return take(false);
+        }
+
+        Words take(boolean isWrite) {
+            int[] taken = Arrays.copyOf(codes, count);
+            for (int i = 0; isWrite && i < count; i++) {
+                taken[i] |= WRITTEN;
+            }
+            codes = NONE.codes;
+            count = 0;
+            return new Words(taken);
         }
     }
 }

@@ -33,6 +33,7 @@ class RouterTest {
             leader                      | SET omnisql.read_level = local; SELECT 1        | STANDBY OWN_NODE PLAIN
             leader                      | /* omnisql: read_level=local */ TABLE t; TABLE u | LEADER ANY PLAIN
             leader                      | SET omnisql.read_level = fresh                  | 22023
+            leader                      | CREATE TABLESPACE s LOCATION ''                 | 0A000
             leader no-leader            | SELECT 1                                        | wait
             leader no-leader            | SET omnisql.read_level = local                  | STANDBY ANY PLAIN
             local                       | SELECT f(); FETCH c                             | STANDBY OWN_NODE PLAIN
@@ -90,7 +91,8 @@ class RouterTest {
                 facts.contains("token") ? 5 : 0,
                 Duration.ofSeconds(facts.contains("bounded") ? 1 : 0),
                 facts.contains("key") ? "key" : null,
-                DEFAULTS.timeout());
+                DEFAULTS.timeout(),
+                true);
         @Nullable
         Site block = facts.contains("block-at-leader")
                 ? Site.LEADER

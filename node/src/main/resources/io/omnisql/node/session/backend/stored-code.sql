@@ -1,0 +1,68 @@
+-- The code of a database, as rows of StoredCode.Definition. $1 lists the built-in functions that affect a session.
+-- A dependency becomes a source too: "f(" calls a function, "t" reads a relation, and "update t" writes it.
+WITH harmless_extension AS (
+  SELECT oid FROM pg_extension WHERE extname = ANY ('{
+    amcheck, autoinc, bloom, btree_gin, btree_gist, citext, cube, dict_int, dict_xsyn, earthdistance, file_fdw, fuzzystrmatch, hstore,
+    insert_username, intagg, intarray, isn, lo, ltree, moddatetime, pageinspect, pg_buffercache, pg_freespacemap, pg_prewarm,
+    pg_stat_statements, pg_trgm, pg_visibility, pg_walinspect, pgaudit, pgcrypto, pgrowlocks, pgstattuple, plpgsql, postgis, postgres_fdw,
+    seg, sslinfo, tcn, tsm_system_rows, tsm_system_time, unaccent, uuid-ossp, vector}')),
+routine AS MATERIALIZED (
+  SELECT p.oid, proname, CASE WHEN lanname IN ('sql', 'plpgsql') OR prokind = 'a' THEN prosrc END AS source,
+    -- A function of a row can be called like a column.
+    CASE WHEN pronargs - pronargdefaults <= 1 AND (SELECT typtype IN ('c', 'p') FROM pg_type WHERE oid = proargtypes[0])
+      THEN 'ANY' ELSE 'CALL' END AS use
+  FROM pg_proc p JOIN pg_language l ON l.oid = prolang
+  WHERE p.oid >= 16384
+    AND pronamespace NOT IN (SELECT oid FROM pg_namespace WHERE nspname IN ('omnisql', 'pg_omnisql'))
+    AND p.oid NOT IN (SELECT objid FROM pg_depend WHERE refclassid = 'pg_extension'::regclass
+      AND refobjid = ANY (ARRAY(TABLE harmless_extension)) AND classid = 'pg_proc'::regclass AND deptype = 'e')
+    -- The compiled functions of types, operators and indexes.
+    AND NOT (lanname IN ('c', 'internal') AND prokind <> 'a'
+      AND (provolatile = 'i' OR (proargtypes::oid[] || prorettype) && '{internal, cstring}'::regtype[]::oid[]))),
+-- The objects that run code, each with the name by which statements reach it, and with its parsed expressions.
+object (class, id, name, use, writes, tree) AS MATERIALIZED (
+  SELECT class, id, coalesce(relname, ''), CASE WHEN relname IS NULL OR (is_read AND relkind <> 'm') THEN 'ANY' ELSE 'WRITE' END, NOT is_read, tree
+  FROM (
+    SELECT tableoid, oid, ev_class, ev_type = '1', concat(ev_qual, ev_action) FROM pg_rewrite WHERE oid >= 16384
+    UNION ALL SELECT tableoid, oid, ev_class, false, NULL FROM pg_rewrite WHERE oid >= 16384
+    UNION ALL SELECT tableoid, oid, polrelid, true, concat(polqual, polwithcheck) FROM pg_policy
+    UNION ALL SELECT tableoid, oid, tgrelid, false, tgqual::text FROM pg_trigger WHERE NOT tgisinternal
+    UNION ALL SELECT tableoid, oid, adrelid, false, adbin::text FROM pg_attrdef
+    UNION ALL SELECT tableoid, oid, conrelid, false, conbin::text FROM pg_constraint WHERE conbin IS NOT NULL
+    UNION ALL SELECT tableoid, oid, 0, false, typdefaultbin::text FROM pg_type WHERE typdefaultbin IS NOT NULL
+    UNION ALL SELECT 'pg_class'::regclass::oid, indexrelid, indrelid, false, NULL FROM pg_index WHERE coalesce(indexprs, indpred) IS NOT NULL
+  ) AS part (class, id, relation, is_read, tree) LEFT JOIN pg_class c ON c.oid = relation
+  UNION ALL SELECT p.tableoid, oid, p.proname, use, provolatile = 'v', concat(prosqlbody, proargdefaults) FROM routine JOIN pg_proc p USING (oid)
+  -- TRUNCATE ... CASCADE need not name the table.
+  UNION ALL SELECT tableoid, oid, 'truncate', 'ANY', false, NULL FROM pg_trigger WHERE tgtype & 32 <> 0
+  UNION ALL SELECT tableoid, oid, verb, 'ANY', false, NULL
+    FROM pg_event_trigger, unnest('{create, alter, drop, grant, revoke, reindex}'::name[]) AS verb WHERE evtevent <> 'login'),
+definition (name, use, source) AS (
+  SELECT proname, use, source FROM routine
+  UNION ALL SELECT coalesce(name, ''), coalesce(object.use, 'ANY'), format('%I(', proname)
+    FROM routine JOIN pg_depend ON refclassid = 'pg_proc'::regclass AND refobjid = routine.oid
+      LEFT JOIN object ON class = classid AND id = objid
+    WHERE name IS NOT NULL OR classid <> ALL ('{pg_proc, pg_language, pg_foreign_data_wrapper, pg_event_trigger}'::regclass[])
+  UNION ALL SELECT name, use, format(CASE WHEN writes THEN 'update %I' ELSE 'table %I' END, relname)
+    FROM object JOIN pg_depend ON classid = class AND objid = id JOIN pg_class c ON refclassid = c.tableoid AND refobjid = c.oid
+    WHERE class = ANY ('{pg_rewrite, pg_policy, pg_proc}'::regclass[])
+  UNION ALL SELECT parent.relname, 'WRITE', format('update %I', child.relname)
+    FROM (SELECT inhparent, inhrelid FROM pg_inherits
+      UNION ALL SELECT confrelid, conrelid FROM pg_constraint WHERE confupdtype IN ('c', 'n', 'd') OR confdeltype IN ('c', 'n', 'd')) AS link
+      JOIN pg_class parent ON parent.oid = inhparent JOIN pg_class child ON child.oid = inhrelid
+    WHERE parent.relkind <> 'I'
+  UNION ALL SELECT relname, 'ANY', NULL
+    FROM pg_foreign_table JOIN pg_class c ON c.oid = ftrelid JOIN pg_foreign_server s ON s.oid = ftserver
+      JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw JOIN routine ON routine.oid = fdwhandler
+  -- PostgreSQL records no dependency on a built-in function. Only calls of set_config are turned into SQL, because that locks their tables.
+  UNION ALL SELECT name, use, CASE WHEN called[1]::oid <> 'set_config'::regproc THEN called[1]::oid::regproc || '(' ELSE CASE class
+      WHEN 'pg_rewrite'::regclass THEN pg_get_ruledef(id)
+      WHEN 'pg_policy'::regclass THEN (SELECT concat(pg_get_expr(polqual, polrelid), ';', pg_get_expr(polwithcheck, polrelid)) FROM pg_policy WHERE oid = id)
+      WHEN 'pg_trigger'::regclass THEN pg_get_triggerdef(id)
+      WHEN 'pg_attrdef'::regclass THEN (SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE oid = id)
+      WHEN 'pg_constraint'::regclass THEN pg_get_constraintdef(id)
+      WHEN 'pg_type'::regclass THEN (SELECT typdefault FROM pg_type WHERE oid = id)
+      ELSE concat(pg_get_function_arguments(id), ';', pg_get_function_sqlbody(id)) END END
+    FROM object, regexp_matches(tree, (SELECT ':funcid (' || string_agg(oid::text, '|') || ') ' FROM pg_proc
+      WHERE proname = ANY (string_to_array('set_config,' || convert_from($1, 'UTF8'), ',')::name[])), 'g') AS called)
+SELECT DISTINCT convert_to(name, getdatabaseencoding()), use::bytea, convert_to(source, getdatabaseencoding()) FROM definition
