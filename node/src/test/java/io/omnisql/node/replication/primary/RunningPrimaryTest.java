@@ -16,10 +16,12 @@ import io.omnisql.node.replication.decided.LogEntryCodec;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.node.replication.standby.WalSource;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,8 +66,9 @@ class RunningPrimaryTest {
             }
         });
         long start = postgres.server().files().control().checkpoint();
+        long systemId = postgres.server().files().control().systemId();
         append(new LogEntry.Epoch(EPOCH, SELF));
-        append(new LogEntry.NewTimeline(EPOCH, new Timeline(1, start, UUID.randomUUID(), 1)));
+        append(new LogEntry.NewTimeline(EPOCH, new Timeline(1, start, UUID.randomUUID(), systemId)));
         running.stream(EPOCH, start, this::append);
         running.barrier().get(SOON.toSeconds(), TimeUnit.SECONDS);
         primary = running.admit(new Term(SELF, 1));
@@ -280,6 +283,62 @@ class RunningPrimaryTest {
             }
             assertThat(writing).succeedsWithin(SOON);
         }
+    }
+
+    @Test
+    void writerOfWalPausesUntilTheSenderOfANewEpochHasCaughtUp() throws Exception {
+        setMajority(false);
+        writeWal(observer);
+        observer.execute("SELECT pg_logical_emit_message(false, 'test', '', true)");
+        running.stream(EPOCH + 1, progress.decided().point().end(), _ -> {});
+        awaitReportsProcessed(StandbyLag.NONE);
+
+        await().atMost(SOON)
+                .until(
+                        () -> observer.single("SELECT coalesce(min(state), '') FROM pg_stat_replication"),
+                        "catchup"::equals);
+        String before = observer.single("SELECT pg_current_wal_insert_lsn()");
+        try (var session = new ReconnectingSession(postgres.server())) {
+            new WalThrottle(_ -> Duration.ZERO).run(session);
+        }
+
+        assertThat(observer.single("SELECT pg_current_wal_insert_lsn()"))
+                .as("the message of a pause")
+                .isNotEqualTo(before);
+    }
+
+    @Test
+    void standbyWhoseLastSegmentEndsWithHalfARecordReportsItsPosition() throws Exception {
+        setMajority(false);
+        String last = observer.single(
+                "SELECT pg_walfile_name(pg_logical_emit_message(false, 'test', repeat('x', 16777216), true))");
+        running.close();
+        postgres.server().kill();
+        Files.delete(postgres.folder().resolve("pgdata/pg_wal").resolve(last));
+        progress.durableUntil(progress.decided().index());
+
+        try (var source = WalSource.start(postgres.server(), progress, (_, _, _) -> List.of(), _ -> {})) {
+            postgres.server().startStandby();
+
+            await().atMost(SOON)
+                    .until(() -> source.replayed() >= progress.decided().point().end());
+        }
+    }
+
+    @Test
+    void neitherAnOpenTransactionNorALostMajorityCountsAsAStall() throws Exception {
+        observer.execute("BEGIN; INSERT INTO t VALUES (1)");
+        long inserted = Lsn.parse(observer.single("SELECT pg_current_wal_insert_lsn()"));
+        await().atMost(SOON)
+                .until(() -> running.decidedPosition() >= inserted
+                        && running.stalledFor().isZero());
+
+        setMajority(false);
+        observer.execute("COMMIT");
+
+        await().during(StreamCheck.PERIOD.multipliedBy(3))
+                .atMost(SOON)
+                .until(() -> running.stalledFor().isZero());
     }
 
     @Test
