@@ -20,7 +20,9 @@ enum Release {
     /** Its log carries SQL text and row changes. */
     ROW_CHANGES("bde4d8f243f21baddab253f45e2e6da0a99788d7"),
     /** The release from which a rolling upgrade must work. Before a format changes, name the last commit without that change here. */
-    PREVIOUS_FORMAT("4544de1c094560a09260ccf884d5426e2d9fb581");
+    PREVIOUS_FORMAT("4544de1c094560a09260ccf884d5426e2d9fb581"),
+    /** The last release. */
+    LATEST("28eab2e15e5c0e6ebb2549f4df725ea909068b2a");
 
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
     private static final Duration BUILD_MAX = Duration.ofMinutes(15);

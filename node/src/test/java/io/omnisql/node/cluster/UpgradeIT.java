@@ -202,20 +202,6 @@ class UpgradeIT {
 
     @Test
     void rollingUpgradeUnderLoadLosesNothing() throws IOException, SQLException {
-        try (TestCluster cluster = Upgrades.startOld(Release.PREVIOUS_FORMAT, folder, 3);
-                var load = new CheckedLoad(cluster)) {
-            cluster.useProgram(null);
-            List<TestNode> order = new ArrayList<>(cluster.followers());
-            order.add(1, cluster.leader()); // So each release leads a node of the other one.
-
-            for (TestNode node : order) {
-                load.awaitProgress("before node " + node.id() + " is upgraded");
-                node.stop();
-                cluster.startAll();
-            }
-
-            load.awaitProgress("after the upgrade");
-            load.stopAndCheck();
-        }
+        Upgrades.rollUnderLoad(Release.PREVIOUS_FORMAT, folder);
     }
 }

@@ -7,6 +7,7 @@ import io.omnisql.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
@@ -26,6 +27,23 @@ final class Upgrades {
             }
         }
         return cluster.startAll();
+    }
+
+    /** Upgrades a cluster of this release node by node while clients write, and checks that nothing is lost. */
+    static void rollUnderLoad(Release from, Path folder) throws IOException, SQLException {
+        try (TestCluster cluster = startOld(from, folder, 3);
+                var load = new CheckedLoad(cluster)) {
+            cluster.useProgram(null);
+            List<TestNode> order = new ArrayList<>(cluster.followers());
+            order.add(1, cluster.leader()); // So each release leads a node of the other one.
+            for (TestNode node : order) {
+                load.awaitProgress("before node " + node.id() + " is upgraded");
+                node.stop();
+                cluster.startAll();
+            }
+            load.awaitProgress("after the upgrade");
+            load.stopAndCheck();
+        }
     }
 
     /** Waits until these nodes have applied all that one of them has accepted. */

@@ -1,0 +1,17 @@
+package io.omnisql.node.cluster;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The upgrade that continuous integration always runs. {@link UpgradeIT} has those from older releases. */
+@Tag("long")
+class RollingUpgradeIT {
+    @Test
+    void upgradeFromTheLastReleaseUnderLoadLosesNothing(@TempDir Path folder) throws IOException, SQLException {
+        Upgrades.rollUnderLoad(Release.LATEST, folder);
+    }
+}
