@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Loads a local cluster of three nodes as much as it can take: pgbench's standard script at the leader and at one follower, upserts at the other
-# follower. Fails if there was an election, if a client got an error, or if pgbench's sums differ on a node.
+# follower, and bulk loads with VACUUM and TRUNCATE beside them. The nodes check their copies every minute. Fails if there was an election or an
+# alarm, if a client got an error, or if pgbench's sums differ on a node.
 # Needs curl.
 #
 # Environment variables and their defaults:
@@ -25,7 +26,19 @@ ballots() {
 # load NODE OPTION...
 load() { pgbench -n -M prepared -c "${CONNECTIONS:-20}" -T $((minutes * 60)) "${@:2}" "$(address "$1")" >"$work/load-$1" 2>&1; }
 
-start_cluster
+# Extends, truncates, rewrites and drops files, which the check of a copy must not take for damage.
+bulk_loads() {
+  local end=$((SECONDS + minutes * 60)) url
+  url=$(address 1)
+  while [ $SECONDS -lt $end ]; do
+    seq 200000 | sql "$url" -c 'CREATE TABLE bulk (n int PRIMARY KEY, text text DEFAULT repeat(md5(random()::text), 4))' -c 'COPY bulk (n) FROM STDIN'
+    sql "$url" -c 'DELETE FROM bulk WHERE n > 50000' -c 'VACUUM bulk' -c 'SELECT pg_sleep(5)' -c 'VACUUM FULL bulk' -c 'TRUNCATE bulk' \
+      -c 'INSERT INTO bulk SELECT generate_series(1, 50000)' -c 'VACUUM item' -c 'SELECT pg_sleep(5)' -c 'DROP TABLE bulk' >/dev/null
+    echo "bulk load done"
+  done
+}
+
+OMNISQL_VERIFY_PERIOD=60s start_cluster
 pgbench -q -i -s 5 "$(address 1)" >&2
 cluster psql 1 <<<'CREATE TABLE item (k bigint PRIMARY KEY, v bigint)' >&2
 printf '%s\n' '\set k random(1, 100000)' 'INSERT INTO item VALUES (:k, :k) ON CONFLICT (k) DO UPDATE SET v = item.v + 1;' >"$work/upsert.sql"
@@ -35,6 +48,7 @@ loads=()
 load 1 & loads+=($!)
 load 2 & loads+=($!)
 load 3 -f "$work/upsert.sql" & loads+=($!)
+bulk_loads >"$work/load-bulk" 2>&1 & loads+=($!)
 for pid in "${loads[@]}"; do
   wait "$pid" || fail "a client got an error: $(tail -n 5 "$work"/load-*)"
 done
@@ -49,4 +63,5 @@ for node in 1 2 3; do
 done
 ! grep -E '^number of failed transactions: [1-9]' "$work"/load-* || fail "transactions were rolled back"
 [ "$(ballots)" = "$before" ] || fail "there was an election"
-echo "No election and no error in $minutes minutes"
+! grep -E 'Self-check failed|copy of the database is damaged' "$work"/cluster/node-*/node.log || fail "there was an alarm"
+echo "No election, alarm or error in $minutes minutes, with $(grep -c "bulk load done" "$work/load-bulk") bulk loads"

@@ -73,6 +73,11 @@ class SoakIT {
         POWER_CUT_OF_ALL,
         STALLED_DISK,
         FULL_DISK,
+        ALL_DISKS_FULL,
+        DAMAGED_FILE,
+        MISSING_FILE,
+        HUNG_PROCESS,
+        TERMINATED_PROCESS,
         HANDOVER,
         CHANGE_OF_MEMBERS,
         BACKUP,
@@ -107,10 +112,12 @@ class SoakIT {
             try (Connection superuser = cluster.leader().connectToPostgres()) {
                 TestCluster.execute(superuser, "CREATE EXTENSION amcheck");
             }
+            var partial = new PartialFaults(cluster);
             long until = System.nanoTime() + Math.round(Double.parseDouble(System.getProperty("hours")) * 3_600e9);
             long seed = Long.getLong("seed", new Random().nextInt());
             do {
-                round(seed++);
+                round(seed++, partial);
+                partial.assertOnlyTrueAlarms();
                 cluster.running().forEach(this::assertUndamaged);
             } while (System.nanoTime() - until < 0);
             assertBackupsRestore();
@@ -120,6 +127,7 @@ class SoakIT {
     private Map<String, String> settings() throws IOException {
         Map<String, String> settings = new HashMap<>(TestCluster.PRODUCT_TIMING);
         settings.putAll(Rewind.settings());
+        settings.put("OMNISQL_VERIFY_PERIOD", "20s");
         settings.put("OMNISQL_LOG_RETAINED_BYTES", Integer.toString(64 << 20));
         settings.put("OMNISQL_POSTGRES_PARAMETERS_MAX_WAL_SIZE", "128MB");
         settings.put(
@@ -128,7 +136,7 @@ class SoakIT {
         return settings;
     }
 
-    private void round(long seed) throws Exception {
+    private void round(long seed, PartialFaults partial) throws Exception {
         var random = new Random(seed);
         var histories = new Histories(cluster, seed);
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
@@ -141,7 +149,7 @@ class SoakIT {
                     TestNode node =
                             random.nextBoolean() ? cluster.leader() : cluster.node(1 + random.nextInt(MEMBERS.size()));
                     System.out.printf("%s -Dseed=%d: %s at node %d%n", Instant.now(), seed, fault, node.id());
-                    inject(fault, node, random);
+                    inject(fault, node, random, partial);
                     histories.awaitProgress();
                     cluster.recover();
                 }
@@ -151,7 +159,7 @@ class SoakIT {
         bulkErrors.forEach((state, error) -> assertThat(state).as("%s", error).matches(CAUSED_BY_FAULT));
     }
 
-    private void inject(Fault fault, TestNode node, Random random) throws Exception {
+    private void inject(Fault fault, TestNode node, Random random, PartialFaults partial) throws Exception {
         var overlapping = new OverlappingFaults(cluster, disks, MEMBERS, random);
         switch (fault) {
             case KILL -> node.kill();
@@ -169,6 +177,11 @@ class SoakIT {
                 disks.fillUntilUnready(node);
                 disks.free(node);
             }
+            case ALL_DISKS_FULL -> fillAllDisks();
+            case DAMAGED_FILE -> partial.damageFile(node, random);
+            case MISSING_FILE -> partial.deleteFile(node);
+            case HUNG_PROCESS -> partial.hangProcess(node, random);
+            case TERMINATED_PROCESS -> partial.terminateProcess(node, random);
             case HANDOVER -> {
                 untilAccepted(() -> new Administration(cluster).handOver(node.id()));
                 interrupt(overlapping, () -> node.order("/admin/v1/leadership", "{}"));
@@ -180,6 +193,21 @@ class SoakIT {
                 cluster.recover();
             }
         }
+    }
+
+    /** A node whose log cannot be written ends. The test starts it again, as systemd and Kubernetes do. */
+    private void fillAllDisks() throws IOException {
+        List<TestNode> nodes = cluster.running();
+        nodes.forEach(disks::fillUntilUnready);
+        Awaitility.await().during(RECOVERY_TIME).atMost(TIMEOUT).untilAsserted(() -> {
+            for (TestNode node : nodes) {
+                disks.fill(node);
+            }
+        });
+        for (TestNode node : nodes) {
+            disks.free(node);
+        }
+        cluster.recover();
     }
 
     /** A request is refused while the leader changes, which a busy machine can cause at any time. */

@@ -1,0 +1,126 @@
+package io.omnisql.node.cluster;
+
+import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/** Faults of single files and processes of a PostgreSQL, which go on while its main process runs. */
+final class PartialFaults {
+    private static final String ALARM = "copy of the database is damaged";
+    private static final int PAGE_BYTES = 8192;
+    private static final Duration HANG_MAX = Duration.ofSeconds(15);
+
+    /** The processes on which commits, replay and checkpoints depend. */
+    private static final String PROCESSES = """
+            SELECT pid, backend_type FROM pg_stat_activity
+             WHERE backend_type IN ('startup', 'walreceiver', 'walwriter', 'checkpointer') OR application_name = 'omnisql_log'
+            UNION ALL SELECT split_part(pg_read_file('postmaster.pid'), chr(10), 1)::int, 'postmaster' ORDER BY 2""";
+
+    private final TestCluster cluster;
+    private final String file;
+    private int damages;
+
+    /** Creates the table that gets damaged. Nobody reads it, so the nodes must find the damage by themselves. */
+    PartialFaults(TestCluster cluster) throws SQLException {
+        this.cluster = cluster;
+        cluster.execute(
+                "CREATE TABLE still AS SELECT n, md5(n::text) FROM generate_series(1, 10000) n",
+                "VACUUM (FREEZE, ANALYZE) still");
+        this.file = cluster.query("SELECT pg_relation_filepath('still')").getFirst();
+        cluster.leader().executeInPostgres("CHECKPOINT");
+        cluster.execute("COMMENT ON TABLE still IS 'after the checkpoint'");
+        cluster.awaitReady();
+        for (TestNode node : cluster.followers()) {
+            node.executeInPostgres("CHECKPOINT");
+        }
+    }
+
+    /** Changes a page or cuts the file short, and waits until the node has a new copy. */
+    void damageFile(TestNode node, Random random) throws IOException {
+        var steps = new ReplicationSteps(node);
+        try (var table = new RandomAccessFile(node.postgresData().resolve(file).toFile(), "rw")) {
+            long page = random.nextLong(table.length() / PAGE_BYTES) * PAGE_BYTES;
+            if (random.nextBoolean()) {
+                table.setLength(page);
+            } else {
+                table.seek(page + PAGE_BYTES / 2);
+                table.writeLong(random.nextLong());
+            }
+        }
+        awaitNewCopy(steps);
+    }
+
+    /** Deletes the file, and waits until the node has a new copy. */
+    void deleteFile(TestNode node) throws IOException {
+        var steps = new ReplicationSteps(node);
+        Files.delete(node.postgresData().resolve(file));
+        awaitNewCopy(steps);
+    }
+
+    private void awaitNewCopy(ReplicationSteps steps) {
+        damages++;
+        await("a new copy")
+                .atMost(TIMEOUT.multipliedBy(2))
+                .until(() -> steps.names().contains("snapshot-installed"));
+    }
+
+    /** Checks that no other fault was taken for damage, and that no row of the table is lost. */
+    void assertOnlyTrueAlarms() throws IOException, SQLException {
+        long alarms = 0;
+        for (TestNode node : cluster.running()) {
+            try (Stream<String> lines = Files.lines(node.logFile())) {
+                alarms += lines.filter(line -> line.contains(ALARM)).count();
+            }
+        }
+        assertThat(alarms).as("reports of damage").isLessThanOrEqualTo(damages);
+        assertThat(cluster.query("SELECT count(*) FROM still")).containsExactly("10000");
+    }
+
+    /** Stops one process for a while. */
+    void hangProcess(TestNode node, Random random) {
+        String pid = chooseProcess(node, random);
+        signal("-STOP", pid);
+        try {
+            await().during(Duration.ofMillis(random.nextLong(HANG_MAX.toMillis())))
+                    .atMost(TIMEOUT)
+                    .until(node::isRunning);
+        } finally {
+            signal("-CONT", pid);
+        }
+    }
+
+    /** Asks one process to end, and waits until PostgreSQL admits sessions again. */
+    void terminateProcess(TestNode node, Random random) {
+        signal("-TERM", chooseProcess(node, random));
+        var _ = processes(node);
+    }
+
+    private static String chooseProcess(TestNode node, Random random) {
+        List<String> processes = processes(node);
+        String chosen = processes.get(random.nextInt(processes.size()));
+        System.out.printf("%s   the process is %s%n", Instant.now(), chosen);
+        return chosen.substring(0, chosen.indexOf('|'));
+    }
+
+    private static List<String> processes(TestNode node) {
+        return await().atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(SQLException.class)
+                .until(() -> node.queryPostgres(PROCESSES), found -> !found.isEmpty());
+    }
+
+    /** The process may have ended meanwhile. */
+    private static void signal(String signal, String pid) {
+        var _ = Program.run(Path.of("/"), TIMEOUT, "kill", signal, pid);
+    }
+}
