@@ -122,6 +122,7 @@ class HiddenChangesIT {
             owner.run(
                     "INSERT INTO visit VALUES (7)",
                     definition + (definition.contains("POLICY") ? "; " + policies : ""));
+            owner.run("SELECT"); // Waits for the standby.
 
             client.run(statement);
 
