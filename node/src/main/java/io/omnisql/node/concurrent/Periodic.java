@@ -20,23 +20,41 @@ public final class Periodic implements AutoCloseable {
 
     /** Starts to repeat the task, with this pause before each run. */
     public void start(String name, Duration pause, Task task) {
+        repeat(name, () -> isClosedWithin(pause), task);
+    }
+
+    /** The same, but while the node is idle the pause lasts until something happens, up to {@code idlePause}. */
+    public void start(String name, Duration pause, Idleness idleness, Duration idlePause, Task task) {
+        repeat(name, () -> isClosedWithin(idleness.rest(idlePause) ? Duration.ZERO : pause), task);
+    }
+
+    private interface Pause {
+        /** Returns whether the runs have ended. */
+        boolean await() throws InterruptedException;
+    }
+
+    private static void repeat(String name, Pause pause, Task task) {
         Thread.ofPlatform().name(name).daemon().start(() -> {
-            while (!isClosedWithin(pause)) {
-                try {
-                    task.run();
-                } catch (IOException | RuntimeException e) {
-                    LOG.errorf(e, "A periodic task failed, the next run follows: task=%s", name);
+            try {
+                while (!pause.await()) {
+                    run(name, task);
                 }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
         });
     }
 
-    private boolean isClosedWithin(Duration pause) {
+    private static void run(String name, Task task) {
         try {
-            return closed.await(pause.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            return true;
+            task.run();
+        } catch (IOException | RuntimeException e) {
+            LOG.errorf(e, "A periodic task failed, the next run follows: task=%s", name);
         }
+    }
+
+    private boolean isClosedWithin(Duration pause) throws InterruptedException {
+        return closed.await(pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** No further run begins. Does not wait for the current ones. */

@@ -1,5 +1,6 @@
 package io.omnisql.node.postgres;
 
+import io.omnisql.node.concurrent.Idleness;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -26,6 +27,7 @@ public final class ServerLog implements AutoCloseable {
 
     private static final Logger LOG = Logger.getLogger(ServerLog.class);
     private static final Duration POLL = Duration.ofMillis(20);
+    private static final Duration IDLE_POLL = Duration.ofMillis(500);
     private static final int READ_BYTES = 64 << 10;
     private static final int UNWRITTEN_CHARS_MAX = 1 << 20;
     private static final int LINE_CHARS_MAX = 64 << 10;
@@ -35,6 +37,7 @@ public final class ServerLog implements AutoCloseable {
     private final Sink sink;
     private final LogFilter filter = new LogFilter();
     private final CrashReport crashes = new CrashReport();
+    private final Idleness idleness = new Idleness();
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean isReading;
     private volatile long waitsCutShort;
@@ -78,6 +81,7 @@ public final class ServerLog implements AutoCloseable {
             for (int left = in.available(); left > 0; ) {
                 int count = in.read(buffer, 0, Math.min(left, buffer.length));
                 left -= count;
+                idleness.end();
                 String text = new String(buffer, 0, count, StandardCharsets.ISO_8859_1);
                 crashes.read(text);
                 String searched = tail + text;
@@ -152,9 +156,13 @@ public final class ServerLog implements AutoCloseable {
         }
     }
 
+    private Duration pause() throws IOException {
+        return in.available() > 0 ? Duration.ZERO : idleness.isIdle() ? IDLE_POLL : POLL;
+    }
+
     private void run() {
         try {
-            while (!closed.await(in.available() > 0 ? 0 : POLL.toNanos(), TimeUnit.NANOSECONDS)) {
+            while (!closed.await(pause().toNanos(), TimeUnit.NANOSECONDS)) {
                 passOn();
             }
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.omnisql.node.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -27,5 +28,20 @@ class PeriodicTest {
         assertThat(thread.get(30, TimeUnit.SECONDS).join(Duration.ofSeconds(30)))
                 .isTrue();
         assertThat(runs).hasValue(2);
+    }
+
+    @Test
+    void idleTaskRestsUntilSomethingHappens() {
+        var idleness = new Idleness();
+        var runs = new AtomicInteger();
+        await().until(idleness::isIdle);
+        try (var periodic = new Periodic()) {
+            periodic.start("test", Duration.ofMillis(1), idleness, Duration.ofHours(1), runs::incrementAndGet);
+            await().during(Duration.ofMillis(200)).until(() -> runs.get() == 0);
+
+            idleness.end();
+
+            await().until(() -> runs.get() > 1);
+        }
     }
 }

@@ -7,7 +7,7 @@ import io.omnisql.node.log.replica.LogActivity.Retained;
 import io.omnisql.node.postgres.DataFolder;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.jdbc.Queries;
-import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.engine.Replicator;
 import java.io.IOException;
 import java.time.Duration;
 import org.jboss.logging.Logger;
@@ -24,7 +24,7 @@ public final class NodeWatch {
 
     private final Queries postgres;
     private final DataFolder files;
-    private final Replication replication;
+    private final Replicator replication;
     private final LogActivity log;
     private final DatabaseSize size = new DatabaseSize(System::nanoTime);
     private long dueNanos = System.nanoTime();
@@ -36,7 +36,7 @@ public final class NodeWatch {
     record Answer(String version, long databaseBytes, long sessions, long transactionIdAge, long multixactIdAge) {}
 
     /** Measures nothing before {@link #start}. */
-    public NodeWatch(PostgresServer postgres, Replication replication, LogActivity log) {
+    public NodeWatch(PostgresServer postgres, Replicator replication, LogActivity log) {
         this.postgres = postgres.queries();
         this.files = postgres.files();
         this.replication = replication;
@@ -62,7 +62,7 @@ public final class NodeWatch {
 
     /** Measures from now on, until {@code periodic} is closed. */
     public void start(Periodic periodic) {
-        periodic.start("node-watch", PERIOD_WITHOUT_POSTGRES, this::measure);
+        periodic.start("node-watch", PERIOD_WITHOUT_POSTGRES, replication.idleness(), PERIOD, this::measure);
     }
 
     private void measure() {

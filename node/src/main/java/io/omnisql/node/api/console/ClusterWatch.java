@@ -25,6 +25,8 @@ final class ClusterWatch {
     /** How often {@link #measure} must be called. */
     static final Duration PERIOD = Duration.ofMillis(200);
 
+    static final Duration IDLE_PERIOD = Duration.ofSeconds(1);
+
     private static final Duration AGE_MAX = Duration.ofMillis(1_950);
     private static final Duration ANSWER_MAX = Duration.ofMillis(800);
 

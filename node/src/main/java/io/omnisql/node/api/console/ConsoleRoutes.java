@@ -81,7 +81,12 @@ public class ConsoleRoutes {
         var own = new OwnNode(facts, view, identity, configuration, transport, httpPort);
         var cluster = new ClusterWatch(own, new LoadHistory(registry));
         var periodic = new Periodic();
-        periodic.start("console-watch", ClusterWatch.PERIOD, cluster::measure);
+        periodic.start(
+                "console-watch",
+                ClusterWatch.PERIOD,
+                own.facts().replicator().idleness(),
+                ClusterWatch.IDLE_PERIOD,
+                cluster::measure);
         console = new Console(own, service, cluster);
         return () -> {
             console = null;

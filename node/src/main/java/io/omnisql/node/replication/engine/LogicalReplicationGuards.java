@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.engine;
 
+import io.omnisql.node.concurrent.Idleness;
 import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.guard.SlotGuard;
@@ -20,6 +21,9 @@ final class LogicalReplicationGuards {
     /** Short, because a failover disables a subscription that is younger. */
     private static final Duration PERIOD = Duration.ofMillis(200);
 
+    /** New subscriptions and barriers write WAL, and so end the idleness. */
+    private static final Duration IDLE_PERIOD = Duration.ofSeconds(2);
+
     /** Slots are checked once in so many periods. */
     private static final int SLOT_PERIODS = 5;
 
@@ -39,9 +43,9 @@ final class LogicalReplicationGuards {
         this.workers = new WorkerGuard(server);
     }
 
-    void start(Periodic periodic) {
-        periodic.start("logical-replication-guards", PERIOD, this::run);
-        periodic.start("subscription-workers", PERIOD, this::restartWorkers);
+    void start(Periodic periodic, Idleness idleness) {
+        periodic.start("logical-replication-guards", PERIOD, idleness, IDLE_PERIOD, this::run);
+        periodic.start("subscription-workers", PERIOD, idleness, IDLE_PERIOD, this::restartWorkers);
     }
 
     /** The primary streams its WAL. If it is a new one, it has admitted no client yet. */

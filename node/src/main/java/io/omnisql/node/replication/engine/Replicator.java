@@ -2,6 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.concurrent.Idleness;
 import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.log.replica.AppliedIndex;
 import io.omnisql.node.log.replica.Applier;
@@ -64,7 +65,11 @@ import org.jspecify.annotations.Nullable;
 public final class Replicator implements Replication, Applier, ReplicaListener, PeerCalls.Handler, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Replicator.class);
     private static final Duration BUSY_PAUSE = Duration.ofMillis(4);
-    private static final Duration IDLE_PAUSE = Duration.ofMillis(50);
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    /** Well below the second for which the leader trusts the report of a standby. */
+    private static final Duration IDLE_PAUSE = Duration.ofMillis(400);
+
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
 
     /** An interrupted rewind costs a copy of the whole database, so a stop waits this long for it. */
@@ -92,6 +97,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final NetClient rewindClient;
     private final Thread thread =
             Thread.ofPlatform().name("replication").daemon().unstarted(this::run);
+    private final Idleness idleness = new Idleness();
     private final Periodic periodic = new Periodic();
     private final Periodic healthChecks = new Periodic();
     private volatile @Nullable ClientSessions sessions;
@@ -153,7 +159,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         sessions = clients;
         appliedIndex.onWaiter(this::feedStandby);
         tick();
-        periodic.start("leadership", Leadership.TICK, this::tick);
+        periodic.start("leadership", Leadership.TICK, idleness, IDLE_PAUSE, this::tick);
         periodic.start(
                 "writeback",
                 Writeback.PERIOD,
@@ -164,12 +170,22 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         health.start(healthChecks);
         collations.start(healthChecks);
         damage.start(healthChecks);
-        guards.start(healthChecks);
+        guards.start(healthChecks, idleness);
         thread.start();
     }
 
     private void tick() {
-        leadership.tick(problem().isEmpty());
+        boolean isHealthy = problem().isEmpty();
+        if (!isHealthy || (primary() == null && standby() == null)) {
+            idleness.end();
+        }
+        leadership.tick(isHealthy);
+    }
+
+    /** Makes the next step of the role begin now. */
+    private void wake() {
+        idleness.end();
+        LockSupport.unpark(thread);
     }
 
     /** PostgreSQL is a child of this thread and would not survive it, so the thread also stops it. */
@@ -177,9 +193,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         try {
             while (!isClosed) {
                 machine.step(System::nanoTime);
-                boolean isChanging =
-                        machine.activity() == Activity.PROMOTING || machine.activity() == Activity.STARTING;
-                LockSupport.parkNanos((isChanging ? BUSY_PAUSE : IDLE_PAUSE).toNanos());
+                boolean isChanging = activity() == Activity.PROMOTING || activity() == Activity.STARTING;
+                LockSupport.parkNanos((isChanging ? BUSY_PAUSE : idleness.isIdle() ? IDLE_PAUSE : PAUSE).toNanos());
             }
             synchronized (thread) {
                 boolean _ = Thread.interrupted(); // It was meant for a snapshot or a rewind.
@@ -199,13 +214,14 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     public void decided(long from, List<Entry> entries) {
         LogPoint before = progress.decided().point();
         progress.add(from, entries);
+        logAdvanced();
         WalProgress.Stage decided = progress.decided();
         releaseDecided();
         if (!Objects.equals(before.term(), decided.point().term())) {
             changed();
         }
         if (before.epoch() != decided.point().epoch()) {
-            LockSupport.unpark(thread);
+            wake();
         }
     }
 
@@ -233,6 +249,14 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         }
     }
 
+    private void logAdvanced() {
+        idleness.end();
+        WalSource source = database.source();
+        if (source != null) {
+            source.logAdvanced();
+        }
+    }
+
     private void feedStandby() {
         WalSource source = database.source();
         if (source != null) {
@@ -252,11 +276,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     @Override
     public void changed(Status status) {
-        LockSupport.unpark(thread);
+        wake();
     }
 
     private void changed() {
-        LockSupport.unpark(thread);
+        wake();
         listeners.forEach(Runnable::run);
     }
 
@@ -383,13 +407,14 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     public boolean handOver(@Nullable NodeId to) {
         Optional<NodeId> successor = log.successor(to);
         successor.ifPresent(machine::handOver);
-        LockSupport.unpark(thread);
+        wake();
         return successor.isPresent();
     }
 
     /** This node is about to stop, so no other node should hand the leadership to it. */
     public void leave() {
         leadership.leave();
+        idleness.end();
     }
 
     /** Whether this node has data that follow the log. */
@@ -515,6 +540,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     // ---- what status, readiness and metrics report
 
+    /** Lasts while the log and the role of PostgreSQL do not change. */
+    public Idleness idleness() {
+        return idleness;
+    }
+
     /** What this node's PostgreSQL does now. */
     public Activity activity() {
         Activity activity = machine.activity();
@@ -569,6 +599,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     public void close() {
         healthChecks.close();
         isClosed = true;
+        wake();
         snapshots.close();
         try {
             endRejoin();

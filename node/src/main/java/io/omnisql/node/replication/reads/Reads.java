@@ -1,6 +1,7 @@
 package io.omnisql.node.replication.reads;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.concurrent.Idleness;
 import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.log.replica.AppliedIndex;
 import io.omnisql.node.log.replica.ReplicaLoop;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes a read wait until this node, a member or a read replica, has applied what its level requires. Thread-safe; no method blocks. */
 public final class Reads {
     private static final Duration SWEEP = Duration.ofMillis(20);
+    private static final Duration IDLE_SWEEP = Duration.ofSeconds(5);
     private static final SqlError REMOVED = SqlError.withHint(
             SqlState.CANNOT_CONNECT_NOW,
             "this node was removed from the cluster; nothing was done",
@@ -38,6 +40,7 @@ public final class Reads {
     private final int waitingMax;
     private final StalenessTracker staleness;
     private final ConcurrentMap<Long, PendingRead> pending = new ConcurrentHashMap<>();
+    private final Idleness idleness = new Idleness();
     private volatile @Nullable Long refusesFromNanos;
 
     /** Accepts reads at once. {@code askedMembers} returns those that a read replica asks for read indexes; null on a member. */
@@ -63,7 +66,7 @@ public final class Reads {
 
     /** Retries and ends waiting reads from now on, until {@code periodic} is closed. */
     public void start(Periodic periodic) {
-        periodic.start("waiting-reads", SWEEP, () -> sweep(System.nanoTime()));
+        periodic.start("waiting-reads", SWEEP, idleness, IDLE_SWEEP, () -> sweep(System.nanoTime()));
     }
 
     /** Answers a read replica's request for a read index. */
@@ -96,6 +99,7 @@ public final class Reads {
         }
         var read = new PendingRead(readIndexRequests.ids().getAsLong(), request, staleness.now());
         pending.put(read.id, read);
+        idleness.end();
         begin(read);
         return read.grant;
     }
@@ -183,6 +187,9 @@ public final class Reads {
 
     /** Retries the reads that are due, and ends those whose deadline has passed. Called every few milliseconds. */
     private void sweep(long nowNanos) {
+        if (!pending.isEmpty()) {
+            idleness.end();
+        }
         for (PendingRead read : pending.values()) {
             if (nowNanos - read.request.deadlineNanos() >= 0 || unavailability().isPresent()) {
                 finish(read, new ReadGrant.Refused(refusesFromNanos == null ? late(read.request) : REMOVED));

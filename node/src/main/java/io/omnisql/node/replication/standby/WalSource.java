@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.standby;
 
+import io.omnisql.node.concurrent.Idleness;
 import io.omnisql.node.postgres.DataFolder;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.replication.decided.LogPoint;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class WalSource implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(WalSource.class);
     private static final Duration BATCH_PAUSE = Duration.ofMillis(50);
+    private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
     private static final Duration RECONNECT_PAUSE = Duration.ofMillis(20);
     private static final Duration KEEPALIVE = Duration.ofMillis(250);
     private static final Duration COPY_DONE_MAX = Duration.ofSeconds(30);
@@ -49,6 +51,7 @@ public final class WalSource implements AutoCloseable {
     private final Thread thread =
             Thread.ofPlatform().name("wal-source").daemon().unstarted(this::run);
     private volatile @Nullable ReceiverConnection connection;
+    private final Idleness idleness = new Idleness();
     private volatile long replayed;
     private volatile long xmin;
     private volatile boolean lacksWal;
@@ -93,8 +96,14 @@ public final class WalSource implements AutoCloseable {
         return current != null && current.isOpen();
     }
 
+    /** The log may have more WAL, which goes with the next batch. */
+    public void logAdvanced() {
+        idleness.end();
+    }
+
     /** Sends what is there without waiting for the next batch. */
     public void hurry() {
+        idleness.end();
         LockSupport.unpark(thread);
     }
 
@@ -161,7 +170,11 @@ public final class WalSource implements AutoCloseable {
                 standby.sendKeepalive(until);
             }
             standby.flush();
-            if (!hasSent || (cursor.position() == until && next.isEmpty())) {
+            if (hasSent || replayed < until) {
+                idleness.end();
+            }
+            boolean hasSentAll = !hasSent || (cursor.position() == until && next.isEmpty());
+            if (hasSentAll && !idleness.rest(IDLE_PAUSE)) {
                 LockSupport.parkNanos(BATCH_PAUSE.toNanos());
             }
         }
