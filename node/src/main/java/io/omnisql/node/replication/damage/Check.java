@@ -76,23 +76,24 @@ final class Check {
             ofFiles.addAll(fileProblems(
                     Catalogs.read(own.server(), folder -> depth != Depth.FILES || folders.contains(folder))));
         }
-        boolean isComplete = depth != Depth.CHECKPOINT
-                || blocks.isEmpty()
-                || comparison.members().isEmpty()
-                || checkpointEverywhere();
+        boolean needsCheckpoint = depth == Depth.CHECKPOINT
+                && !blocks.isEmpty()
+                && !comparison.members().isEmpty();
+        Set<NodeId> unwritten = needsCheckpoint ? checkpointEverywhere() : Set.of();
         observe(blocks);
         List<Finding> findings = confirmed();
-        return new Result(findings, isComplete ? comparison.members() : Set.of(), fileCount);
+        Set<NodeId> compared = new HashSet<>(comparison.members());
+        compared.removeAll(unwritten);
+        return new Result(findings, compared, fileCount);
     }
 
-    /** The check goes on without a leader, because an election may need the snapshot that waits for it. */
-    private boolean checkpointEverywhere() {
+    /** Returns the members that may have unwritten pages. The check goes on without a leader, which may need its result first. */
+    private Set<NodeId> checkpointEverywhere() {
         try {
-            comparison.checkpointEverywhere();
-            return true;
+            return comparison.checkpointEverywhere();
         } catch (IOException e) {
             LOG.debugf("The check compares only pages of earlier checkpoints: cause=%s", e.getMessage());
-            return false;
+            return comparison.members();
         }
     }
 

@@ -9,10 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The other members in one check. A member that misses an answer takes no further part. For one thread. */
 final class Comparison {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration STANDBY_CHECKPOINT_MAX = Duration.ofSeconds(30);
     private static final int FILES_PER_CALL = 50_000;
     private static final int GAPS_PER_CALL = 256;
 
@@ -87,20 +89,20 @@ final class Comparison {
         }
     }
 
-    /** The same, and the other standbys write their pages too. */
-    void checkpointEverywhere() throws IOException {
+    /** The same, and the other standbys write their pages too. Returns those that have not in time. */
+    Set<NodeId> checkpointEverywhere() throws IOException {
         checkpoint();
         Term term = own.node().progress().decided().point().term();
         List<NodeId> standbys = members.stream()
                 .filter(member -> term == null || !member.equals(term.node()))
                 .toList();
-        members.removeAll(standbys);
-        members.addAll(calls.ask(
+        Set<NodeId> done = calls.ask(
                         standbys,
                         new Question.Checkpoint(checkpointIndex),
                         Question.Written.class,
-                        Witness.CHECKPOINT_MAX)
-                .keySet());
+                        STANDBY_CHECKPOINT_MAX)
+                .keySet();
+        return standbys.stream().filter(standby -> !done.contains(standby)).collect(Collectors.toSet());
     }
 
     private <T> Map<NodeId, T> ask(Question question, Class<T> type, Duration timeout) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +109,17 @@ public final class Verification {
     public CompletionStage<Boolean> isIntact() {
         return result.handle(
                 (found, failure) -> failure == null && found.findings().isEmpty());
+    }
+
+    /** Like {@link #awaitIntact()}, but returns without a result when the time is over. */
+    public void awaitAtMost(Duration time) throws IOException {
+        boolean _ = isIntact()
+                .toCompletableFuture()
+                .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        if (!isRunning()) {
+            awaitIntact();
+        }
     }
 
     /** Waits for the end. Throws {@link IOException} unless the copy is intact. */

@@ -24,6 +24,9 @@ record SnapshotTaker(SnapshotSource source) {
     private static final Duration MARK_MAX = Duration.ofSeconds(30);
     private static final Duration SAMPLE_PERIOD = Duration.ofMillis(100);
 
+    /** The check should end first: while a finished backup waits for it, the log may be trimmed beyond the snapshot. */
+    private static final Duration CHECK_HEAD_START = Duration.ofMinutes(1);
+
     /** Writes the snapshot to the spool. Afterwards the spool is complete or has failed. Blocks until then. */
     void take(Spool spool, SnapshotFolder folder) {
         LOG.infof("Taking a snapshot: id=%016x appliedIndex=%d", spool.id(), spool.fromIndex());
@@ -44,6 +47,9 @@ record SnapshotTaker(SnapshotSource source) {
         try (OutputStream out = new DigestOutputStream(spool.begin(folder), digest);
                 var sampling = new Periodic()) {
             sampling.start("snapshot-points", SAMPLE_PERIOD, () -> sample(applied));
+            if (verification.isPresent()) {
+                verification.get().awaitAtMost(CHECK_HEAD_START);
+            }
             point = applied.coveredBy(BaseBackup.write(source.server(), source.rateKib(), out))
                     .orElseThrow(() -> new IOException("The backup ends before the applied position: take it again"));
         }
