@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** Answers questions about this node's copy. The methods block. Thread-safe. */
 record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
@@ -24,11 +25,13 @@ record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
     }
 
     Object answer(Question question) throws IOException {
+        Object rewind = node.waitingRewind();
         return switch (question) {
             case Question.GetCondition() -> condition();
             case Question.GetSizes(int part, int parts) -> sizes(part, parts);
-            case Question.FindPages(long index, List<Gap> gaps) -> filled(index, gaps);
-            case Question.Checkpoint(long index) -> checkpoint(index);
+            case Question.FindPages(long index, List<Gap> gaps) ->
+                rewind == null ? filled(index, gaps) : filledBeforeRewind(rewind, index, gaps);
+            case Question.Checkpoint(long index) -> rewind == null ? checkpoint(index) : new Question.Written(false, 0);
         };
     }
 
@@ -40,7 +43,9 @@ record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
     }
 
     private Question.Sizes sizes(int part, int parts) throws IOException {
-        var _ = run();
+        if (node.waitingRewind() == null) {
+            var _ = run();
+        }
         DataFiles files = files();
         Map<String, Long> sizes = new HashMap<>();
         for (String file : files.names()) {
@@ -67,6 +72,15 @@ record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
         return new Question.Filled(filled);
     }
 
+    private Question.Filled filledBeforeRewind(Object rewind, long index, List<Gap> gaps) throws IOException {
+        await(() -> node.progress().durable().index() >= index);
+        List<Gap> filled = new DivergedCopy(node, files()).filled(gaps);
+        if (!rewind.equals(node.waitingRewind())) {
+            throw new IOException("The rewind has begun or ended during the check");
+        }
+        return new Question.Filled(filled);
+    }
+
     /** A standby writes its pages only if it has replayed a new checkpoint of the primary. */
     Question.Written checkpoint(long index) throws IOException {
         awaitApplied(run(), index);
@@ -82,11 +96,15 @@ record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
     }
 
     private void awaitApplied(Object run, long index) throws IOException {
+        await(() -> node.progress().applied().index() >= index || !run.equals(node.run()));
+        require(run);
+    }
+
+    private static void await(BooleanSupplier hasCaughtUp) throws IOException {
         long start = System.nanoTime();
-        while (node.progress().applied().index() < index) {
-            require(run);
+        while (!hasCaughtUp.getAsBoolean()) {
             if (System.nanoTime() - start > REPLAY_MAX.toNanos()) {
-                throw new IOException("This node's PostgreSQL is behind");
+                throw new IOException("This node is behind");
             }
             LockSupport.parkNanos(POLL.toNanos());
         }

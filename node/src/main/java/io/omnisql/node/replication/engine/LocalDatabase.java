@@ -56,6 +56,7 @@ final class LocalDatabase implements Database {
     private volatile @Nullable RunningPrimary running;
     private volatile @Nullable Primary primary;
     private volatile @Nullable Standby standby;
+    private volatile @Nullable RewindTunnel lastRewind;
     private volatile boolean hasAcceptedSessions;
     private volatile boolean isHung;
     private volatile boolean isForwarding;
@@ -92,6 +93,11 @@ final class LocalDatabase implements Database {
         this.listener = listener;
         this.damage = new DamageMark(files.damageFile());
         this.copy = files.copy();
+    }
+
+    @Nullable
+    RewindTunnel lastRewind() {
+        return lastRewind;
     }
 
     DamageMark damage() {
@@ -424,6 +430,7 @@ final class LocalDatabase implements Database {
     @Override
     public void rewind(NodeId from) throws IOException {
         var tunnel = RewindTunnel.open(server, parts.loop(), () -> parts.peers().openRewind(from));
+        lastRewind = tunnel;
         try (tunnel) {
             server.rewind();
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.damage.CheckedNode;
+import io.omnisql.node.replication.decided.WalCursor;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.role.Copy;
@@ -22,6 +23,17 @@ record NodeUnderCheck(Replicator.Parts parts, NodeLog log, LocalDatabase databas
     @Override
     public @Nullable RunningPrimary primary() {
         return database.running();
+    }
+
+    @Override
+    public @Nullable Object waitingRewind() {
+        RewindTunnel tunnel = database.lastRewind();
+        return tunnel != null && tunnel.awaitsSource() ? tunnel : null;
+    }
+
+    @Override
+    public WalCursor readWal(long position) {
+        return new WalCursor(log.progress(), parts.log()::read, position);
     }
 
     @Override

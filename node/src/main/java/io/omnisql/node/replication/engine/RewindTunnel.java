@@ -34,6 +34,7 @@ final class RewindTunnel implements AutoCloseable {
     private final ServerSocketChannel listener;
     private final ExecutorService writer = Executors.newSingleThreadExecutor(
             Thread.ofVirtual().name("rewind-down").factory());
+    private volatile boolean hasAccepted;
     private volatile boolean hasReceived;
 
     private RewindTunnel(ServerSocketChannel listener) {
@@ -50,6 +51,7 @@ final class RewindTunnel implements AutoCloseable {
     private void run(Context loop, Supplier<Future<NetSocket>> dial) {
         var connected = new CompletableFuture<NetSocket>();
         try (SocketChannel local = listener.accept()) {
+            hasAccepted = true;
             loop.runOnContext(ignored -> dial.get()
                     .onSuccess(peer -> connected.complete(forwardTo(local, peer)))
                     .onFailure(connected::completeExceptionally));
@@ -81,6 +83,11 @@ final class RewindTunnel implements AutoCloseable {
     /** Whether the source has sent anything. If it has not when the tunnel is closed, pg_rewind gets nothing. */
     boolean hasReceived() {
         return hasReceived;
+    }
+
+    /** Whether pg_rewind runs, and has changed nothing yet. */
+    boolean awaitsSource() {
+        return hasAccepted && !hasReceived && listener.isOpen();
     }
 
     @FunctionalInterface

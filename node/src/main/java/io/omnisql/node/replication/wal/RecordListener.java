@@ -19,6 +19,9 @@ public interface RecordListener {
     /** The transaction that has just committed may have changed a catalog. */
     default void catalogChanged() {}
 
+    /** The files of a relation were shortened. The database of a shared catalog is 0. */
+    default void truncated(int database, int fileNumber) {}
+
     /** A transaction has emitted a transactional logical message with the node's prefix. */
     void message(int transaction, ByteBuffer content);
 }

@@ -8,13 +8,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes commits and logical messages, by the layouts in PostgreSQL's {@code xact.h} and {@code replication/message.h}. */
+/**
+ * Decodes commits, truncations and logical messages, by the layouts in PostgreSQL's {@code xact.h}, {@code storage_xlog.h}
+ * and {@code replication/message.h}.
+ */
 final class Records {
     private static final int XLOG = 0;
     private static final int TRANSACTION = 1;
+    private static final int STORAGE = 2;
     private static final int LOGICAL_MESSAGE = 21;
 
     private static final int SEGMENT_SWITCH = 0x40;
+    private static final int TRUNCATE = 0x20;
     private static final int OPERATION_MASK = 0x70;
     private static final int COMMIT = 0x00;
     private static final int COMMIT_PREPARED = 0x30;
@@ -32,6 +37,7 @@ final class Records {
 
     private static final int MESSAGE_HEADER_BYTES = 24;
     private static final int MESSAGE_RECORD_BYTES_MAX = WatchedWrite.CONTENT_BYTES_MAX + 256;
+    private static final int TRUNCATE_RECORD_BYTES_MAX = 256;
     private static final int COMMIT_RECORD_BYTES_MAX = 16 << 20;
     private static final byte[] PREFIX = (WatchedWrite.PREFIX + "\0").getBytes(StandardCharsets.US_ASCII);
 
@@ -66,6 +72,7 @@ final class Records {
     static boolean needsBody(ByteBuffer header) {
         return switch (resourceManager(header)) {
             case LOGICAL_MESSAGE -> transaction(header) != 0 && length(header) <= MESSAGE_RECORD_BYTES_MAX;
+            case STORAGE -> operation(header) == TRUNCATE && length(header) <= TRUNCATE_RECORD_BYTES_MAX;
             case TRANSACTION -> isCommitWithParts(header) && length(header) <= COMMIT_RECORD_BYTES_MAX;
             default -> false;
         };
@@ -86,6 +93,9 @@ final class Records {
         }
         try {
             ByteBuffer data = mainData(body);
+            if (resourceManager(header) == STORAGE) {
+                return truncation(data.getInt(8), data.getInt(12));
+            }
             if (!isOfTransaction) {
                 return message(transaction(header), data);
             }
@@ -103,6 +113,10 @@ final class Records {
                 listener.catalogChanged();
             }
         };
+    }
+
+    private static Consumer<RecordListener> truncation(int database, int fileNumber) {
+        return listener -> listener.truncated(database, fileNumber);
     }
 
     private static Consumer<RecordListener> message(int transaction, ByteBuffer data) {
