@@ -64,6 +64,22 @@ class SingleNodeIT {
     }
 
     @Test
+    void onlyCopyKeepsServingWhileItIsDamaged() throws IOException, SQLException {
+        Damage.createTable(cluster, "lost");
+        Files.delete(Damage.file(node, "lost"));
+
+        assertThat(Damage.verify(node).at("/findings/0/kind").asText()).isEqualTo("MISSING_FILE");
+        node.kill();
+        cluster.recover();
+
+        assertThat(node.get("/q/metrics")).contains("omnisql_copy_damaged 1.0");
+        assertThat(node.order("/admin/v1/snapshot", "{}").body()).contains("damaged copy");
+        cluster.execute("DROP TABLE lost");
+        assertThat(Damage.verify(node).path("state").asText()).isEqualTo("intact");
+        assertThat(node.get("/q/metrics")).contains("omnisql_copy_damaged 0.0");
+    }
+
+    @Test
     void maxConnectionsCountsOnlyClients() throws SQLException {
         List<Connection> open = new ArrayList<>();
         try {
