@@ -72,6 +72,13 @@ class ArchiveIT {
     }
 
     @Test
+    void verifyChecksEveryNode() throws Exception {
+        ok("omnisql status --wait");
+
+        assertThat(ok("omnisql verify").out()).containsPattern("(?s)node-1 +intact.*node-2 +intact.*node-3 +intact");
+    }
+
+    @Test
     void leadershipMovesAndDrainedNodeGivesItUp() throws Exception {
         assertThat(ok("omnisql leader transfer node-2 -o json")
                         .json()

@@ -42,6 +42,7 @@ public final class CommandTree {
                         new LogsCommand(invocation),
                         new MetricsCommand(invocation),
                         new SupportBundleCommand(invocation),
+                        new VerifyCommand(invocation),
                         new BackupCommand(invocation),
                         new RestoreCommand(invocation),
                         new ApiCommand(invocation),
