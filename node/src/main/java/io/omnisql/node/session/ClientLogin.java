@@ -177,6 +177,13 @@ final class ClientLogin implements Link.Listener {
                     SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
                     "role \"" + startup.role() + "\" is OmniSQL's own and cannot log in from outside");
         }
+        // pg_dump reads no rows of a partitioned table, so the guards of a sharded database do not see it.
+        if (guards.routerSecret != null && "pg_dump".equals(parameters.get("application_name"))) {
+            throw new SqlFailure(SqlError.withHint(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "pg_dump at a group would miss rows of sharded tables",
+                    "Use backups, or COPY (TABLE name) TO at a router. For the schema alone, set PGAPPNAME."));
+        }
         SqlError refusal =
                 shared.replication().unavailability().orElse(shared.registry().isDraining() ? Errors.DRAINING : null);
         if (refusal != null || shared.registry().isFull()) {
