@@ -3,6 +3,7 @@ package io.omnisql.router;
 import io.omnisql.node.postgres.PostgresBinaries;
 import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.router.cancel.Cancellations;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.change.Membership;
@@ -43,6 +44,7 @@ final class Router {
                 new Engine(server, catalog),
                 ranges,
                 new Membership(catalog, ranges, resolver),
+                new Cancellations(catalog, settings.access().secret()),
                 monitoring.metrics());
         var steward = new Steward(file, settings, services, resolver, sizes);
         try { // Before the first client, so that its tables are spread over all groups.

@@ -65,9 +65,14 @@ final class Steward {
         for (int group : catalog.groups().configured()) {
             if (watched.add(group)) {
                 Chore.start("group-" + group, SECOND, SECOND, () -> {
-                    if (catalog.groups().configured().contains(group) && !isRemoved(group)) {
+                    if (isInUse(group)) {
                         resolver.resolve(group);
                         revise(group);
+                    }
+                });
+                Chore.start("cancel-" + group, SECOND, SECOND, () -> {
+                    if (isInUse(group)) {
+                        services.cancellations().listen(group, () -> isInUse(group));
                     }
                 });
             }
@@ -80,6 +85,10 @@ final class Steward {
             Revision.ensure(catalog.groups(), group);
             revised.add(group);
         }
+    }
+
+    private boolean isInUse(int group) {
+        return catalog.groups().configured().contains(group) && !isRemoved(group);
     }
 
     private boolean isRemoved(int group) {

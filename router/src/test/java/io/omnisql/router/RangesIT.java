@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.cluster.TestCluster;
 import io.omnisql.node.cluster.TestNode;
+import io.omnisql.node.postgres.protocol.FrontendMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -46,12 +47,29 @@ class RangesIT {
                     "CREATE TABLE kv (key int PRIMARY KEY, n int DEFAULT 0)",
                     "INSERT INTO kv SELECT generate_series(1, 300)",
                     "CALL omnisql.shard_table('kv', 'key', '{101,201}')");
+            cancelReachesTheRouterOfItsSession(database, mover, cutOff);
             routerThatWasCutOffGetsTheNewRows(mover, cutOff);
             oldSnapshotIsRefused(mover);
             keptPlansFollowTheMovesOfAnotherRouter(mover, cutOff);
             largeMoveWaitsForCommitsAtItsSource(mover);
             moveOfARouterThatIsCutOffDoesNotBlockOthers(mover, cutOff);
+            database.group(1).node(1).kill();
+            cancelReachesTheRouterOfItsSession(database, cutOff, mover);
             keysOfOtherGroupsWorkWhileOneIsDown(database, mover);
+        }
+    }
+
+    private static void cancelReachesTheRouterOfItsSession(TestDatabase database, TestRouter own, TestRouter other)
+            throws Exception {
+        try (var client = new RawClient(own.sqlPort())) {
+            client.send(FrontendMessage.query("SELECT pg_sleep(1000) FROM kv WHERE key = 150"));
+            Awaitility.await()
+                    .atMost(TestCluster.TIMEOUT)
+                    .until(() -> !database.group(2)
+                            .query("SELECT FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+                            .isEmpty());
+            client.cancelAt(other.sqlPort());
+            assertThat(client.readAnswer().getLast()).contains("C57014");
         }
     }
 
@@ -151,7 +169,6 @@ class RangesIT {
     }
 
     private static void keysOfOtherGroupsWorkWhileOneIsDown(TestDatabase database, TestRouter router) throws Exception {
-        database.group(1).node(1).kill();
         router.kill();
         router.start();
         router.awaitReady();

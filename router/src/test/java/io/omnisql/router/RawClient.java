@@ -7,12 +7,14 @@ import io.omnisql.node.cluster.TestCluster;
 import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.StartupPacket;
+import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.router.wire.Channel;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import java.util.Map;
 /** A session of the first role that sends any messages. */
 final class RawClient implements AutoCloseable {
     private final Channel channel;
+    private final CancelKey cancelKey;
 
     RawClient(int port) throws Exception {
         channel = Channel.overTcp(SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
@@ -53,7 +56,18 @@ final class RawClient implements AutoCloseable {
                 'p',
                 Buffer.buffer(last + ",p="
                         + Base64.getEncoder().encodeToString(ScramFunctions.clientProof(key, signature)))));
+        var _ = readUntil('K');
+        cancelKey = CancelKey.at(channel.message(), Frames.HEADER_BYTES);
         var _ = readUntil('Z');
+    }
+
+    /** Sends the session's cancel request to this port, and waits until the router closes that connection. */
+    void cancelAt(int port) throws IOException {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout((int) TestCluster.TIMEOUT.toMillis());
+            socket.getOutputStream().write(cancelKey.request().getBytes());
+            var _ = socket.getInputStream().readAllBytes();
+        }
     }
 
     void send(Buffer... messages) throws IOException {

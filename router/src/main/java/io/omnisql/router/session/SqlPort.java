@@ -11,6 +11,7 @@ import io.omnisql.node.session.admission.ClientNetwork;
 import io.omnisql.node.session.admission.PasswordAttempts;
 import io.omnisql.node.session.admission.UnauthenticatedConnections;
 import io.omnisql.node.session.login.RouterSecret;
+import io.omnisql.router.cancel.Cancellations;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.ClientThreads;
@@ -21,12 +22,9 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +40,6 @@ public final class SqlPort implements AutoCloseable {
     private static final int UNAUTHENTICATED_MAX = 500;
     private static final int BACKLOG = 1_024;
     private static final Duration LOGIN_MAX = Duration.ofSeconds(60);
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** A few busy loops sleep less often than many idle ones. The router's PostgreSQL needs cores too. */
     private static final int LOOPS = Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2);
@@ -58,7 +55,6 @@ public final class SqlPort implements AutoCloseable {
     private final PasswordAttempts attempts = new PasswordAttempts();
     private final UnauthenticatedConnections unauthenticated = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);
     private final Semaphore places = new Semaphore(CLIENTS_MAX);
-    private final Map<CancelKey, Session> sessions = new ConcurrentHashMap<>();
 
     /** Opens the port. */
     public SqlPort(Services services, Access access) throws IOException {
@@ -72,7 +68,8 @@ public final class SqlPort implements AutoCloseable {
         this.server = ServerSocketChannel.open()
                 .setOption(StandardSocketOptions.SO_REUSEADDR, true)
                 .bind(access.address, BACKLOG);
-        Gauge.builder("omnisql.router.connections", sessions::size).register(services.metrics());
+        Gauge.builder("omnisql.router.connections", () -> CLIENTS_MAX - places.availablePermits())
+                .register(services.metrics());
         Thread.ofPlatform().name("sql-port").daemon().start(this::accept);
         LOG.infof("SQL port open: address=%s", access.address);
     }
@@ -125,7 +122,7 @@ public final class SqlPort implements AutoCloseable {
                 return login.authenticate(startup, Deadline.after(LOGIN_MAX));
             }
             if (packet instanceof CancelKey key) {
-                Optional.ofNullable(sessions.get(key)).ifPresent(Session::cancel);
+                shared.services().cancellations().cancel(key);
             }
             return null;
         } finally {
@@ -138,19 +135,23 @@ public final class SqlPort implements AutoCloseable {
         if (!places.tryAcquire()) {
             throw new SqlFailure(SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
         }
-        var key = new CancelKey(RANDOM.nextInt(1, Integer.MAX_VALUE), RANDOM.nextInt());
+        Cancellations cancellations = shared.services().cancellations();
         try (Backend control = shared.engine().open(parameters);
                 var session = new Session(
                         shared,
                         client,
                         new Targets(shared, account, client, control),
                         new Settings(control, parameters))) {
-            sessions.put(key, session);
-            client.write(control.greeting().appendBuffer(key.announcement()).appendBuffer(BackendMessage.ready('I')));
-            client.flush();
-            session.serve();
+            CancelKey key = cancellations.register(session::cancel);
+            try {
+                client.write(
+                        control.greeting().appendBuffer(key.announcement()).appendBuffer(BackendMessage.ready('I')));
+                client.flush();
+                session.serve();
+            } finally {
+                cancellations.unregister(key);
+            }
         } finally {
-            sessions.remove(key);
             places.release();
         }
     }
