@@ -1,0 +1,44 @@
+package io.omnisql.router.code;
+
+/** Something in a text whose result depends on the server that runs it. */
+public enum Feature {
+    /** ctid or tableoid. */
+    ROW_ADDRESS,
+    /** xmin, xmax, cmin or cmax. */
+    ROW_VERSION,
+    /** ONLY before a table. */
+    ONLY,
+    /** SKIP LOCKED or NOWAIT. */
+    NO_WAIT,
+    /** A system catalog, the state of a sequence, or the size of a relation. */
+    CATALOG,
+    /** A trigger's variable for its table, outside of RAISE and pg_partition_root. */
+    TRIGGER_TABLE,
+    /** nextval in a default of a sharded table. Each group has values for it. */
+    SHARDED_DEFAULT,
+    /** Any other nextval. */
+    NEXT_VALUE,
+    /** currval or lastval. */
+    LAST_VALUE,
+    /** setval. */
+    SET_VALUE,
+    /** Advisory locks or large objects, which all clients must have in the same group. */
+    FIRST_GROUP,
+    /** An advisory lock that outlasts its transaction. */
+    SESSION_LOCK,
+    TABLE_LOCK,
+    NOTIFY,
+    /** A change of a setting until the end of the transaction. */
+    LOCAL_SETTING,
+    /** A change of a setting that may outlast the transaction. */
+    SESSION_SETTING,
+    /** A change of roles or their members. */
+    ROLES,
+    /** WHEN OTHERS. */
+    CATCH_ALL,
+    GROUP_BY,
+    /** INSERT, UPDATE, DELETE, MERGE or COPY FROM. */
+    WRITE,
+    /** EXECUTE of a computed text, which may name any table. */
+    DYNAMIC
+}

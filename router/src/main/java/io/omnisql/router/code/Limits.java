@@ -1,0 +1,121 @@
+package io.omnisql.router.code;
+
+import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.router.code.Reference.Use;
+import io.omnisql.router.wire.Sql;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Refuses, with 0A000, the statements that the groups would accept but answer differently from one PostgreSQL. */
+public final class Limits {
+    private static final String ONE_KEY = "Send one statement for each shard key, or set omnisql.shard_key.";
+
+    private Limits() {}
+
+    /** The limits of every statement. A session with a shard key has chosen to affect only one group. */
+    public static void check(Reach reach, boolean hasShardKey) {
+        for (Definition definition : reach.all()) {
+            checkAnywhere(definition, reach.code());
+            if (!hasShardKey) {
+                checkWithoutShardKey(definition, reach.code());
+            }
+        }
+    }
+
+    static void checkAnywhere(Definition definition, StoredCode code) {
+        Usage usage = definition.usage();
+        if (usage.has(Feature.ROW_ADDRESS) && code.mayUseShardedTable(usage, Use.READ)) {
+            throw refusal(
+                    definition,
+                    "uses ctid or tableoid, but each range of a sharded table has its own",
+                    "Identify rows by their primary key.");
+        }
+        if (usage.has(Feature.ONLY) && code.mayUseShardedTable(usage, Use.ONLY)) {
+            throw refusal(definition, "uses ONLY, which would find no rows of a sharded table", "Leave it out.");
+        }
+        if (definition.seesRangeName()) {
+            throw refusal(
+                    definition,
+                    "would get a range in TG_TABLE_NAME, TG_TABLE_SCHEMA or TG_RELID",
+                    "Pass the table's name as an argument of the trigger, or use pg_partition_root(TG_RELID).");
+        }
+        if (usage.has(Feature.ROLES)) {
+            throw refusal(
+                    definition,
+                    "would change roles or privileges in only one group",
+                    "Send that as a statement of its own.");
+        }
+    }
+
+    private static void checkWithoutShardKey(Definition definition, StoredCode code) {
+        Usage usage = definition.usage();
+        if (usage.has(Feature.SESSION_SETTING)) {
+            throw refusal(
+                    definition,
+                    "would change a setting in only one group",
+                    "Send SET as a statement of its own, or set omnisql.shard_key.");
+        }
+        if (usage.has(Feature.TABLE_LOCK) && code.mayUseShardedTable(usage, Use.READ)) {
+            throw refusal(
+                    definition,
+                    "would lock a table in only one group",
+                    "Send LOCK as a statement of its own, or set omnisql.shard_key.");
+        }
+    }
+
+    /** The further limits of a statement across groups. */
+    public static void checkAcross(Reach reach) {
+        List<Definition> called = reach.called();
+        refuse(called, Feature.ROW_ADDRESS, "system columns");
+        refuse(called, Feature.ROW_VERSION, "system columns");
+        refuse(called, Feature.ONLY, "ONLY");
+        refuse(called, Feature.NO_WAIT, "SKIP LOCKED or NOWAIT");
+        refuse(called, Feature.CATALOG, "catalogs, sizes or the state of a sequence");
+        refuse(called, Feature.NOTIFY, "NOTIFY");
+        refuse(called, Feature.TABLE_LOCK, "LOCK");
+        refuse(reach.all(), Feature.LOCAL_SETTING, "SET LOCAL or set_config");
+        refuse(reach.all(), Feature.LAST_VALUE, "currval or lastval");
+        for (Definition definition : called) {
+            if (definition.usage().has(Feature.CATCH_ALL)) {
+                checkHandler(reach.code().closure(definition, each -> !each.isTrigger()));
+            }
+        }
+        checkAfterTriggers(reach, called);
+    }
+
+    /** The router's PostgreSQL refuses some of these statements, and the handler would hide that. */
+    private static void checkHandler(List<Definition> covered) {
+        refuse(covered, Feature.WRITE, "a write under WHEN OTHERS");
+        refuse(covered, Feature.GROUP_BY, "GROUP BY under WHEN OTHERS");
+        refuse(covered, Feature.DYNAMIC, "EXECUTE under WHEN OTHERS");
+    }
+
+    /** A group runs an AFTER trigger when it has written a row or a range, so the trigger would see only a part of the statement. */
+    private static void checkAfterTriggers(Reach reach, List<Definition> called) {
+        Set<String> written = called.stream()
+                .flatMap(definition -> definition.usage().references().stream())
+                .filter(Reference::isWrite)
+                .map(Reference::name)
+                .collect(Collectors.toSet());
+        for (Definition trigger : reach.all()) {
+            if (trigger.kind() == Definition.Kind.AFTER_TRIGGER
+                    && reach.code().closure(trigger, _ -> true).stream()
+                            .anyMatch(each -> each.usage().usesAny(Use.READ, written))) {
+                throw refusal(trigger, "would see only a part of what a statement across groups writes", ONE_KEY);
+            }
+        }
+    }
+
+    private static void refuse(List<Definition> definitions, Feature feature, String description) {
+        for (Definition definition : definitions) {
+            if (definition.usage().has(feature)) {
+                throw refusal(definition, "cannot use " + description + " across groups", ONE_KEY);
+            }
+        }
+    }
+
+    private static SqlFailure refusal(Definition definition, String problem, String hint) {
+        return Sql.unsupported(definition.title() + " " + problem, hint);
+    }
+}

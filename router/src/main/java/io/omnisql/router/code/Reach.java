@@ -1,0 +1,80 @@
+package io.omnisql.router.code;
+
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** A statement together with all stored code that it may run. Immutable. */
+public final class Reach {
+    private static final Set<Feature> DRAWING =
+            EnumSet.of(Feature.SHARDED_DEFAULT, Feature.NEXT_VALUE, Feature.SET_VALUE, Feature.DYNAMIC);
+
+    private final StoredCode code;
+    private final List<Definition> all;
+    private final Set<Feature> features = EnumSet.noneOf(Feature.class);
+
+    Reach(StoredCode code, Definition statement) {
+        this.code = code;
+        this.all = code.closure(statement, _ -> true);
+        all.forEach(definition -> features.addAll(definition.usage().features()));
+    }
+
+    /** The schema in which it was found. */
+    public StoredCode code() {
+        return code;
+    }
+
+    /** Whether any of its texts has the feature. */
+    public boolean has(Feature feature) {
+        return features.contains(feature);
+    }
+
+    /** Whether it may change what currval and lastval return. */
+    public boolean mayDraw() {
+        return mayDraw(features);
+    }
+
+    /** Whether its triggers may do that. */
+    public boolean mayDrawInTriggers() {
+        return has(Feature.DYNAMIC)
+                || triggered().stream().anyMatch(each -> mayDraw(each.usage().features()));
+    }
+
+    private static boolean mayDraw(Set<Feature> found) {
+        return !Collections.disjoint(DRAWING, found);
+    }
+
+    /** Whether its triggers or foreign keys may write rows. */
+    public boolean mayWriteInTriggers() {
+        return has(Feature.DYNAMIC)
+                || triggered().stream().anyMatch(each -> each.usage().has(Feature.WRITE));
+    }
+
+    /** Whether it needs the sequences of group 1. Other groups refuse nextval with an error, but WHEN OTHERS would hide that. */
+    public boolean needsFirstSequences() {
+        return has(Feature.SET_VALUE)
+                || (has(Feature.CATCH_ALL)
+                        && all.stream()
+                                .filter(each -> each.usage().has(Feature.CATCH_ALL))
+                                .flatMap(handler -> code.closure(handler, _ -> true).stream())
+                                .anyMatch(each -> each.usage().has(Feature.NEXT_VALUE)));
+    }
+
+    List<Definition> all() {
+        return all;
+    }
+
+    /** What the router's PostgreSQL runs of a statement across groups. */
+    List<Definition> called() {
+        return code.closure(all.getFirst(), definition -> !definition.isTrigger());
+    }
+
+    /** What the groups run of a statement across groups. */
+    List<Definition> triggered() {
+        return all.stream()
+                .filter(Definition::isTrigger)
+                .flatMap(trigger -> code.closure(trigger, each -> !each.isTrigger()).stream())
+                .toList();
+    }
+}

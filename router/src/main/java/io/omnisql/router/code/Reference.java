@@ -1,0 +1,18 @@
+package io.omnisql.router.code;
+
+/** One use of a function or a relation. The name is raw and has no schema, so it stands for all objects of that name. */
+record Reference(Use use, String name) {
+    /** Each use of a relation is also a READ. */
+    enum Use {
+        CALL,
+        READ,
+        ONLY,
+        INSERT,
+        UPDATE,
+        DELETE
+    }
+
+    boolean isWrite() {
+        return use == Use.INSERT || use == Use.UPDATE || use == Use.DELETE;
+    }
+}

@@ -1,0 +1,282 @@
+package io.omnisql.router.code;
+
+import io.omnisql.node.session.sql.Dialect;
+import io.omnisql.node.session.sql.Lexer;
+import io.omnisql.node.session.sql.Lexer.Token;
+import io.omnisql.router.code.Reference.Use;
+import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the {@link Usage} of a text from its tokens, in linear time. In doubt it finds too much. */
+final class UsageScanner {
+    /** A text with more references counts as dynamic SQL. */
+    private static final int REFERENCES_MAX = 10_000;
+
+    /** How deep strings within strings are read as code. */
+    private static final int NESTING_MAX = 2;
+
+    private static final Set<String> BEFORE_COMMANDS = Set.of(";", "begin", "then", "else", "loop");
+    private static final Set<String> ROLES = Set.of("role", "user", "group");
+
+    private final byte[] text;
+    private final Lexer lexer;
+    private final Usage found;
+    private final boolean isCode;
+    private final int nesting;
+
+    /** The depths of parentheses at which a comma separates tables. */
+    private final BitSet tableLists = new BitSet();
+
+    /** The depths of the open calls of set_config. */
+    private final BitSet settingCalls = new BitSet();
+
+    private int depth;
+    private String command = "";
+    private String beforePrevious = "";
+    private String previous = "";
+    private String next = "";
+    private String lastWritten = "";
+
+    /** The use of the relation whose name comes next. */
+    private @Nullable Use expected;
+
+    private boolean isOnly;
+
+    private UsageScanner(byte[] text, Usage found, boolean isCode, int nesting) {
+        this.text = text;
+        this.lexer = new Lexer(text, Dialect.STANDARD);
+        this.found = found;
+        this.isCode = isCode;
+        this.nesting = nesting;
+    }
+
+    /** Reads a client's statement, with the code of a DO. Other strings count as code only if {@code readsStrings}. */
+    static Usage ofStatement(byte[] text, boolean readsStrings) {
+        return scan(text, false, readsStrings);
+    }
+
+    /** Reads stored code. If that has dynamic SQL, its strings count as code too. */
+    static Usage ofCode(byte[] text) {
+        Usage plain = scan(text, true, false);
+        return plain.has(Feature.DYNAMIC) ? scan(text, true, true) : plain;
+    }
+
+    private static Usage scan(byte[] text, boolean isCode, boolean readsStrings) {
+        var found = new Usage(EnumSet.noneOf(Feature.class), new HashSet<>());
+        new UsageScanner(text, found, isCode, readsStrings ? NESTING_MAX : 0).run(true);
+        return found;
+    }
+
+    private void run(boolean beginsWithCommand) {
+        previous = beginsWithCommand ? ";" : "";
+        for (Token token = advance(); token != Token.END; ) {
+            if (token == Token.STRING) {
+                string();
+            }
+            String value = next;
+            Token following = advance();
+            if (token == Token.SYMBOL) {
+                symbol(value);
+            } else if (token == Token.QUOTED_NAME) {
+                name(value.replace("\"\"", "\""));
+            } else if (token == Token.WORD) {
+                word(value, following == Token.WORD || following == Token.QUOTED_NAME);
+            } else {
+                expected = null;
+            }
+            beforePrevious = previous;
+            previous = value;
+            token = following;
+        }
+    }
+
+    private Token advance() {
+        Token token = lexer.next();
+        next = token == Token.STRING || token == Token.NUMBER || token == Token.END ? "" : lexer.value();
+        return token;
+    }
+
+    /** A string that is only a part of a statement, such as the SET of an UPDATE, does not begin with a command. */
+    private void string() {
+        boolean isBody = !isCode && (command.equals("do") || (command.equals("create") && previous.equals("as")));
+        if (isBody || (nesting > 0 && !command.equals("raise"))) {
+            String code =
+                    text[lexer.start()] == '$' ? lexer.value() : lexer.value().replace("''", "'");
+            boolean isWhole =
+                    !isCode || previous.equals("execute") || previous.equals("=") || beforePrevious.equals("format");
+            new UsageScanner(code.getBytes(StandardCharsets.ISO_8859_1), found, true, nesting - 1).run(isWhole);
+        }
+    }
+
+    private void symbol(String symbol) {
+        switch (symbol) {
+            case "(" -> {
+                tableLists.set(++depth, expected != null);
+                settingCalls.set(depth, previous.equals("set_config"));
+            }
+            case ")" -> {
+                boolean isLocal = previous.equals("true") && beforePrevious.equals(",");
+                mark(isLocal ? Feature.LOCAL_SETTING : Feature.SESSION_SETTING, settingCalls.get(depth));
+                depth = Math.max(0, depth - 1);
+                expected = null;
+            }
+            case "," -> expected = tableLists.get(depth) ? Use.READ : null;
+            case ";" -> endTables();
+            case "." -> {}
+            default -> expected = null;
+        }
+    }
+
+    private void word(String word, boolean isBeforeName) {
+        if (BEFORE_COMMANDS.contains(previous)) {
+            command = word;
+            if (isBeforeName) {
+                command();
+            }
+        }
+        if (previous.equals(".") || !takeClause(word)) {
+            name(word);
+        }
+    }
+
+    private void command() {
+        boolean isCaseResult = next.equals("end") || next.equals("else") || next.equals("when");
+        switch (isCode && !isCaseResult ? command : "") {
+            case "set", "reset" ->
+                mark(
+                        next.equals("local") ? Feature.LOCAL_SETTING : Feature.SESSION_SETTING,
+                        !next.equals("constraints") && !next.equals("transaction"));
+            case "create", "alter", "drop" -> mark(Feature.ROLES, ROLES.contains(next));
+            case "grant", "revoke" -> mark(Feature.ROLES);
+            case "lock" -> mark(Feature.TABLE_LOCK);
+            case "notify" -> mark(Feature.NOTIFY);
+            default -> {}
+        }
+    }
+
+    /** Follows the keywords that say where tables stand. Returns false for any other word. */
+    private boolean takeClause(String word) {
+        switch (word) {
+            case "from", "join", "using", "table" -> {
+                expected = previous.equals("delete") ? Use.DELETE : Use.READ;
+                tableLists.set(depth);
+            }
+            case "into" -> expected = previous.equals("insert") || previous.equals("merge") ? Use.INSERT : null;
+            case "copy", "lock" -> {
+                if (!word.equals(command)) {
+                    return false;
+                }
+                expected = word.equals("copy") ? Use.INSERT : Use.READ;
+            }
+            case "update" -> {
+                if (next.equals("set")) { // Of MERGE or ON CONFLICT.
+                    refer(Use.UPDATE, lastWritten);
+                } else if (!previous.equals("for") && !previous.equals("key")) {
+                    expected = Use.UPDATE;
+                }
+            }
+            case "delete" -> {
+                if (!next.equals("from")) { // Of MERGE.
+                    refer(Use.DELETE, lastWritten);
+                }
+            }
+            case "only" -> {
+                isOnly = expected != null;
+                mark(Feature.ONLY, isOnly);
+            }
+            case "select", "values", "with", "where", "set", "order", "returning", "loop" -> endTables();
+            case "group" -> {
+                mark(Feature.GROUP_BY, next.equals("by"));
+                endTables();
+            }
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void endTables() {
+        tableLists.clear(depth);
+        expected = null;
+    }
+
+    private void name(String name) {
+        if (next.equals(".")) {
+            mark(Feature.CATALOG, name.equals("information_schema"));
+            return;
+        }
+        if (next.equals("(") && expected != Use.INSERT) {
+            call(name);
+        } else if (expected != null) {
+            relation(expected, name);
+        }
+        expected = null;
+        isOnly = false;
+        switch (previous.equals("as") ? "" : name) {
+            case "ctid", "tableoid" -> mark(Feature.ROW_ADDRESS);
+            case "xmin", "xmax", "cmin", "cmax" -> mark(Feature.ROW_VERSION);
+            case "tg_table_name", "tg_table_schema", "tg_relname", "tg_relid" ->
+                mark(Feature.TRIGGER_TABLE, !command.equals("raise") && !beforePrevious.equals("pg_partition_root"));
+            case "nowait" -> mark(Feature.NO_WAIT);
+            case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
+            case "others" -> mark(Feature.CATCH_ALL, previous.equals("when") || previous.equals("or"));
+            case "execute" -> mark(Feature.DYNAMIC, isCode);
+            case "default" -> mark(Feature.SHARDED_DEFAULT, previous.equals("="));
+            default -> {}
+        }
+    }
+
+    private void relation(Use use, String name) {
+        mark(Feature.CATALOG, name.startsWith("pg_"));
+        refer(Use.READ, name);
+        if (isOnly) {
+            refer(Use.ONLY, name);
+        }
+        if (use != Use.READ) {
+            mark(Feature.WRITE);
+            refer(use, name);
+            lastWritten = name;
+        }
+    }
+
+    private void call(String function) {
+        switch (function) {
+            case "nextval" -> mark(Feature.NEXT_VALUE);
+            case "currval", "lastval" -> mark(Feature.LAST_VALUE);
+            case "setval" -> mark(Feature.SET_VALUE);
+            case "pg_notify" -> mark(Feature.NOTIFY);
+            case "pg_relation_size", "pg_total_relation_size", "pg_table_size", "pg_indexes_size", "pg_database_size" ->
+                mark(Feature.CATALOG);
+            case "query_to_xml", "ts_stat" -> mark(Feature.DYNAMIC);
+            default -> {
+                boolean isLock = function.startsWith("pg_advisory_") || function.startsWith("pg_try_advisory_");
+                mark(Feature.FIRST_GROUP, isLock || function.startsWith("lo_"));
+                mark(Feature.SESSION_LOCK, isLock && function.contains("advisory_lock"));
+                refer(Use.CALL, function);
+            }
+        }
+    }
+
+    private void refer(Use use, String name) {
+        if (found.references().size() < REFERENCES_MAX) {
+            found.references().add(new Reference(use, name));
+        } else {
+            mark(Feature.DYNAMIC);
+        }
+    }
+
+    private void mark(Feature feature) {
+        found.features().add(feature);
+    }
+
+    private void mark(Feature feature, boolean applies) {
+        if (applies) {
+            mark(feature);
+        }
+    }
+}

@@ -1,0 +1,3 @@
+/** What a statement may do through the views, functions and triggers that it reaches. */
+@org.jspecify.annotations.NullMarked
+package io.omnisql.router.code;

@@ -1,0 +1,50 @@
+package io.omnisql.router.code;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.Collectors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class UsageScannerTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            SELECT x, y FROM s.a, (b JOIN "C" ON x = y), d ORDER BY x, y FOR UPDATE OF a | READ   | C a b d
+            INSERT INTO a (x, y) SELECT x, y FROM b                                      | READ   | a b
+            INSERT INTO a VALUES (1) ON CONFLICT (x) DO UPDATE SET y = 1                 | UPDATE | a
+            MERGE INTO a USING b ON true WHEN MATCHED THEN DELETE                        | DELETE | a
+            SELECT FROM ONLY (s.a), b FETCH FIRST ROW ONLY                               | ONLY   | a
+            DO 'BEGIN EXECUTE ''DELETE FROM a''; END'                                    | DELETE | a
+            SELECT 'FROM a' /* FROM b */ FROM c                                          | READ   | c
+            """)
+    void findsTheRelationsOfAStatement(String sql, Reference.Use use, String names) {
+        assertThat(StoredCode.NONE
+                        .reachOf(sql.getBytes(UTF_8))
+                        .all()
+                        .getFirst()
+                        .usage()
+                        .references())
+                .filteredOn(reference -> reference.use() == use)
+                .extracting(Reference::name)
+                .containsExactlyInAnyOrder(names.split(" ", -1));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            BEGIN SET LOCAL a.b = 1; SET CONSTRAINTS ALL DEFERRED; END        | LOCAL_SETTING
+            SELECT set_config('a.b', f(1, true), is_local)                    | SESSION_SETTING
+            BEGIN EXECUTE format('SET ROLE %I', name); END                    | SESSION_SETTING DYNAMIC
+            BEGIN EXECUTE concat('UPDATE ', name, ' SET n = 1'); END          | DYNAMIC
+            BEGIN RAISE 'no % on %', TG_OP, TG_TABLE_NAME; END                | ``
+            BEGIN NEW.source := pg_partition_root(TG_RELID); END              | ``
+            BEGIN RAISE NOTICE 'x'; NEW.source := TG_RELID::regclass; END     | TRIGGER_TABLE
+            SELECT min(x) AS xmin, CASE WHEN a THEN lock ELSE notify END      | ``
+            """)
+    void findsTheFeaturesOfCode(String code, String features) {
+        assertThat(UsageScanner.ofCode(code.getBytes(UTF_8)).features().stream()
+                        .map(Feature::name)
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(features);
+    }
+}
