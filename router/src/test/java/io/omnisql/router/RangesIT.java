@@ -198,7 +198,8 @@ class RangesIT {
                     "REVOKE ALL ON account FROM gone; DROP ROLE gone",
                     "CREATE TABLE large (key int PRIMARY KEY, id serial, pad text)",
                     "CALL omnisql.shard_table('large', 'key', '{}')",
-                    "INSERT INTO large (key, pad) SELECT i, repeat('x', 400) FROM generate_series(1, 10000) i");
+                    "INSERT INTO large (key, pad) SELECT i, repeat('x', 400) FROM generate_series(1, 10000) i",
+                    "UPDATE large SET id = 2 * 67108863 + 1 WHERE key = 10000 /* the first id of group 3 */");
             var bank = new Bank(List.of(router));
             try (bank) {
                 awaitAnswer(

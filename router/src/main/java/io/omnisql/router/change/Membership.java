@@ -10,6 +10,7 @@ import io.omnisql.router.catalog.Json;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Member;
 import io.omnisql.router.catalog.Scripts;
+import io.omnisql.router.catalog.ShardedTable;
 import io.omnisql.router.commit.Participant;
 import io.omnisql.router.commit.Resolver;
 import io.omnisql.router.commit.TwoPhaseCommit;
@@ -19,11 +20,13 @@ import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /** Makes empty clusters groups of the database, and removes groups. Every step can be repeated after a failure. Thread-safe. */
@@ -139,9 +142,29 @@ public final class Membership {
             }
             system.execute("SELECT omnisql.protect()");
         }
+        for (long distribution : layout.distributions()) {
+            skipUsedIds(layout, layout.tablesOf(distribution), number);
+        }
         var state = layout.tables().isEmpty() ? Member.State.ACTIVE : Member.State.FILLING;
         change.commit(layout.with(new Member(number, state, block)), null, List.of());
         LOG.infof("Group added: group=%d", number);
+    }
+
+    /** Imported rows may have ids from the block of the new group. */
+    private void skipUsedIds(Layout layout, List<ShardedTable> tables, int added) throws IOException {
+        List<Backend> sessions = new ArrayList<>();
+        try {
+            for (int group :
+                    Stream.concat(layout.groups().stream(), Stream.of(added)).toList()) {
+                Revision.ensure(groups, group);
+                sessions.add(groups.openAs(group, tables.getFirst().owner()));
+            }
+            for (ShardedTable table : tables) {
+                new SequenceBlocks(sessions).skipUsed(table.qualifiedName(), List.of(sessions.getLast()));
+            }
+        } finally {
+            sessions.forEach(Backend::close);
+        }
     }
 
     /** An entry is stored together with its effect, so a later attempt continues after it. */

@@ -94,6 +94,11 @@ final class Move implements AutoCloseable {
                     .text(0));
             target.query(
                     "SELECT omnisql.stage($1, $2, $3, $4)", id, Long.toString(piece.id()), name, conditions.getLast());
+            StorageParameters.copy(
+                    session(old.group()),
+                    "omnisql_ranges." + table.partition(old),
+                    target,
+                    own(table.partition(piece)));
         }
         Backend source = session(old.group());
         Row columns = source.row(

@@ -64,20 +64,40 @@ public final class TableSharding {
             copyRows(name, key, id, range);
         }
         for (Map.Entry<Integer, Backend> session : sessions.entrySet()) {
-            session.getValue().query("SELECT omnisql.run_all($1), omnisql.protect()", lastSteps.get(session.getKey()));
+            session.getValue().query("SELECT omnisql.run_all($1)", lastSteps.get(session.getKey()));
+            protect(session.getValue());
         }
+        new SequenceBlocks(List.copyOf(sessions.values())).skipUsed(name, sessions.values());
         String role = first.row("SELECT pg_catalog.current_setting('role')").text(0);
         change.add(new HistoryEntry.Step("SELECT omnisql.run_all(" + partition + ")", Map.of("role", role)));
+    }
+
+    private static void protect(Backend session) throws IOException {
+        try {
+            session.execute("SELECT omnisql.protect()");
+        } catch (SqlFailure e) {
+            if (!e.error().sqlState().equals(SqlState.INVALID_PARAMETER_VALUE)) {
+                throw e;
+            }
+            throw Sql.unsupported(
+                    "a sequence of the table is beyond the block of group 1: "
+                            + e.error().message(),
+                    "Make it a bigint, or restart it at 1 in the same transaction: shard_table skips the ids that rows have.");
+        }
     }
 
     private void copyRows(String table, String key, long id, Range range) throws IOException {
         Row parts = first.row(
                 "SELECT omnisql.columns($1), omnisql.condition($2, $3, $4)", table, key, range.lower(), range.upper());
+        Backend target = requireNonNull(sessions.get(range.group()));
+        String from = "omnisql_ranges.unsharded_" + id;
+        String to = "omnisql_ranges.t%d_r%d".formatted(id, range.id());
+        StorageParameters.copy(first, from, target, to);
         RowCopy.run(
                 first,
-                "SELECT %s FROM omnisql_ranges.unsharded_%d WHERE %s".formatted(parts.text(0), id, parts.text(1)),
-                requireNonNull(sessions.get(range.group())),
-                "omnisql_ranges.t%d_r%d (%s)".formatted(id, range.id(), parts.text(0)));
+                "SELECT %s FROM %s WHERE %s".formatted(parts.text(0), from, parts.text(1)),
+                target,
+                "%s (%s)".formatted(to, parts.text(0)));
     }
 
     private List<Range> rangesOf(String other, String type, @Nullable String bounds) throws IOException {
