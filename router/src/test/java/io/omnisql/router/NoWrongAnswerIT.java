@@ -7,11 +7,13 @@ import io.omnisql.node.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
@@ -21,12 +23,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.util.PSQLException;
 
 /** Statements that would see other rows than in one PostgreSQL are refused, and similar ones work. The shared tables never change. */
 @Tag("long")
 class NoWrongAnswerIT {
     private static final String LOOKS_UP = "ALTER TABLE item ALTER n TYPE bigint USING scaled(n)";
+    private static final String STAMPS =
+            "CREATE TRIGGER stamp BEFORE INSERT ON item FOR EACH ROW EXECUTE FUNCTION stamp()";
 
     @TempDir
     static Path folder;
@@ -66,6 +72,24 @@ class NoWrongAnswerIT {
                 "INSERT INTO \"Factor\" VALUES (10)",
                 "CALL omnisql.shard_table('item', 'key', '{101,201}')",
                 "CALL omnisql.shard_table('chain', 'key', together_with => 'item')");
+        router.execute(
+                """
+                CREATE TABLE parent (key int PRIMARY KEY);
+                CREATE TABLE child (key int CONSTRAINT has_parent REFERENCES parent ON DELETE CASCADE, id serial, CONSTRAINT one_id UNIQUE (key, id));
+                CREATE TABLE note (id serial);
+                CALL omnisql.shard_table('parent', 'key', together_with => 'item');
+                CALL omnisql.shard_table('child', 'key', together_with => 'item');
+                CREATE VIEW only_item AS SELECT FROM ONLY item;
+                CREATE FUNCTION purge() RETURNS void LANGUAGE sql AS 'DELETE FROM item WHERE key = 1 AND ctid = ''(0,1)''';
+                CREATE FUNCTION run(statement text) RETURNS void LANGUAGE plpgsql AS 'BEGIN EXECUTE statement; END';
+                CREATE FUNCTION enter() RETURNS text RETURN set_config('app.tenant', '7', false);
+                CREATE FUNCTION enter_locally() RETURNS text RETURN set_config('app.tenant', '7', true);
+                CREATE FUNCTION take_lock() RETURNS boolean RETURN pg_try_advisory_xact_lock(1);
+                CREATE FUNCTION draw() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN nextval(''number''); EXCEPTION WHEN OTHERS THEN RETURN -1; END';
+                CREATE FUNCTION last_child() RETURNS bigint LANGUAGE sql AS 'SELECT currval(''child_id_seq'')';
+                CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.tags := ARRAY[TG_TABLE_NAME]; RETURN NEW; END'""",
+                "INSERT INTO parent VALUES (1), (150), (250)",
+                "INSERT INTO child VALUES (1, -1), (150, -1), (250, -1)");
     }
 
     @AfterAll
@@ -107,6 +131,31 @@ class NoWrongAnswerIT {
                 "SELECT setval('number', key) FROM item WHERE key = 150",
                 "CALL add_role()",
                 "CALL read_and_add_role()",
+                "DELETE FROM item WHERE ctid = ANY (ARRAY(SELECT ctid FROM item LIMIT 5))",
+                "SET omnisql.shard_table = item; SET omnisql.shard_key = 1; DELETE FROM item WHERE ctid IN (SELECT ctid FROM item LIMIT 5)",
+                "SELECT purge()",
+                "SELECT run('DELETE FROM item WHERE ctid = ''(0,1)''')",
+                "CREATE VIEW place AS SELECT key, ctid AS address FROM item; SELECT address FROM place WHERE key = 1",
+                "SELECT xmin FROM item",
+                "SELECT count(*) FROM only_item",
+                "WITH gone AS (DELETE FROM parent RETURNING key) INSERT INTO note SELECT key FROM child WHERE key = ANY (ARRAY(TABLE gone))",
+                "DELETE FROM chain WHERE key IN (1, 150)",
+                "SELECT key FROM item LIMIT 1 FOR UPDATE SKIP LOCKED",
+                "SELECT last_value FROM number, item",
+                "SELECT count(*) FROM item, pg_class",
+                "SELECT enter()",
+                "SET omnisql.shard_table = item; SET omnisql.shard_key = 1; SELECT enter(); SET omnisql.shard_key = 150; TABLE item",
+                "SELECT enter_locally(); SELECT current_setting('app.tenant', true) FROM item WHERE key = 150",
+                "SELECT take_lock() FROM item WHERE key = 150",
+                "SELECT draw() FROM item WHERE key = 150",
+                "SELECT run('CREATE ROLE hidden')",
+                "SELECT run('LOCK item')",
+                "SET omnisql.shard_table = item; SET omnisql.shard_key = 150; SELECT setval('number', 1)",
+                "SELECT setval('child_id_seq', 1000000000)",
+                "INSERT INTO child VALUES (1); INSERT INTO child VALUES (150); INSERT INTO note DEFAULT VALUES; SELECT currval('child_id_seq')",
+                "INSERT INTO child VALUES (1); INSERT INTO child VALUES (150); SELECT last_child()",
+                STAMPS + "; INSERT INTO item VALUES (150)",
+                STAMPS + "; COMMIT",
                 LOOKS_UP
             })
     void lastStatementIsRefused(String sql) throws SQLException {
@@ -117,6 +166,91 @@ class NoWrongAnswerIT {
             }
             assertRefused(() -> TestCluster.execute(connection, statements.getLast()));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            WITH gone AS (DELETE FROM parent RETURNING key) SELECT count(*) FROM gone       | 3
+            DELETE FROM "Factor" WHERE ctid IN (SELECT ctid FROM "Factor") RETURNING n      | 10
+            SELECT xmin <> '0' FROM item WHERE key = 150 FOR UPDATE SKIP LOCKED             | t
+            SELECT enter_locally() FROM item WHERE key = 150                                | 7
+            SELECT take_lock() AND draw() > 0                                               | t
+            SELECT pg_catalog.setval('number', 40) + nextval('number')                      | 81
+            """)
+    void similarStatementIsAnswered(String sql, String answer) throws SQLException {
+        try (Connection connection = begin()) {
+            assertThat(TestCluster.query(connection, sql)).containsExactly(answer);
+        }
+    }
+
+    @Test
+    void currvalIsTheValueThatWasDrawnLast() throws SQLException {
+        router.execute(
+                "CREATE TABLE drawn (key int, id serial); CREATE TABLE undrawn (); CALL omnisql.shard_table('drawn', 'key', '{101}')");
+        try (Connection connection = router.connect()) {
+            for (int key : List.of(1, 150, 1, 150)) {
+                List<String> id = TestCluster.query(connection, "INSERT INTO drawn VALUES (" + key + ") RETURNING id");
+                TestCluster.execute(connection, "INSERT INTO undrawn DEFAULT VALUES");
+                assertThat(TestCluster.query(connection, "SELECT currval('drawn_id_seq')"))
+                        .isEqualTo(id);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void importedIdsAreNotDrawnAgain(boolean isShardedFirst) throws SQLException {
+        String shard = "CALL omnisql.shard_table('imported', 'key', '{101}')";
+        String load = "INSERT INTO imported VALUES (150, 1), (1, 67108864), (1, 67108865)";
+        router.execute(
+                "DROP TABLE IF EXISTS imported; CREATE TABLE imported (key int, id int GENERATED BY DEFAULT AS IDENTITY)");
+        if (isShardedFirst) {
+            router.execute(shard, load, "SELECT setval(pg_get_serial_sequence('imported', 'id'), 67108865)");
+        } else {
+            router.execute(load, shard);
+        }
+        assertThat(router.query("INSERT INTO imported VALUES (2) RETURNING id")).containsExactly("2");
+        assertThat(router.query("INSERT INTO imported VALUES (151) RETURNING id"))
+                .containsExactly("67108866");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            INSERT INTO child VALUES (150, -1)          | one_id
+            INSERT INTO child VALUES (1, -2), (150, -1) | one_id
+            INSERT INTO child VALUES (151, -1)          | has_parent
+            UPDATE parent SET key = 151 WHERE key = 150 | has_parent
+            """)
+    void violationNamesTheClientsTableAndConstraint(String sql, String constraint) {
+        assertThatThrownBy(() -> router.execute(sql)).isInstanceOfSatisfying(PSQLException.class, e -> {
+            var error = Objects.requireNonNull(e.getServerErrorMessage());
+            assertThat(error.getMessage()).contains('"' + constraint + '"').doesNotContainPattern("t\\d+_r\\d+");
+            assertThat(error.getSchema() + "." + error.getTable()).isEqualTo("public.child");
+            assertThat(error.getConstraint()).isEqualTo(constraint);
+        });
+    }
+
+    @Test
+    void storageParametersAndStatisticsOutlastShardingAndMoves() throws SQLException {
+        router.execute(
+                "CREATE TABLE tuned (key int, n int) WITH (fillfactor = 70); CREATE STATISTICS pairs ON key, n FROM tuned",
+                "CALL omnisql.shard_table('tuned', 'key', '{}')",
+                "CALL omnisql.move_range('tuned', 1, 2)");
+        assertThat(
+                        database.group(2)
+                                .query(
+                                        "SELECT reloptions FROM pg_class JOIN pg_inherits ON inhrelid = oid WHERE inhparent = 'tuned'::regclass"))
+                .containsExactly("{fillfactor=70}");
+        assertThat(router.query("SELECT stxname FROM pg_statistic_ext WHERE stxrelid = 'tuned'::regclass"))
+                .containsExactly("pairs");
+    }
+
+    @Test
+    void groupRefusesADumpThatWouldLackRows() {
+        String url = "jdbc:postgresql://127.0.0.1:%d/omnisql?ApplicationName=pg_dump&assumeMinServerVersion=17"
+                .formatted(database.group(1).node(1).sqlPort());
+        assertRefused(() -> DriverManager.getConnection(url, TestCluster.ROLE, TestCluster.PASSWORD)
+                .close());
     }
 
     @Test
@@ -239,10 +373,13 @@ class NoWrongAnswerIT {
                     superuser,
                     "SET omnisql_shard.mode = schema",
                     "COMMENT ON TABLE omnisql.identity IS NULL",
+                    "DROP VIEW omnisql.divided_column",
                     "CREATE OR REPLACE FUNCTION omnisql.elsewhere(table_id bigint, owner int) RETURNS boolean IMMUTABLE RETURN true");
         }
         router.start();
         router.awaitReady();
         Awaitility.await().atMost(TestCluster.TIMEOUT).untilAsserted(() -> lastStatementIsRefused(LOOKS_UP));
+        lastStatementIsRefused("SELECT purge()");
+        lastStatementIsRefused("SELECT setval('child_id_seq', 1000000000)");
     }
 }

@@ -7,6 +7,7 @@ import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.HistoryEntry;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Range;
+import io.omnisql.router.code.StoredCode;
 import io.omnisql.router.commit.Participant;
 import io.omnisql.router.commit.TwoPhaseCommit;
 import io.omnisql.router.engine.Engine;
@@ -75,7 +76,7 @@ public final class SchemaChange implements AutoCloseable {
     public boolean commit(List<Participant> writers) throws IOException {
         HistoryEntry entry = steps.isEmpty() ? null : new HistoryEntry(login, change.roles(), steps);
         if (entry != null) {
-            rehearse(entry);
+            rehearse(entry).checkTriggersSince(engine.code());
         }
         boolean isComplete = change.commit(layout, entry, writers);
         try {
@@ -87,9 +88,9 @@ public final class SchemaChange implements AutoCloseable {
     }
 
     /** An entry that cannot be replayed would stop all statements across groups. */
-    private void rehearse(HistoryEntry entry) throws IOException {
+    private StoredCode rehearse(HistoryEntry entry) throws IOException {
         try {
-            engine.rehearse(entry, change.layout().version());
+            return engine.rehearse(entry, change.layout().version());
         } catch (SqlFailure e) {
             throw new SqlFailure(
                     new SqlError(

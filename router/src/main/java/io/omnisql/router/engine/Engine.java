@@ -5,11 +5,13 @@ import io.omnisql.node.postgres.PostgresServer;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.Catalog;
+import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.catalog.HistoryEntry;
 import io.omnisql.router.catalog.Json;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.catalog.Scripts;
+import io.omnisql.router.code.StoredCode;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Row;
@@ -62,6 +64,8 @@ public final class Engine {
     private volatile String knownRoles = "";
     private volatile @Nullable Copy copy;
     private long copies;
+    private volatile StoredCode code = StoredCode.NONE;
+    private boolean isCodeOutdated;
 
     /** Starts PostgreSQL. The calling thread must live as long as it shall run. */
     public Engine(PostgresServer server, Catalog catalog) throws IOException {
@@ -122,6 +126,28 @@ public final class Engine {
 
     /** Follows the history up to this version, so that control sessions know its roles. */
     public synchronized void follow(long version) throws IOException {
+        try {
+            replayUpTo(version);
+        } finally {
+            readCode();
+        }
+    }
+
+    /** The stored code of the schema, as far as this router has followed the history. It stays the same object until that changes. */
+    public StoredCode code() {
+        return code;
+    }
+
+    private void readCode() throws IOException {
+        if (isCodeOutdated) {
+            try (Backend system = openSystem(SCHEMA_DATABASE)) {
+                code = StoredCode.read(system);
+            }
+            isCodeOutdated = false;
+        }
+    }
+
+    private void replayUpTo(long version) throws IOException {
         while (replayed < version) {
             SortedMap<Long, HistoryEntry> page = catalog.ask(system -> {
                 if (Layout.read(system).version() < version) {
@@ -130,7 +156,8 @@ public final class Engine {
                 return HistoryEntry.read(system, replayed, version);
             });
             for (Map.Entry<Long, HistoryEntry> entry : page.entrySet()) {
-                replay(entry.getValue(), "COMMIT");
+                var _ = replay(entry.getValue(), session -> session.execute("COMMIT"));
+                isCodeOutdated = true;
                 replayed = entry.getKey();
             }
             if (page.isEmpty()) {
@@ -139,31 +166,35 @@ public final class Engine {
         }
     }
 
-    /** Throws {@link SqlFailure} if routers could not replay this entry after that version. */
-    public synchronized void rehearse(HistoryEntry entry, long after) throws IOException {
+    /** Returns the stored code with this entry. Throws {@link SqlFailure} if routers could not replay it after that version. */
+    public synchronized StoredCode rehearse(HistoryEntry entry, long after) throws IOException {
         follow(after);
-        replay(entry, "ROLLBACK");
+        return replay(entry, session -> {
+            StoredCode changed = StoredCode.read(session);
+            session.execute("ROLLBACK");
+            return changed;
+        });
     }
 
-    private void replay(HistoryEntry entry, String end) throws IOException {
+    private <T> T replay(HistoryEntry entry, Groups.Work<T> end) throws IOException {
         try {
-            replayOnce(entry, end);
+            return replayOnce(entry, end);
         } catch (SqlFailure e) {
             if (!e.error().sqlState().equals("2BP01")) {
                 throw e;
             }
             copy = null; // A role cannot be dropped while a copy has its objects.
             dropCopies("true");
-            replayOnce(entry, end);
+            return replayOnce(entry, end);
         }
     }
 
-    private void replayOnce(HistoryEntry entry, String end) throws IOException {
+    private <T> T replayOnce(HistoryEntry entry, Groups.Work<T> end) throws IOException {
         copyRoles(entry.roles(), true);
         try (Backend session = open(entry.login(), SCHEMA_DATABASE, Modes.OWN)) {
             session.execute("BEGIN");
             entry.replay(session);
-            session.execute(end);
+            return end.run(session);
         }
     }
 

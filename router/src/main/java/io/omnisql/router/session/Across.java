@@ -6,6 +6,8 @@ import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.sql.Statement.Trait;
 import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.code.Limits;
+import io.omnisql.router.code.Reach;
 import io.omnisql.router.engine.Engine;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.wire.Backend;
@@ -45,6 +47,8 @@ final class Across implements AutoCloseable {
     /** Returns the session that has run it. */
     Target run(Request request, Layout first) throws IOException {
         check(request.outline());
+        var _ = shared.engine().copyFor(first); // This follows the history, so the stored code is current.
+        Limits.checkAcross(blocks.reachOf(request));
         shared.counts().across().increment();
         Deadline deadline = Deadline.after(MOVE_MAX);
         for (Layout layout = first; ; layout = shared.catalog().refresh()) {
@@ -78,9 +82,9 @@ final class Across implements AutoCloseable {
                     "a statement across groups cannot follow a change of the schema in one transaction",
                     "Commit the change first.");
         }
-        if (outline.has(Outline.Mark.ONLY) || outline.traits().has(Trait.RESOURCES)) {
+        if (outline.traits().has(Trait.RESOURCES)) {
             throw Sql.unsupported(
-                    "ONLY, temporary objects and cursors WITH HOLD cannot be used across groups",
+                    "temporary objects and cursors WITH HOLD cannot be used across groups",
                     "Leave them out, or name one shard key.");
         }
         if (outline.traits().hints().containsKey(ClientSettings.IDEMPOTENCY_KEY)) {
@@ -104,11 +108,22 @@ final class Across implements AutoCloseable {
             engine.backend().execute("BEGIN");
             relay.beginTransaction();
         }
-        relay.during(transaction, forGroups, new OwnWrites(false), () -> engine.run(request));
+        Reach reach = blocks.reachOf(request);
+        noteDraws(reach);
+        relay.during(transaction, forGroups, OwnWrites.ofStatement(reach), () -> engine.run(request));
         if (!request.outline().isPlainRead() && !request.outline().isPlainWrite()) {
             checkUnchanged(engine.backend());
         }
-        targets.used(engine, !request.outline().isPlainRead());
+        targets.used(engine);
+    }
+
+    /** The router's PostgreSQL draws the values of defaults in the first group. */
+    private void noteDraws(Reach reach) {
+        if (reach.mayDrawInTriggers()) {
+            targets.lastValues().drawsAnywhere(shared.catalog().layout());
+        } else if (reach.mayDraw()) {
+            targets.lastValues().drawsIn(Layout.FIRST_GROUP);
+        }
     }
 
     /** What a client's code has changed in the router's PostgreSQL itself would be lost. */
@@ -126,7 +141,7 @@ final class Across implements AutoCloseable {
     /** Continues a cursor or a portal of the open block, which may have written since it was opened. */
     void resume(boolean isAfterWrite, Work work) throws IOException {
         try {
-            relay.during(blocks.transaction(), settings.forServers(), new OwnWrites(isAfterWrite), work);
+            relay.during(blocks.transaction(), settings.forServers(), OwnWrites.ofCursor(isAfterWrite), work);
         } catch (Rejected e) {
             throw relay.hasOldMap() ? Refusal.moved() : e;
         }
@@ -139,7 +154,7 @@ final class Across implements AutoCloseable {
                 && (error.sqlState().matches("42...|0A000")
                         || error.message().matches("foreign table .* does not allow .*"));
         if (!isOwn || error.message().matches("permission denied for (view|schema) .*")) {
-            return rejected;
+            return relay.withFieldsOfGroup(rejected);
         }
         return new SqlFailure(new SqlError(
                 SqlState.FEATURE_NOT_SUPPORTED,

@@ -4,6 +4,7 @@ import io.omnisql.node.postgres.protocol.BackendMessage;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.router.code.Reach;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Row;
@@ -11,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +77,18 @@ final class Blocks {
             transaction = new Transaction(shared, targets, mode());
         }
         return transaction;
+    }
+
+    /** What a request may do, in the schema that the client sees. */
+    Reach reachOf(Request request) throws IOException {
+        return request.reach(transaction == null ? shared.engine().code() : transaction.code());
+    }
+
+    /** The group in which code has changed settings of the block or of the session. */
+    OptionalInt confinement() {
+        return transaction != null && transaction.confinement().isPresent()
+                ? transaction.confinement()
+                : targets.confinement();
     }
 
     private Transaction.Mode mode() throws IOException {

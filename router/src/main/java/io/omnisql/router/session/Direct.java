@@ -6,6 +6,9 @@ import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.sql.Statement.Kind;
 import io.omnisql.node.session.sql.Statement.Trait;
 import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.code.Feature;
+import io.omnisql.router.code.Limits;
+import io.omnisql.router.code.Reach;
 import io.omnisql.router.statement.KeyGuess;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.wire.Channel;
@@ -13,6 +16,7 @@ import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,17 +56,19 @@ final class Direct {
         Layout layout = shared.catalog().layout();
         Route route = route(request, layout);
         Outline outline = request.outline();
-        if (outline.traits().has(Trait.SET_CONFIG) && settings.tenant(layout) == null) {
+        boolean hasShardKey = settings.tenant(layout) != null;
+        if (outline.traits().has(Trait.SET_CONFIG) && !hasShardKey) {
             throw Sql.unsupported(
                     "set_config would reach only one group", "Call it in a query without FROM, or use SET.");
         }
+        Limits.check(blocks.reachOf(request), hasShardKey);
         if (outline.traits().kind() == Kind.COPY_IN
                 && !route.isPinned
                 && request.effective().guess(layout) != null) {
             return across.run(request, shared.catalog().refresh());
         }
         // A procedure must not commit a part of its work before a guard refuses the rest.
-        if (outline.traits().kind() == Kind.OTHER && !route.isPinned) {
+        if (outline.traits().kind() == Kind.OTHER && !hasShardKey) {
             blocks.beginImplicit();
         }
         String key = key(outline);
@@ -122,7 +128,8 @@ final class Direct {
         throw Refusal.moved();
     }
 
-    private Route route(Request request, Layout layout) throws IOException {
+    /** Null if the statement may run in any group that has its rows. */
+    private @Nullable Route pinnedRoute(Request request, Layout layout) throws IOException {
         Outline outline = request.outline();
         Settings.Tenant tenant = settings.tenant(layout);
         // COPY of a table is not planned, so no guard would see it.
@@ -132,22 +139,40 @@ final class Direct {
         if (copiesTable && outline.words().stream().anyMatch(word -> word.text().matches("t\\d+_r\\d+"))) {
             throw Sql.unsupported("a range cannot be copied by its own name", "Use COPY (SELECT ...) TO on its table.");
         }
-        if (outline.has(Outline.Mark.ONLY)
-                && layout.tables().stream().anyMatch(table -> outline.hasOnly(table.name()))) {
-            throw Sql.unsupported("ONLY would find no rows of a sharded table", "Leave it out.");
-        }
+        Reach reach = blocks.reachOf(request);
         if (outline.has(Outline.Mark.FIRST_GROUP) || copiesTable) {
             return new Route(Layout.FIRST_GROUP, settings.forServers(), true);
         }
         if (tenant != null) {
+            if (tenant.range().group() != Layout.FIRST_GROUP
+                    && reach.needsFirstSequences()
+                    && !SetValue.handles(request)) {
+                throw Refusal.unsupported("the statement needs the sequences of group 1, but runs in group "
+                        + tenant.range().group());
+            }
             return new Route(tenant.range().group(), tenant.settings(), true);
         }
-        if (outline.has(Outline.Mark.SET_VALUE)) {
+        if (reach.needsFirstSequences() || reach.has(Feature.FIRST_GROUP)) {
             return new Route(Layout.FIRST_GROUP, settings.forServers(), true);
         }
-        if (outline.has(Outline.Mark.LAST_VALUE)) {
-            return new Route(targets.lastWritten(), settings.forServers(), true);
+        OptionalInt confinement = blocks.confinement();
+        if (confinement.isPresent() || outline.has(Outline.Mark.LAST_VALUE)) {
+            return new Route(confinement.orElse(targets.lastValues().group()), settings.forServers(), true);
         }
+        return null;
+    }
+
+    private Route route(Request request, Layout layout) throws IOException {
+        Route pinned = pinnedRoute(request, layout);
+        if (pinned != null) {
+            if (blocks.confinement().orElse(pinned.group) != pinned.group) {
+                throw Sql.unsupported(
+                        "code of this session has changed settings, which group " + pinned.group + " would lack",
+                        "Send SET as a statement of its own. DISCARD ALL lets the session use other groups again.");
+            }
+            return pinned;
+        }
+        Outline outline = request.outline();
         KeyGuess guess = request.effective().guess(layout);
         int group = guess == null
                 ? Layout.FIRST_GROUP
@@ -182,9 +207,11 @@ final class Direct {
         long start = client.position();
         try {
             Target target = blocks.isOpen() ? runInBlock(request, route) : runAlone(request, route, key);
-            targets.used(target, !request.outline().isPlainRead());
+            targets.used(target);
+            target.noteEffects(blocks.reachOf(request));
             return null;
         } catch (Rejected e) {
+            targets.lastValues().explain(e, route.group);
             Refusal refusal = Refusal.in(e.message());
             if (refusal == null
                     && route.group != Layout.FIRST_GROUP
@@ -208,6 +235,8 @@ final class Direct {
         Transaction transaction = blocks.transaction();
         boolean hasWork = transaction.has(route.group);
         Target target = transaction.join(route.group, route.settings);
+        Reach reach = blocks.reachOf(request);
+        targets.lastValues().before(reach, target);
         if (hasWork) {
             transaction.beginAttempt(route.group);
         }
@@ -215,6 +244,9 @@ final class Direct {
             runWithoutChangeOfRoles(target, request);
         } else {
             target.run(request);
+        }
+        if (reach.has(Feature.LOCAL_SETTING)) {
+            transaction.confineTo(route.group);
         }
         return target;
     }
@@ -236,6 +268,7 @@ final class Direct {
             Target target = targets.group(route.group);
             boolean isSent = false;
             try {
+                targets.lastValues().before(blocks.reachOf(request), target);
                 RangePlans plans = target.rangePlans();
                 RangePlans.Attempt planned =
                         key == null ? plans.prepare(request, shared.catalog().layout(), route.settings) : null;

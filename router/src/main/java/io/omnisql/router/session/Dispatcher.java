@@ -29,6 +29,7 @@ final class Dispatcher implements AutoCloseable {
     private final Direct direct;
     private final Everywhere everywhere;
     private final Commands commands;
+    private final SetValue setValue;
     private final Map<String, Prepared> statements = new HashMap<>();
     private final Cursors cursors;
     private long statementBytes;
@@ -42,6 +43,7 @@ final class Dispatcher implements AutoCloseable {
         this.across = new Across(shared, targets, settings, blocks, client);
         this.direct = new Direct(shared, targets, settings, blocks, client, across);
         this.everywhere = new Everywhere(shared, targets, settings, blocks, client);
+        this.setValue = new SetValue(shared, targets, blocks, client, direct, everywhere);
         this.commands = new Commands(shared.services(), targets, settings, blocks, client, everywhere);
     }
 
@@ -113,7 +115,7 @@ final class Dispatcher implements AutoCloseable {
         if (!request.outline().isPlainRead()) {
             cursors.beforeWrite();
         }
-        Target target = direct.run(request);
+        Target target = SetValue.handles(request) ? setValue.run(request) : direct.run(request);
         if (request.outline().has(0, "declare")) {
             cursors.opened(request.outline().word(1).text(), target);
         }

@@ -1,9 +1,12 @@
 package io.omnisql.router.session;
 
 import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /** The errors that a client gets in place of internal ones. */
 final class Errors {
@@ -25,7 +28,14 @@ final class Errors {
                 "Repeat the transaction.");
     }
 
-    /** Explains a guard's error and the router's lock timeout. Returns all other errors as they are. */
+    /** An ErrorResponse with these raw fields. */
+    static Buffer of(Map<Character, String> fields) {
+        Buffer message = Messages.begin('E');
+        fields.forEach((code, text) -> message.appendBytes((code + text + '\0').getBytes(StandardCharsets.ISO_8859_1)));
+        return Messages.end(message.appendByte((byte) 0));
+    }
+
+    /** Explains a guard's error, a COPY of a sharded table and the router's lock timeout. Returns all other errors as they are. */
     static Buffer forClient(Buffer message, boolean hasOwnTimeout) {
         SqlError error = BackendMessage.toError(message);
         if (error.sqlState().equals(Refusal.STATE) && error.message().startsWith("the statement needs rows of group")) {
@@ -39,6 +49,10 @@ final class Errors {
                     error.message(),
                     error.detail(),
                     "Name one shard key, or set omnisql.shard_key."));
+        }
+        if (error.sqlState().equals("42809") && error.message().startsWith("cannot copy from partitioned table")) {
+            return BackendMessage.error(
+                    SqlError.withHint(SqlState.FEATURE_NOT_SUPPORTED, error.message(), "Use COPY (TABLE name) TO."));
         }
         if (hasOwnTimeout && error.sqlState().equals("55P03") && error.message().endsWith("lock timeout")) {
             return BackendMessage.error(SqlError.withHint(

@@ -7,6 +7,8 @@ import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
 import io.omnisql.node.session.sql.Statement;
 import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.code.Reach;
+import io.omnisql.router.code.StoredCode;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.KeyGuess;
 import io.omnisql.router.statement.KeyLookup;
@@ -44,6 +46,7 @@ final class Prepared {
     private @Nullable Layout guessedFor;
     private @Nullable KeyGuess guess;
     private @Nullable KeyLookup lookup;
+    private @Nullable Reach reach;
     private boolean keepsPlan;
     private int runs;
 
@@ -98,7 +101,7 @@ final class Prepared {
 
     /** An estimate of its memory. */
     long bytes() {
-        return 512L + 2L * sql.length + 80L * outline.words().size() + 16L * types.size();
+        return 1_024L + 2L * sql.length + 80L * outline.words().size() + 16L * types.size();
     }
 
     @Nullable
@@ -125,6 +128,14 @@ final class Prepared {
             runs = 0;
         }
         return guess;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // The object stays until the schema changes.
+    Reach reach(StoredCode code) {
+        if (reach == null || reach.code() != code) {
+            reach = code.reachOf(sql);
+        }
+        return reach;
     }
 
     /** Counts a run of a named statement. Returns whether groups should keep its plan: it is on one key, and has run often in this layout. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
@@ -44,6 +45,7 @@ final class Relay {
     private volatile boolean hasFailed;
     private volatile boolean hasOldMap;
     private volatile @Nullable Buffer ownError;
+    private volatile Map<Character, String> groupError = Map.of();
 
     /** Runs something in the router's PostgreSQL, and meanwhile accepts its statements. */
     void during(Transaction transaction, Map<String, String> settings, OwnWrites writes, Across.Work work)
@@ -52,6 +54,7 @@ final class Relay {
         hasFailed = false;
         hasOldMap = false;
         ownError = null;
+        groupError = Map.of();
         set(current);
         try {
             work.run();
@@ -92,6 +95,20 @@ final class Relay {
     /** Whether it named a range that has moved. */
     boolean hasOldMap() {
         return hasOldMap;
+    }
+
+    /** postgres_fdw repeats the error of a group without the fields that name its schema, table, column, type and constraint. */
+    Rejected withFieldsOfGroup(Rejected repeated) {
+        Map<Character, String> fields = BackendMessage.fields(repeated.message());
+        if (!Objects.equals(fields.get('M'), groupError.get('M'))) {
+            return repeated;
+        }
+        groupError.forEach((code, text) -> {
+            if ("stcdn".indexOf(code) >= 0) {
+                fields.put(code, text);
+            }
+        });
+        return new Rejected(Errors.of(fields));
     }
 
     void cancel() {
@@ -221,6 +238,7 @@ final class Relay {
         Refusal refusal = Refusal.in(error);
         Map<Character, String> fields = BackendMessage.fields(error);
         hasFailed = true;
+        groupError = fields;
         hasOldMap |= (refusal != null && refusal.owner() == group)
                 || ("42P01".equals(fields.get('C'))
                         && fields.getOrDefault('M', "").contains("\"omnisql_ranges.t"));

@@ -1,7 +1,10 @@
 package io.omnisql.router.session;
 
+import io.omnisql.router.code.Reach;
+import io.omnisql.router.code.StoredCode;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.statement.Parameters;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,13 @@ record Request(
     /** The statement that decides where the request runs. */
     Prepared effective() {
         return executed == null ? statement : executed;
+    }
+
+    /** The arguments of an EXECUTE can call functions too. */
+    Reach reach(StoredCode code) {
+        return executed == null
+                ? statement.reach(code)
+                : code.reachOf((executed.text() + "\n;" + statement.text()).getBytes(StandardCharsets.ISO_8859_1));
     }
 
     Outline outline() {

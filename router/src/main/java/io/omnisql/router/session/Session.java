@@ -62,6 +62,7 @@ final class Session implements AutoCloseable {
     private final Channel client;
     private final Dispatcher dispatcher;
     private final Blocks blocks;
+    private final RangeNames rangeNames;
     private final Memory.Account memory;
     private final Map<String, Bound> bound = new HashMap<>();
     private long boundBytes;
@@ -71,6 +72,7 @@ final class Session implements AutoCloseable {
         this.client = client;
         this.dispatcher = new Dispatcher(shared, targets, settings, client);
         this.blocks = dispatcher.blocks();
+        this.rangeNames = shared.rangeNames();
         this.memory = shared.memory().new Account();
     }
 
@@ -110,7 +112,7 @@ final class Session implements AutoCloseable {
         if (dispatcher.isLost()) {
             throw new SqlFailure(Errors.STATE_LOST);
         }
-        client.write(Errors.forClient(error, blocks.fail()));
+        client.write(rangeNames.translated(Errors.forClient(error, blocks.fail())));
         client.flush();
         return false;
     }

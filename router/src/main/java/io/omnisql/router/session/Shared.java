@@ -7,7 +7,7 @@ import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.engine.Engine;
 
 /** The services, and what the sessions of one port share. Thread-safe. */
-record Shared(Services services, Gateway gateway, Types types, Memory memory, Counts counts) {
+record Shared(Services services, Gateway gateway, Types types, RangeNames rangeNames, Memory memory, Counts counts) {
     /** Statements by the place where they ran, those that a group refused, and commits in several groups. */
     record Counts(Counter direct, Counter across, Counter refused, Counter twoPhase) {
         static Counts in(MeterRegistry metrics) {

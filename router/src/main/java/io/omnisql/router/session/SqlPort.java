@@ -62,6 +62,7 @@ public final class SqlPort implements AutoCloseable {
                 services,
                 new Gateway(services.engine().listen()),
                 new Types(services),
+                new RangeNames(services.catalog()),
                 new Memory(),
                 Shared.Counts.in(services.metrics()));
         this.access = access;

@@ -7,6 +7,8 @@ import io.omnisql.node.postgres.protocol.Messages;
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.session.sql.Statement.Kind;
 import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.router.code.Feature;
+import io.omnisql.router.code.Reach;
 import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
@@ -36,6 +38,7 @@ final class Target {
     private Buffer toClose = Buffer.buffer(0);
     private Deadline trusted = Deadline.after(TRUSTED_IDLE);
     private boolean hasState;
+    private boolean hasOwnSettings;
     private volatile boolean isBusy;
 
     Target(Types.Site site, Backend backend, Channel client, Types types) {
@@ -66,6 +69,17 @@ final class Target {
     /** Whether it may have locks or temporary objects, which another session would lack. */
     boolean hasState() {
         return hasState;
+    }
+
+    /** It has run a statement, whose code may have left something in it. */
+    void noteEffects(Reach reach) {
+        hasOwnSettings |= reach.has(Feature.SESSION_SETTING);
+        hasState |= hasOwnSettings || reach.has(Feature.SESSION_LOCK);
+    }
+
+    /** Whether code may have changed settings in it, which the router cannot copy. */
+    boolean hasOwnSettings() {
+        return hasOwnSettings;
     }
 
     /** Whether an idle session is still there. A write that finds out only by failing would have an unknown outcome. */

@@ -2,7 +2,6 @@ package io.omnisql.router.session;
 
 import io.omnisql.node.postgres.Names;
 import io.omnisql.router.catalog.Groups;
-import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.engine.Engine;
 import io.omnisql.router.wire.Backend;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ final class Targets implements AutoCloseable {
     private final Target control;
     private final Map<Integer, Target> open = new ConcurrentHashMap<>();
     private @Nullable Target last;
-    private int lastWritten = Layout.FIRST_GROUP;
+    private final LastValues lastValues = new LastValues();
     private boolean hasLostState;
 
     Targets(Shared shared, Account account, Channel client, Backend control) {
@@ -86,19 +86,23 @@ final class Targets implements AutoCloseable {
     }
 
     /** Notes where a statement has run. */
-    void used(Target target, boolean mayHaveWritten) {
+    void used(Target target) {
         last = target;
-        if (mayHaveWritten) { // The router's PostgreSQL draws the values of sequences in the first group.
-            lastWritten = Math.max(Layout.FIRST_GROUP, target.site().group());
-        }
     }
 
     Optional<Target> last() {
         return Optional.ofNullable(last).filter(target -> !target.backend().isClosed());
     }
 
-    int lastWritten() {
-        return lastWritten;
+    /** The only group that has all settings of the client, if code has changed some. */
+    OptionalInt confinement() {
+        return last != null && last.hasOwnSettings()
+                ? OptionalInt.of(last.site().group())
+                : OptionalInt.empty();
+    }
+
+    LastValues lastValues() {
+        return lastValues;
     }
 
     /** The open sessions but the control session. */
@@ -126,6 +130,7 @@ final class Targets implements AutoCloseable {
     void closeOthers() {
         open.values().forEach(target -> target.backend().close());
         open.clear();
+        last = null;
     }
 
     @Override

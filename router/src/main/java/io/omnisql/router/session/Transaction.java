@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.omnisql.node.postgres.protocol.SqlFailure;
 import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.change.SchemaChange;
+import io.omnisql.router.code.StoredCode;
 import io.omnisql.router.commit.Participant;
 import io.omnisql.router.commit.TwoPhaseCommit;
 import io.omnisql.router.wire.Backend;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +67,8 @@ final class Transaction {
     private final List<Savepoint> savepoints = new ArrayList<>();
     private Mode mode;
     private @Nullable SchemaChange change;
+    private @Nullable StoredCode changedCode;
+    private OptionalInt confinement = OptionalInt.empty();
     private boolean mayHaveWritten;
     private boolean hasOwnTimeout;
 
@@ -205,6 +210,7 @@ final class Transaction {
         }
         if (change != null) {
             change.rollBackTo(savepoints.get(index).mark);
+            changedCode = null;
         }
     }
 
@@ -222,10 +228,32 @@ final class Transaction {
 
     /** The change of the schema in this transaction. The first call waits for the lock. */
     SchemaChange change() throws IOException {
+        changedCode = null;
         if (change == null) {
             change = new SchemaChange(shared.catalog(), shared.engine(), targets.role());
         }
         return change;
+    }
+
+    /** The stored code, with the definitions of this transaction. */
+    StoredCode code() throws IOException {
+        Part first = parts.get(Layout.FIRST_GROUP);
+        if (change == null || first == null || change.mark().steps() == 0) {
+            return shared.engine().code();
+        }
+        if (changedCode == null) {
+            changedCode = StoredCode.read(first.target.backend());
+        }
+        return changedCode;
+    }
+
+    /** Code may have changed a setting in this group, so the further statements must run there. */
+    void confineTo(int group) {
+        confinement = OptionalInt.of(group);
+    }
+
+    OptionalInt confinement() {
+        return confinement;
     }
 
     boolean changesSchema() {

@@ -21,7 +21,7 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
     private static final int WORDS_MAX = 400;
     private static final int VALUE_BYTES_MAX = 256;
     private static final Set<String> ROLES = Set.of("role", "user", "group");
-    private static final Set<String> BEFORE_TABLES = Set.of("from", "join", "update", "using", "table", ",", "(");
+
     private static final Word NONE = new Word(Token.END, "", 0, 0);
 
     /** A token, with keywords in lower case and without quotes, and its offsets in the statement. */
@@ -42,8 +42,6 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
     /** Something that occurs anywhere in the statement. */
     public enum Mark {
         FROM,
-        /** ONLY before a table. */
-        ONLY,
         /** A system catalog after FROM. */
         CATALOG,
         /** currval or lastval. */
@@ -69,8 +67,6 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
                 marks.add(Mark.FROM);
             } else if (previous.equals("from") && (text.startsWith("pg_") || text.equals("information_schema"))) {
                 marks.add(Mark.CATALOG);
-            } else if (token == Token.WORD && text.equals("only") && BEFORE_TABLES.contains(previous)) {
-                marks.add(Mark.ONLY);
             } else if (token == Token.SYMBOL
                     && text.equals("(")
                     && (previous.equals("currval") || previous.equals("lastval"))) {
@@ -110,22 +106,6 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
     /** Whether it has the mark. */
     public boolean has(Mark mark) {
         return marks.contains(mark);
-    }
-
-    /** Whether a table with this name, in any schema, follows ONLY. */
-    public boolean hasOnly(String table) {
-        for (int at = 0; at < words.size(); at++) {
-            if (has(at, "only")) {
-                int name = has(at + 1, "(") ? at + 2 : at + 1;
-                while (has(name + 1, ".")) {
-                    name += 2;
-                }
-                if (word(name).text().equals(table)) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     /** The name at the end, as of a savepoint or a cursor. */

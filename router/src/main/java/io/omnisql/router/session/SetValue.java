@@ -1,0 +1,91 @@
+package io.omnisql.router.session;
+
+import io.omnisql.node.session.sql.Classifier;
+import io.omnisql.node.session.sql.Dialect;
+import io.omnisql.node.session.sql.Lexer;
+import io.omnisql.node.session.sql.Lexer.Token;
+import io.omnisql.router.change.SequenceBlocks;
+import io.omnisql.router.statement.Outline;
+import io.omnisql.router.wire.Backend;
+import io.omnisql.router.wire.Channel;
+import io.omnisql.router.wire.Row;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Runs a statement that calls setval, with {@code omnisql.setval} in its place. That function notes a value which is outside the group's
+ * block of a sequence, as the highest id after an import is. Then all groups skip the ids that are in use.
+ */
+final class SetValue {
+    private static final byte[] REPLACEMENT = " omnisql.setval".getBytes(StandardCharsets.US_ASCII);
+
+    private final Shared shared;
+    private final Targets targets;
+    private final Blocks blocks;
+    private final Channel client;
+    private final Direct direct;
+    private final Everywhere everywhere;
+
+    SetValue(Shared shared, Targets targets, Blocks blocks, Channel client, Direct direct, Everywhere everywhere) {
+        this.shared = shared;
+        this.targets = targets;
+        this.blocks = blocks;
+        this.client = client;
+        this.direct = direct;
+        this.everywhere = everywhere;
+    }
+
+    /** Whether the request itself calls setval. A cursor would do that only later. */
+    static boolean handles(Request request) {
+        return request.statement().outline().has(Outline.Mark.SET_VALUE)
+                && request.executed() == null
+                && !request.outline().has(0, "declare");
+    }
+
+    /** Returns the session that has run it. */
+    Target run(Request request) throws IOException {
+        byte[] sql = rewritten(request.statement().sql());
+        var statement = new Prepared("", sql, request.statement().types(), Classifier.classify(sql, Dialect.STANDARD));
+        blocks.beginImplicit();
+        long start = client.position();
+        Target target = direct.run(new Request(
+                statement, request.parameters(), request.portal(), request.describes(), request.rowsMax(), null));
+        try {
+            for (Row noted : target.backend().execute("SELECT * FROM omnisql.take_set_values()")) {
+                var layout = shared.catalog().refresh();
+                List<Backend> sessions = everywhere.join(blocks.transaction(), layout).values().stream()
+                        .map(Target::backend)
+                        .toList();
+                targets.lastValues().drawsAnywhere(layout);
+                new SequenceBlocks(sessions).set(noted.text(0), noted.number(1));
+            }
+        } catch (IOException | RuntimeException e) {
+            client.takeBack(start);
+            throw e;
+        }
+        return target;
+    }
+
+    private static byte[] rewritten(byte[] sql) {
+        var result = new ByteArrayOutputStream();
+        var lexer = new Lexer(sql, Dialect.STANDARD);
+        String name = "";
+        int nameStart = 0;
+        int copied = 0;
+        for (Token token = lexer.next(); token != Token.END; token = lexer.next()) {
+            String text = token == Token.STRING ? "" : lexer.value();
+            if (text.equals("(") && (name.equals("setval") || name.equals("pg_catalog.setval"))) {
+                result.write(sql, copied, nameStart - copied);
+                result.writeBytes(REPLACEMENT);
+                copied = lexer.start();
+            }
+            boolean continues = text.equals(".") ? !name.contains(".") : name.endsWith(".");
+            name = continues ? name + text : text;
+            nameStart = continues ? nameStart : lexer.start();
+        }
+        result.write(sql, copied, sql.length - copied);
+        return result.toByteArray();
+    }
+}
