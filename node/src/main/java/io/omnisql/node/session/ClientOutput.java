@@ -24,6 +24,7 @@ final class ClientOutput {
     private final Link client;
     private final SessionState state;
     private final Replication replication;
+    private final Keepalives keepalives;
     private final Outbox out = new Outbox();
     private boolean isHolding;
     private boolean hasDelivered;
@@ -33,6 +34,11 @@ final class ClientOutput {
         this.client = client;
         this.state = state;
         this.replication = replication;
+        this.keepalives = new Keepalives(client);
+    }
+
+    Keepalives keepalives() {
+        return keepalives;
     }
 
     /** Starts the answer to a request. */
@@ -99,6 +105,8 @@ final class ClientOutput {
             add(BackendMessage.row(onOff(replication.isReadReplica())));
         } else if (setting.equals("transaction_read_only") && isAloneAtStandby && !replication.isReadReplica()) {
             add(BackendMessage.row(onOff(state.view(null).isReadOnly())));
+        } else if (keepalives.current(setting) != null) {
+            add(BackendMessage.row(String.valueOf(keepalives.current(setting))));
         } else {
             add(row);
         }

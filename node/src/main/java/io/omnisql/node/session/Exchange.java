@@ -233,7 +233,9 @@ final class Exchange {
         if (statement == null || statement.kind() == Kind.READ || statement.kind() == Kind.WRITE) {
             return;
         }
-        switch (Messages.text(frame.bytes(), Frames.HEADER_BYTES)) {
+        String tag = Messages.text(frame.bytes(), Frames.HEADER_BYTES);
+        output.keepalives().completed(tag, statement);
+        switch (tag) {
             case "SET", "RESET" -> state.completed(statement);
             case "PREPARE" -> state.prepared(target, nameOf(statement), Prepared.bySql(statement));
             case "DEALLOCATE" -> state.prepared(target, nameOf(statement), null);

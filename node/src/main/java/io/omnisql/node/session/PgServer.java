@@ -52,7 +52,7 @@ public final class PgServer implements ClientSessions {
      * @param port positive, because several event loops listen on the same port
      * @param defaultReadLevel the read level of sessions that do not choose one
      * @param timeout maximum time that a request waits for the cluster, unless its session sets another
-     * @param clientConnectionsMax maximum number of authenticated clients; further ones get SQLSTATE 53300
+     * @param clientConnectionsMax maximum number of authenticated clients; further ones get SQLSTATE 53300, except three superusers
      * @param unauthenticatedConnectionsMax maximum number of connections before authentication; a new one displaces one of them
      * @param routerSecret null unless the cluster is a group of a sharded database
      */

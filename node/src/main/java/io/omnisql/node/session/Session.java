@@ -47,6 +47,7 @@ final class Session implements Link.Listener, Target.Owner {
     private static final Duration PAUSE_MAX = Duration.ofMillis(500);
 
     private static final long NO_TIMER = -1;
+    private static final Buffer IS_SUPERUSER = BackendMessage.parameterStatus("is_superuser", "on");
 
     /** PostgreSQL ignores these messages outside a request: the rest of a failed COPY or of a large message, and Flush. */
     private static final String IGNORED = "dcfH" + Message.CONTINUATION;
@@ -143,6 +144,9 @@ final class Session implements Link.Listener, Target.Owner {
                     loop, RETRY_INTERVAL, () -> handle(() -> open(deadlineNanos, EnumSet.noneOf(Site.class))));
         } else {
             var _ = targets.open(site, OPENING_MAX)
+                    .compose(first -> output.keepalives()
+                            .start(first.target(), OPENING_MAX)
+                            .map(first))
                     .onComplete(opened -> handle(() -> {
                         if (opened.succeeded()) {
                             greet(opened.result());
@@ -157,6 +161,9 @@ final class Session implements Link.Listener, Target.Owner {
     }
 
     private void greet(Targets.Opened first) {
+        if (shared.registry().isInReserve(this) && !SessionState.reports(first).contains(IS_SUPERUSER)) {
+            throw new SqlFailure(Errors.TOO_MANY_CLIENTS);
+        }
         state.start(first);
         CancelKey key = shared.registry().issueKey(this, first.target().processId());
         output.add(BackendMessage.AUTHENTICATION_OK);

@@ -8,8 +8,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -24,10 +26,14 @@ final class SessionRegistry {
     private static final int NODE_MAX = 255;
     private static final int GUESSES_PER_SECOND_MAX = 10;
 
+    /** Connections beyond the limit, for superusers. It is PostgreSQL's default of superuser_reserved_connections. */
+    private static final int RESERVED = 3;
+
     private final int clientsMax;
     private final int node;
     private final SecureRandom random = new SecureRandom();
     private final Map<Session, @Nullable CancelKey> keys = new HashMap<>();
+    private final Set<Session> inReserve = new HashSet<>();
     private final Map<CancelKey, Session> byKey = new HashMap<>();
     /** Wrong keys in the current second, by the hash of their process id. */
     private final int[] guesses = new int[1 << 10];
@@ -49,10 +55,13 @@ final class SessionRegistry {
         return named == 0 ? null : new NodeId(named);
     }
 
-    /** Returns false if the limit is reached. */
+    /** Returns false if even the reserved connections are taken. */
     synchronized boolean add(Session session) {
         if (!session.isLocal() && isFull()) {
             return false;
+        }
+        if (!session.isLocal() && clients - inReserve.size() >= clientsMax) {
+            inReserve.add(session);
         }
         clients += session.isLocal() ? 0 : 1;
         keys.put(session, null);
@@ -62,13 +71,19 @@ final class SessionRegistry {
     synchronized void remove(Session session) {
         if (keys.containsKey(session)) {
             byKey.remove(keys.remove(session));
+            inReserve.remove(session);
             clients -= session.isLocal() ? 0 : 1;
             notifyAll();
         }
     }
 
     synchronized boolean isFull() {
-        return clients >= clientsMax;
+        return clients - RESERVED >= clientsMax;
+    }
+
+    /** Whether the session has a reserved connection, which only a superuser may keep. */
+    synchronized boolean isInReserve(Session session) {
+        return inReserve.contains(session);
     }
 
     synchronized int clients() {
