@@ -207,6 +207,67 @@ spec:
         summary: "{{ $labels.instance }} needs {{ $value | humanizeDuration }} to\
           \ write the log to disk (99th percentile)"
         runbook: "docs/monitoring.md#omnisqlslowlog"
+    - alert: "OmniSqlDiskSpaceLow"
+      expr: "omnisql_disk_free_bytes{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"} / omnisql_disk_size_bytes{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"} < 0.15"
+      for: "5m"
+      labels:
+        severity: "warning"
+        namespace: "demo"
+        app_kubernetes_io_instance: "orders"
+      annotations:
+        summary: "{{ $labels.instance }} has only {{ $value | humanizePercentage }}\
+          \ of its disk free"
+        runbook: "docs/monitoring.md#omnisqldiskspacelow"
+    - alert: "OmniSqlTransactionIdsOld"
+      expr: "max(omnisql_transaction_id_age{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"}) > 500000000"
+      for: "15m"
+      labels:
+        severity: "critical"
+        namespace: "demo"
+        app_kubernetes_io_instance: "orders"
+      annotations:
+        summary: "The oldest transaction id is {{ $value | humanize }} transactions\
+          \ old; writes stop at 2.1G"
+        runbook: "docs/monitoring.md#omnisqltransactionidsold"
+    - alert: "OmniSqlMultixactIdsOld"
+      expr: "max(omnisql_multixact_id_age{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"}) > 800000000"
+      for: "15m"
+      labels:
+        severity: "critical"
+        namespace: "demo"
+        app_kubernetes_io_instance: "orders"
+      annotations:
+        summary: "The oldest multixact id is {{ $value | humanize }} multixacts old;\
+          \ shared row locks fail at 2.1G"
+        runbook: "docs/monitoring.md#omnisqlmultixactidsold"
+    - alert: "OmniSqlCopyDamaged"
+      expr: "omnisql_copy_damaged{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"} == 1"
+      for: "5m"
+      labels:
+        severity: "critical"
+        namespace: "demo"
+        app_kubernetes_io_instance: "orders"
+      annotations:
+        summary: "{{ $labels.instance }} has a damaged copy of the database and has\
+          \ not replaced it yet"
+        runbook: "docs/monitoring.md#omnisqlcopydamaged"
+    - alert: "OmniSqlDamageFound"
+      expr: "increase(omnisql_copy_damage_found_total{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"}[6h]) > 0"
+      for: "30s"
+      labels:
+        severity: "warning"
+        namespace: "demo"
+        app_kubernetes_io_instance: "orders"
+      annotations:
+        summary: "{{ $labels.instance }} has found damage in its copy of the database:\
+          \ check its disk"
+        runbook: "docs/monitoring.md#omnisqldamagefound"
     - alert: "OmniSqlArchiveLag"
       expr: "max(max_over_time(omnisql_backup_archive_lag_seconds{namespace=\"demo\"\
         ,app_kubernetes_io_instance=\"orders\"}[1m])) > 15"

@@ -14,6 +14,14 @@ final class AlertRules {
     /** The threshold for the lag in the shortened rules. The real one needs minutes of commits. */
     static final int LAG_ENTRIES_MAX = 500;
 
+    /** The same for the ages. Only the test of these alerts uses so many ids. */
+    static final int TRANSACTION_AGE_MAX = 30_000;
+
+    static final int MULTIXACT_AGE_MAX = 100;
+
+    /** The machine's own disk may really be nearly full, so only the small ones of a test count. */
+    private static final String SMALL_DISK = "(omnisql_disk_size_bytes <= 2^30)";
+
     private static final YAMLMapper YAML = new YAMLMapper();
 
     private final JsonNode document;
@@ -34,13 +42,17 @@ final class AlertRules {
         return document.findValuesAsText("alert");
     }
 
-    /** Writes a copy in which minutes have become seconds. Of the thresholds only that for the lag is lower. */
+    /** Writes a copy in which minutes have become seconds. Of the thresholds only those for the lag and the ages are lower. */
     void writeShortened(Path file) throws IOException {
         JsonNode copy = document.deepCopy();
         for (JsonNode rule : copy.findParents("alert")) {
             String expression = rule.get("expr")
                     .asText()
+                    .replace("[6h]", "[12s]") // A single event must stay visible on a busy machine.
                     .replaceAll("\\[\\d+[mh]]", "[5s]")
+                    .replace("> 500000000", "> " + TRANSACTION_AGE_MAX)
+                    .replace("> 800000000", "> " + MULTIXACT_AGE_MAX)
+                    .replace("omnisql_disk_size_bytes", SMALL_DISK)
                     .replace("lag_entries > 10000", "lag_entries > " + LAG_ENTRIES_MAX);
             ((ObjectNode) rule).put("for", "1s").put("expr", expression);
         }

@@ -1,10 +1,13 @@
 package io.omnisql.node.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.omnisql.node.cluster.Damage;
 import io.omnisql.node.cluster.Program;
+import io.omnisql.node.cluster.SmallDisks;
 import io.omnisql.node.cluster.TestCluster;
 import io.omnisql.node.cluster.TestNode;
 import io.omnisql.node.monitoring.Prometheus.Alert;
@@ -38,14 +41,17 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MonitoringIT {
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final SmallDisks disks = new SmallDisks();
     private TestCluster cluster;
     private Prometheus prometheus;
 
     @BeforeAll
     void start(@TempDir Path folder) throws IOException, SQLException {
         requirePrometheus();
-        cluster = TestCluster.start(folder, 3, Map.of());
-        started.push(cluster);
+        cluster = TestCluster.configure(folder, 3, Map.of());
+        started.push(disks);
+        disks.mount(cluster);
+        started.push(cluster.startAll());
         prometheus = Prometheus.start(folder.resolve("prometheus"), cluster.running());
         started.push(prometheus);
         cluster.execute("CREATE TABLE event (id bigint GENERATED ALWAYS AS IDENTITY)");
@@ -208,6 +214,68 @@ class MonitoringIT {
                 assertThat(firingAt("OmniSqlSlowLog")).contains(Prometheus.instance(follower));
             });
         }
+    }
+
+    @Test
+    void littleDiskSpaceIsReportedWhileTheNodeStillWorks() throws IOException {
+        disks.assumeMounted();
+        TestNode follower = cluster.followers().getFirst();
+
+        disks.leaveFree(follower, 120L << 20);
+        try {
+            awaitFiring("OmniSqlDiskSpaceLow", follower);
+            assertThat(follower.isReady()).isTrue();
+        } finally {
+            disks.free(follower);
+        }
+    }
+
+    /** Each subtransaction that locks the row takes a transaction id, and shares the lock with its parent through a new multixact. */
+    @Test
+    void oldIdsAreReportedUntilVacuumHasFrozenThem() throws SQLException {
+        TestNode leader = cluster.leader();
+        cluster.execute("CREATE TABLE locked AS SELECT 1", """
+                DO $$BEGIN
+                  PERFORM FROM locked FOR KEY SHARE;
+                  FOR i IN 0..%d LOOP
+                    BEGIN PERFORM FROM locked FOR UPDATE; RAISE 'undo'; EXCEPTION WHEN raise_exception THEN END;
+                  END LOOP;
+                END$$""".formatted(AlertRules.TRANSACTION_AGE_MAX));
+
+        awaitFiring("OmniSqlTransactionIdsOld");
+        awaitFiring("OmniSqlMultixactIdsOld");
+
+        leader.executeInPostgres("ALTER DATABASE template0 ALLOW_CONNECTIONS true");
+        leader.executeInPostgres("CREATE ROLE cleaner SUPERUSER LOGIN PASSWORD '" + TestCluster.PASSWORD + "'");
+        patiently()
+                .untilAsserted(
+                        () -> { // The standbys hold vacuum back for a moment.
+                            List<String> old = cluster.query(
+                                    "SELECT datname FROM pg_database WHERE age(datfrozenxid) > 1000 OR mxid_age(datminmxid) > 0");
+                            for (String database : old) {
+                                try (Connection session = leader.connect("cleaner", database, Map.of())) {
+                                    TestCluster.execute(session, "VACUUM FREEZE");
+                                }
+                            }
+                            assertThat(old).isEmpty();
+                        });
+    }
+
+    /** The isolated node gets no snapshot, so it stays damaged. */
+    @Test
+    void damagedPageIsReported() throws Exception {
+        cluster.leader().executeInPostgres("CREATE EXTENSION pg_buffercache");
+        Damage.createTable(cluster, "item");
+        TestNode follower = cluster.followers().getFirst();
+        cluster.isolate(follower.id());
+        follower.executeInPostgres(
+                "SELECT pg_buffercache_evict(bufferid) FROM pg_buffercache WHERE relfilenode = pg_relation_filenode('item')");
+        Damage.overwritePage(follower, "item");
+
+        assertThatThrownBy(() -> follower.queryPostgres("TABLE item")).hasMessageContaining("invalid page");
+
+        awaitFiring("OmniSqlDamageFound", follower);
+        awaitFiring("OmniSqlCopyDamaged", follower);
     }
 
     /** Runs a query of the dashboard. */

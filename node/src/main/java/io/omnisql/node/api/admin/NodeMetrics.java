@@ -199,6 +199,16 @@ final class NodeMetrics {
                 "omnisql.postgres.sessions",
                 "Sessions of PostgreSQL, including the node's own",
                 () -> watch.answer().sessions());
+        gauge("omnisql.disk.free.bytes", "Free space on the volume of the data", watch.files()::usableBytes);
+        gauge("omnisql.disk.size.bytes", "Size of the volume of the data", watch.files()::totalBytes);
+        gauge(
+                "omnisql.transaction.id.age",
+                "Age of the oldest unfrozen transaction id",
+                () -> watch.answer().transactionIdAge());
+        gauge(
+                "omnisql.multixact.id.age",
+                "Age of the oldest unfrozen multixact id",
+                () -> watch.answer().multixactIdAge());
         gauge("omnisql.log.segments", "Files of the log", () -> watch.diskUse().segments());
         gauge(
                 "omnisql.log.disk.bytes",
