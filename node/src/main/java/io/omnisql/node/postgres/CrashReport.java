@@ -53,9 +53,10 @@ public final class CrashReport {
      */
     public boolean suspects(int processId, Duration runningTime, boolean hasVanished) {
         Crash crash = first;
-        if (crash != null && !crash.isParallelWorker) {
-            return crash.processId == processId;
+        boolean isLong = runningTime.compareTo(SUSPECT_AFTER) >= 0;
+        if (crash == null) {
+            return hasVanished && isLong;
         }
-        return (crash != null || hasVanished) && runningTime.compareTo(SUSPECT_AFTER) >= 0;
+        return crash.isParallelWorker ? hasVanished || isLong : crash.processId == processId;
     }
 }

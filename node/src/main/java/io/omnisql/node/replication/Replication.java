@@ -72,4 +72,7 @@ public interface Replication {
 
     /** The reason why clients must use another node for good, such as its removal from the cluster; empty when there is none. */
     Optional<SqlError> unavailability();
+
+    /** Why requests have failed on this node's PostgreSQL. */
+    FailureCauses failureCauses();
 }

@@ -16,6 +16,7 @@ import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
+import io.omnisql.node.session.leader.BackendErrors;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.ClientSettings;
 import io.omnisql.node.session.routing.Effects;
@@ -127,6 +128,7 @@ final class Execution {
 
     /** The target is ready for the request. */
     void run(Route.Run run, Target target) {
+        recovery.attemptBegins();
         if (isCancelled || target.loss() != null) {
             dispatch();
         } else if (transaction instanceof Transaction.Lost) {
@@ -225,7 +227,10 @@ final class Execution {
         if (!(step instanceof Running running) || !running.exchange.target().equals(target)) {
             return false;
         }
-        running.exchange.take(frame);
+        running.exchange.take(
+                target.site() == Site.STANDBY
+                        ? BackendErrors.explained(frame, target.processId(), replication.failureCauses())
+                        : frame);
         if (running.exchange.status() != 0) {
             answered(running.exchange, target.appliedIndex());
         }
@@ -377,6 +382,7 @@ final class Execution {
                     discard();
                     play(announced(exchange.target()), List.of(answer), index);
                 }
+                case Recovery.Suspect() -> session.end(BackendErrors.SUSPECTED);
                 case Recovery.Fail(SqlError error) -> abandon(exchange, error);
             }
         });
@@ -387,7 +393,7 @@ final class Execution {
         if (recovery.mayRepeat()) {
             dispatch();
         } else {
-            giveUp(Errors.ROLLED_BACK);
+            session.end(BackendErrors.SUSPECTED);
         }
     }
 

@@ -1,10 +1,12 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.postgres.CrashReport;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.WatchedWrite.Outcome;
 import io.omnisql.node.session.backend.KeyedWrite;
+import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
 import io.omnisql.node.session.routing.Effects;
 import io.omnisql.node.session.routing.Site;
@@ -12,6 +14,7 @@ import io.omnisql.node.session.sql.Statement.Kind;
 import io.omnisql.node.session.sql.Statement.Trait;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -19,8 +22,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides what happens with a request whose target is lost, and remembers what its attempts may have done. Event loop only. */
 final class Recovery {
-    /** The request itself may be what crashes PostgreSQL. One failover can cost two attempts. */
+    /** One failover can cost two attempts. */
     private static final int LOSSES_MAX = 2;
+
+    /** A node that has died with its PostgreSQL cannot say why. A long request that loses a second server is taken for the cause. */
+    private static final int LONG_LOSSES_MAX = 1;
+
+    /** PostgreSQL logs the crash of a backend a moment after its socket has closed. */
+    private static final Duration REPORT_INTERVAL = Duration.ofMillis(10);
+
+    private static final int REPORT_CHECKS_MAX = 50;
 
     /** What follows a loss. */
     sealed interface Verdict {}
@@ -34,6 +45,9 @@ final class Recovery {
     /** The client gets this error. */
     record Fail(SqlError error) implements Verdict {}
 
+    /** The request may have crashed the standby, so the session ends. For the primary, the leader's node decides that. */
+    record Suspect() implements Verdict {}
+
     private enum Doubt {
         NONE,
         QUERY_WROTE,
@@ -46,10 +60,17 @@ final class Recovery {
     private Duration watchTimeout = Duration.ZERO;
     private Doubt doubt = Doubt.NONE;
     private int losses;
+    private int longLosses;
+    private long attemptNanos;
 
     Recovery(Session session, Effects effects) {
         this.session = session;
         this.effects = effects;
+    }
+
+    /** The request is sent to a target. */
+    void attemptBegins() {
+        attemptNanos = System.nanoTime();
     }
 
     /** Watches the log for the outcome of the next attempt. After a loss, the request waits for it at most for the timeout. */
@@ -76,6 +97,37 @@ final class Recovery {
 
     /** The verdict on an attempt whose target is lost. The future never fails. */
     Future<Verdict> after(Exchange lost, Loss loss) {
+        Duration runningTime = attemptLost();
+        Target target = lost.target();
+        if (target.site() == Site.LEADER || !loss.equals(Loss.UNEXPLAINED)) {
+            return verdict(lost, loss);
+        }
+        // The node itself ends a backend whose client has stopped reading, also without a message.
+        boolean hasVanished = target.server().isCurrent() && lost.canBeRepeated();
+        return crashReport(target, REPORT_CHECKS_MAX)
+                .compose(report -> report.suspects(target.processId(), runningTime, hasVanished)
+                        ? Future.succeededFuture(new Suspect())
+                        : verdict(lost, loss));
+    }
+
+    private Duration attemptLost() {
+        Duration runningTime = Duration.ofNanos(System.nanoTime() - attemptNanos);
+        losses++;
+        longLosses += runningTime.compareTo(CrashReport.SUSPECT_AFTER) >= 0 ? 1 : 0;
+        return runningTime;
+    }
+
+    private Future<CrashReport> crashReport(Target standby, int checksLeft) {
+        CrashReport report = session.shared().replication().failureCauses().crashReport();
+        if (report.isKnown() || checksLeft == 0 || !standby.server().isCurrent()) {
+            return Future.succeededFuture(report);
+        }
+        Promise<Void> due = Promise.promise();
+        long _ = Stages.schedule(session.loop(), REPORT_INTERVAL, due::complete);
+        return due.future().compose(_ -> crashReport(standby, checksLeft - 1));
+    }
+
+    private Future<Verdict> verdict(Exchange lost, Loss loss) {
         Effects sent = lost.effects();
         boolean isInDoubt = lost.target().site() == Site.LEADER && !loss.hadNoEffect() && !lost.isWithinOnlyCopy();
         if (isInDoubt && sent.mayCommit()) {
@@ -94,12 +146,13 @@ final class Recovery {
 
     /** The target of a keyed write is lost. */
     void after(KeyedWrite lost) {
+        Duration _ = attemptLost();
         doubt = lost.mayHaveCommitted() ? Doubt.KEY_COMMITTED : doubt;
     }
 
-    /** Counts a repetition. Returns false if there have been too many. */
+    /** False if the request has lost so many servers that it may be the cause. */
     boolean mayRepeat() {
-        return ++losses <= LOSSES_MAX;
+        return losses <= LOSSES_MAX && longLosses <= LONG_LOSSES_MAX;
     }
 
     /** Whether the request is a query whose functions may have committed a write in a lost attempt. */

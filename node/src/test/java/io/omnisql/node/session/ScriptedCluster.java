@@ -4,11 +4,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.omnisql.node.cluster.PlainPostgres;
 import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.node.postgres.CrashReport;
 import io.omnisql.node.postgres.Names;
 import io.omnisql.node.postgres.Superuser;
 import io.omnisql.node.postgres.jdbc.Queries;
 import io.omnisql.node.postgres.jdbc.QueryPool;
 import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Standby;
@@ -198,7 +200,7 @@ final class ScriptedCluster implements AutoCloseable {
         }
     }
 
-    private final class Node implements Replication {
+    private final class Node implements Replication, FailureCauses {
         private final int id;
         private final int port = FreePorts.next();
         private final int peerPort;
@@ -299,6 +301,21 @@ final class ScriptedCluster implements AutoCloseable {
                 @Override
                 public void close() {}
             };
+        }
+
+        @Override
+        public FailureCauses failureCauses() {
+            return this;
+        }
+
+        @Override
+        public CrashReport crashReport() {
+            return new CrashReport();
+        }
+
+        @Override
+        public boolean takeCancellation(int processId) {
+            return false;
         }
 
         @Override

@@ -460,11 +460,27 @@ class ScriptedClusterTest {
             for (int attempts = 1; attempts <= 3; attempts++) {
                 String waiting = "SELECT count(*) FROM pg_locks WHERE NOT granted";
                 String expected = Integer.toString(attempts);
-                await().until(() -> direct(waiting).equals(expected));
+                await().pollInterval(Duration.ofMillis(5))
+                        .until(() -> direct(waiting).equals(expected));
                 cluster.beginTerm();
             }
 
-            assertThat(client.answer()).startsWith("E[40001");
+            assertThat(client.answer()).startsWith("E[57P02").endsWith("closed");
+            failOver();
+        }
+
+        @Test
+        void longRequestIsGivenUpAfterItsSecondServer() throws Exception {
+            WireClient client = open(FOLLOWER);
+            startBlocked(client, "TABLE slow");
+
+            for (String attempts : List.of("1", "2")) {
+                await().until(() -> direct("SELECT count(*) FROM pg_locks WHERE waitstart < now() - interval '1s'")
+                        .equals(attempts));
+                cluster.beginTerm();
+            }
+
+            assertThat(client.answer()).startsWith("E[57P02").endsWith("closed");
             failOver();
         }
 

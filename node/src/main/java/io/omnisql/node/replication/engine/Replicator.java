@@ -15,6 +15,7 @@ import io.omnisql.node.postgres.jdbc.Queries;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.ClientSessions;
+import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Standby;
@@ -90,6 +91,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final RoleMachine machine;
     private final HealthCheck health;
     private final LogicalReplicationGuards guards;
+    private final ClientGuards clientGuards;
     private final CollationCheck collations;
     private final DamageChecks damage;
     private final Leadership leadership;
@@ -144,6 +146,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                 System.nanoTime());
         this.health = new HealthCheck(parts.server, database, progress, machine::activity);
         this.guards = new LogicalReplicationGuards(parts.server, database);
+        this.clientGuards = new ClientGuards(parts.server, database, progress);
         this.collations = new CollationCheck(parts.server, database);
         this.damage = new DamageChecks(
                 new NodeUnderCheck(parts, log, database), parts.server, database.damage(), parts.peers, parts.checks);
@@ -171,6 +174,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         collations.start(healthChecks);
         damage.start(healthChecks);
         guards.start(healthChecks, idleness);
+        clientGuards.start(healthChecks);
         thread.start();
     }
 
@@ -536,6 +540,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     @Override
     public Optional<SqlError> unavailability() {
         return reads.unavailability();
+    }
+
+    @Override
+    public FailureCauses failureCauses() {
+        return clientGuards;
     }
 
     // ---- what status, readiness and metrics report

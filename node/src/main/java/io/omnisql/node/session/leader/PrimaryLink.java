@@ -5,6 +5,7 @@ import io.omnisql.node.postgres.protocol.Frames;
 import io.omnisql.node.postgres.protocol.Outbox;
 import io.omnisql.node.postgres.protocol.SqlError;
 import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadLevel;
@@ -33,6 +34,7 @@ final class PrimaryLink implements Link {
     private final Context loop;
     private final PrimarySessions.Tenure tenure;
     private final Primary primary;
+    private final FailureCauses causes;
     private final Link postgres;
     private final boolean isRelayed;
     private final StallWatch stall;
@@ -49,6 +51,14 @@ final class PrimaryLink implements Link {
     /** Answers wait until this has completed. */
     private Future<?> barrier = Future.succeededFuture();
 
+    private int processId;
+
+    /** The backend has warned that its server stops. One that has crashed itself cannot. */
+    private boolean hasWarned;
+
+    /** The backend has ended during the term, without any message. */
+    private boolean hasVanished;
+
     private boolean isInTransaction;
     private boolean isPaused;
     private boolean isTerminated;
@@ -62,6 +72,7 @@ final class PrimaryLink implements Link {
     private boolean isClosed;
 
     private static final class Running {
+        private final long startNanos = System.nanoTime();
         private Duration timeout = Duration.ZERO;
         private boolean needsBarrier;
         private boolean hasReachedPostgres;
@@ -75,6 +86,7 @@ final class PrimaryLink implements Link {
         this.isRelayed = isRelayed;
         this.tenure = tenure;
         this.primary = tenure.primary();
+        this.causes = tenure.replication().failureCauses();
         this.postgres = postgres;
         this.stall = new StallWatch(loop, primary, () -> lose(true));
         postgres.listen(new FromPostgres());
@@ -197,18 +209,26 @@ final class PrimaryLink implements Link {
         });
     }
 
-    private void takeAnswer() {
-        if (BackendMessage.isFatal(answers)) {
+    private void observe(Frames frame) {
+        if (frame.type() == 'K') {
+            processId = frame.bytes().getInt(Frames.HEADER_BYTES);
+        } else if (frame.type() == 'N' && frame.isFirst()) {
+            hasWarned |= BackendMessage.field(frame.bytes(), 'R').equals("quickdie");
+        }
+    }
+
+    private void takeAnswer(Frames frame) {
+        if (BackendMessage.isFatal(frame)) {
             // PostgreSQL sends the same error when it stops. Then the barrier fails, and the client stays connected.
-            isTerminated = BackendMessage.sqlState(answers.bytes()).equals(SqlState.ADMIN_SHUTDOWN);
+            isTerminated = BackendMessage.sqlState(frame.bytes()).equals(SqlState.ADMIN_SHUTDOWN);
             isEndAnnounced = true;
-            answers.passTo(toClient);
+            frame.passTo(toClient);
         } else if (running == null || running.status != 0) {
-            answers.passTo(toClient);
-        } else if (running.watched != null ? running.watched.answer(answers) : answers.type() == 'Z') {
-            running.status = answers.firstByte();
+            frame.passTo(toClient);
+        } else if (running.watched != null ? running.watched.answer(frame) : frame.type() == 'Z') {
+            running.status = frame.firstByte();
         } else if (running.watched == null) {
-            answers.passTo(toClient);
+            frame.passTo(toClient);
         }
     }
 
@@ -279,7 +299,8 @@ final class PrimaryLink implements Link {
             return;
         }
         WatchedCommit watched = running == null ? null : running.watched;
-        if (watched != null && watched.awaitsAnswer() && !isStalled && !isPostgresGone) {
+        boolean isSuspected = mayHaveCrashedServer();
+        if (watched != null && watched.awaitsAnswer() && !isSuspected && !isStalled && !isPostgresGone) {
             isClosing = true; // The session closes the link if that takes long.
             postgres.setPaused(false);
             return;
@@ -290,9 +311,21 @@ final class PrimaryLink implements Link {
         Buffer answer = watched == null ? Buffer.buffer(0) : watched.unloggedAnswer();
         close();
         if (!isWithinAnswer) {
-            last.received(new Control.Lost(hadNoEffect, isStalled, answer).encode());
+            last.received(
+                    isSuspected
+                            ? BackendMessage.fatal(BackendErrors.SUSPECTED)
+                            : new Control.Lost(hadNoEffect, isStalled, answer).encode());
         }
         last.closed();
+    }
+
+    /** PostgreSQL logs a crash before it stops its other processes, and so before a barrier fails or the term ends. */
+    private boolean mayHaveCrashedServer() {
+        if (running == null || !running.hasReachedPostgres || running.status != 0) {
+            return false;
+        }
+        Duration runningTime = Duration.ofNanos(System.nanoTime() - running.startNanos);
+        return causes.crashReport().suspects(processId, runningTime, hasVanished);
     }
 
     private final class FromPostgres implements Listener {
@@ -300,7 +333,11 @@ final class PrimaryLink implements Link {
         public void received(Buffer bytes) {
             answers.add(bytes);
             while (answers.next()) {
-                takeAnswer();
+                observe(answers);
+                takeAnswer(BackendErrors.explained(answers, processId, causes));
+            }
+            if (hasWarned && mayHaveCrashedServer()) {
+                lose(false); // The warning would make the client's node repeat the request.
             }
             toPostgres.flush(postgres::write);
             release();
@@ -316,6 +353,7 @@ final class PrimaryLink implements Link {
         @Override
         public void closed() {
             isPostgresGone = true;
+            hasVanished = !isEndAnnounced && !hasWarned && tenure.isCurrent();
             // A backend that is terminated during its commit sends no error, and a failed write to the socket can
             // discard one.
             if (!isEndAnnounced && answers.isLast()) {

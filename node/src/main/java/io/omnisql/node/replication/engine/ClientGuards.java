@@ -1,0 +1,65 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.node.postgres.CrashReport;
+import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.node.postgres.guard.ReplayGuard;
+import io.omnisql.node.postgres.guard.TemporaryFileGuard;
+import io.omnisql.node.replication.FailureCauses;
+import io.omnisql.node.replication.decided.WalProgress;
+import java.io.IOException;
+import java.time.Duration;
+import org.jboss.logging.Logger;
+
+/** Runs the guards that keep one client's request from stopping this node's PostgreSQL. */
+final class ClientGuards implements FailureCauses {
+    private static final Logger LOG = Logger.getLogger(ClientGuards.class);
+
+    /** A query must not be able to fill the reserve of the disk within it. */
+    private static final Duration PERIOD = Duration.ofMillis(100);
+
+    private final PostgresServer server;
+    private final LocalDatabase database;
+    private final WalProgress progress;
+    private final TemporaryFileGuard temporaryFiles;
+    private final ReplayGuard replay;
+
+    ClientGuards(PostgresServer server, LocalDatabase database, WalProgress progress) {
+        this.server = server;
+        this.database = database;
+        this.progress = progress;
+        this.temporaryFiles = new TemporaryFileGuard(server);
+        this.replay = new ReplayGuard(server.queries());
+    }
+
+    void start(Periodic periodic) {
+        periodic.start("client-guards", PERIOD, this::run);
+    }
+
+    private void run() {
+        try {
+            if (database.hasAcceptedSessions()) {
+                temporaryFiles.run();
+            }
+            if (database.standby() != null) {
+                replay.run(database.replayed(), progress.durable().point().end());
+            }
+        } catch (IOException e) {
+            LOG.debugf("The clients' requests could not be checked: cause=%s", e.getMessage());
+        }
+    }
+
+    @Override
+    public CrashReport crashReport() {
+        try {
+            return server.log().crashReport();
+        } catch (IOException nodeStops) {
+            return new CrashReport();
+        }
+    }
+
+    @Override
+    public boolean takeCancellation(int processId) {
+        return temporaryFiles.takeCancellation(processId);
+    }
+}

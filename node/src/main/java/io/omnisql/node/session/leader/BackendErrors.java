@@ -1,0 +1,37 @@
+package io.omnisql.node.session.leader;
+
+import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.node.replication.FailureCauses;
+
+/** The errors for the {@link FailureCauses}. The node that runs the backend sends them in its place. */
+public final class BackendErrors {
+    /** Ends the session, as the crash of a single PostgreSQL does. Unlike 40001, it makes no driver repeat the request. */
+    public static final SqlError SUSPECTED = SqlError.withHint(
+            SqlState.CRASH_SHUTDOWN,
+            "terminating connection: this request may have stopped the server that ran it, so it is not repeated",
+            "Find the cause in the logs before you send it again. A commit that was running may have taken effect.");
+
+    private static final SqlError NO_SPACE = SqlError.withHint(
+            SqlState.DISK_FULL,
+            "canceling statement, because its temporary files would fill the disk",
+            "Process fewer rows, or enlarge the volume.");
+
+    private BackendErrors() {}
+
+    /** The frame itself, or the error with the real cause if the node has cancelled the statement. */
+    public static Frames explained(Frames frame, int processId, FailureCauses causes) {
+        boolean isCancellation = frame.type() == 'E'
+                && frame.isFirst()
+                && frame.isLast()
+                && BackendMessage.sqlState(frame.bytes()).equals(SqlState.QUERY_CANCELED);
+        if (!isCancellation || !causes.takeCancellation(processId)) {
+            return frame;
+        }
+        Frames replacement = Frames.of(BackendMessage.error(NO_SPACE));
+        boolean _ = replacement.next();
+        return replacement;
+    }
+}
