@@ -15,11 +15,12 @@ public final class ReplayGuard {
     /** More than max_standby_streaming_delay, so PostgreSQL has already cancelled all queries that it can. */
     private static final Duration STANDSTILL_MAX = Duration.ofMillis(1_500);
 
-    /** PostgreSQL names the blockers only for a lock. A database with the limit -2 is being dropped. */
+    /** Only the holders of a lock are known, and not to pg_blocking_pids. A database with the limit -2 is being dropped. */
     private static final String END_BLOCKERS = """
             SELECT client.pid, pg_terminate_backend(client.pid) FROM pg_stat_activity replay, pg_stat_activity client
              WHERE replay.backend_type = 'startup' AND client.backend_type = 'client backend' AND client.wait_event = 'ClientWrite'
-               AND (client.pid = ANY (pg_blocking_pids(replay.pid))
+               AND (client.pid IN (SELECT held.pid FROM pg_locks held JOIN pg_locks wanted USING (database, relation)
+                                    WHERE held.granted AND NOT wanted.granted AND wanted.pid = replay.pid)
                     OR replay.wait_event IN ('RecoveryConflictSnapshot', 'BufferPin')
                     OR client.datid IN (SELECT oid FROM pg_database WHERE datconnlimit = -2))""";
 
