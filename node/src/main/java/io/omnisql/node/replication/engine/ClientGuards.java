@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.engine;
 
+import io.omnisql.node.concurrent.Idleness;
 import io.omnisql.node.concurrent.Periodic;
 import io.omnisql.node.postgres.CrashReport;
 import io.omnisql.node.postgres.PostgresServer;
@@ -18,11 +19,17 @@ final class ClientGuards implements FailureCauses {
     /** A query must not be able to fill the reserve of the disk within it. */
     private static final Duration PERIOD = Duration.ofMillis(100);
 
+    /** The period while no query could fill the free space within it. */
+    private static final Duration IDLE_PERIOD = Duration.ofMillis(500);
+
+    private static final long IDLE_FREE_BYTES_MIN = 3L << 30;
+
     private final PostgresServer server;
     private final LocalDatabase database;
     private final WalProgress progress;
     private final TemporaryFileGuard temporaryFiles;
     private final ReplayGuard replay;
+    private final Idleness idleness = new Idleness();
 
     ClientGuards(PostgresServer server, LocalDatabase database, WalProgress progress) {
         this.server = server;
@@ -33,12 +40,13 @@ final class ClientGuards implements FailureCauses {
     }
 
     void start(Periodic periodic) {
-        periodic.start("client-guards", PERIOD, this::run);
+        periodic.start("client-guards", PERIOD, idleness, IDLE_PERIOD, this::run);
     }
 
     private void run() {
         try {
-            if (database.hasAcceptedSessions()) {
+            if (database.hasAcceptedSessions() && server.files().usableBytes() < IDLE_FREE_BYTES_MIN) {
+                idleness.end();
                 temporaryFiles.run();
             }
             if (database.standby() != null) {
