@@ -169,10 +169,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <!-- Without the annotations of the JDBC driver the compiler warns. -->
           <groupId>org.checkerframework</groupId>
           <artifactId>checker-qual</artifactId>
           <version>${checker-qual.version}</version>
-          <scope>test</scope>
+          <scope>provided</scope>
         </dependency>
         <dependency>
           <groupId>org.awaitility</groupId>
