@@ -131,7 +131,8 @@ class BackupIT {
                 var _ = followers.getLast().pauseSessions("backend_type = 'checkpointer'")) {
             job = client.awaitJob(client.post("", "{\"name\":\"interrupted\"}"), known -> known.has("node"));
             worker = cluster.node(job.path("node").asInt());
-            worker.awaitInPostgres("EXISTS (SELECT FROM pg_stat_progress_basebackup)");
+            // The check of the copy may need a checkpoint before the base backup does.
+            worker.awaitInPostgres("bool_or(wait_event = 'CheckpointStart') FROM pg_stat_activity");
             try (var half = archive.writeBackup(job.path("id").asText())) {
                 half.beginTar().write(1);
                 assertThat(half.finish()).isPositive();
