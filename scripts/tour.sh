@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the commands in the documents: every code block marked as "sh", in order, in one shell and in a fresh copy of this folder. Fails at the
 # first command that fails. It uses other ports, so a running cluster is not affected.
+# A block marked as "output" is what the commands before it must print on the standard output. In it, "…" stands for any text.
 # Usage: scripts/tour.sh [FILE...]   (default: the README and all pages of the manual)
 set -euo pipefail
 
@@ -18,11 +19,15 @@ for program in psql curl git; do
 done
 
 documents=("$@")
-# The page about sharding replaces the cluster, so it comes last.
-[ $# -gt 0 ] || mapfile -t documents < <(printf '%s\n' README.md docs/*.md | grep -vx docs/sharding.md && echo docs/sharding.md)
+if [ $# -eq 0 ]; then
+  # The pages share one cluster. The tutorial expects a new one, and the page about sharding replaces it.
+  mapfile -t others < <(printf '%s\n' docs/*.md | grep -vx -e docs/tutorial.md -e docs/sharding.md)
+  documents=(docs/tutorial.md README.md "${others[@]}" docs/sharding.md)
+fi
 find_jdk25
 export PATH=$JAVA_HOME/bin:$PATH OMNISQL_PORT_OFFSET=${OMNISQL_PORT_OFFSET:-400}
 export OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS=60 # On a busy machine the default timeout causes elections that the documents do not expect.
+export PSQLRC=/dev/null LANGUAGE=C # The documents show the default output of psql.
 unset OMNISQL_DATA
 
 fresh=$(mktemp -d)
@@ -62,7 +67,28 @@ TEXT
 done
 export PATH=$fresh/.bin:$fresh/bin:$PATH
 
-awk '/^```sh$/ { inside = 1; next } /^```$/ { inside = 0 } inside' "${documents[@]}" >"$fresh/.tour"
+# expect_output PLACE: compares the file .printed with the standard input. Spaces at the end of a line do not count.
+expect_output() {
+  local expected printed pattern
+  expected=$(cat)
+  printed=$(sed 's/ *$//' .printed)
+  pattern=$(sed -e 's/[][\\*?()]/\\&/g' -e 's/…/*/g' <<<"$expected")
+  printf '%s\n' "$printed"
+  # shellcheck disable=SC2053 # The right side is a pattern.
+  [[ $printed == $pattern ]] && return
+  printf 'tour.sh: the commands printed the text above, but %s expects:\n%s\n' "$1" "$expected" >&2
+  return 1
+}
+export -f expect_output
+
+awk '
+  /^```sh$/     { printf "%s", commands; commands = ""; block = "sh"; next }
+  /^```output$/ { printf "{\n%s} >.printed\nexpect_output \"%s:%d\" <<\"OUTPUT\"\n", commands, FILENAME, FNR; commands = ""; block = "output"; next }
+  /^```$/       { if (block == "output") print "OUTPUT"; block = "" }
+  block == "sh"     { commands = commands $0 "\n" }
+  block == "output" { print }
+  END { printf "%s", commands }
+' "${documents[@]}" >"$fresh/.tour"
 [ -s "$fresh/.tour" ] || { echo "tour.sh: no block fenced as sh in ${documents[*]}" >&2; exit 1; }
 (cd "$fresh" && bash -euo pipefail -v .tour)
 echo "The commands of the documents work."
