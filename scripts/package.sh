@@ -16,7 +16,7 @@ if [ $# -gt 1 ] || [[ ${1:-} == -* ]]; then
 fi
 folder=${1:-$root/target}
 mkdir -p "$folder"
-name=omnisql-$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' "$root/pom.xml")
+name=omnisql-$("$root/scripts/version.sh")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 lib=$work/$name/lib
@@ -39,7 +39,7 @@ make_java_runtime "$lib/runtime" >&2
 cp "$root/run-local-cluster.sh" "$lib/"
 cp "$root"/scripts/{jdk,local-groups,programs,run-node}.sh "$lib/scripts/"
 cp "$root"/config/server-*.properties "$lib/config/"
-cp -rP "$root"/{bin,docs,CHANGELOG.md,LICENSE,README.md} "$work/$name/"
+cp -rP "$root"/{bin,docs,CHANGELOG.md,LICENSE,README.md,SECURITY.md} "$work/$name/"
 
 echo "Packing ..." >&2
 # Nearly everything is compressed already.

@@ -1,0 +1,78 @@
+# Runs each stage of .ci/run on a machine of its own. See docs/releasing.md#workflows.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+    inputs:
+      turn:
+        description: The number of a turn of the slow test classes, or all
+        type: string
+        default: all
+  workflow_call:
+    inputs:
+      turn:
+        description: The number of a turn of the slow test classes, or all
+        type: string
+        required: true
+
+permissions:
+  contents: read
+
+# A new commit cancels the run of its pull request. Every push to main is tested, because its changes select the slow classes.
+concurrency:
+  group: ci-${{ github.event.pull_request.number || github.run_id }}
+  cancel-in-progress: true
+
+jobs:
+  stage:
+    name: ${{ matrix.stage }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.turn == 'all' && 360 || 90 }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [lint, java, programs, deployment, kubernetes]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The tests of upgrades build earlier releases.
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - uses: hashicorp/setup-terraform@v3
+        if: matrix.stage == 'deployment'
+        with:
+          terraform_version: 1.11.4
+          terraform_wrapper: false
+      - name: Run the stage
+        env:
+          STAGE: ${{ matrix.stage }}
+          TURN: ${{ inputs.turn }}
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        run: |
+          settings=(CI=true LANG=C.UTF-8 "PATH=$PATH" "JAVA_HOME=$JAVA_HOME")
+          if [ -n "$TURN" ]; then settings+=("OMNISQL_CI_TURN=$TURN"); fi
+          # After a first or forced push, the history does not have the previous commit.
+          if git cat-file -e "$BASE^{commit}" 2>/dev/null; then settings+=("OMNISQL_CI_BASE=$BASE"); fi
+          # PostgreSQL runs as another user, which must reach the checkout.
+          chmod o+x "$HOME"
+          sudo --set-home env "${settings[@]}" .ci/run "$STAGE"
+      - name: Pack the logs
+        if: failure()
+        run: |
+          sudo find . -type d -path '*/target/*' \( -name '*-reports' -o -name '*-logs' \) -prune -print0 |
+            sudo tar --null --files-from=- -czf "$RUNNER_TEMP/logs.tar.gz"
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: logs-${{ matrix.stage }}-${{ github.run_attempt }}
+          path: ${{ runner.temp }}/logs.tar.gz
+          retention-days: 14
