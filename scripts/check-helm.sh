@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Checks the Helm chart: lint; rendered with its own values it is what manifests/install.yaml installs, object by object; values that its schema
 # does not know are refused; and planted differences are found, or the comparison would prove nothing.
-# Helm is the program in $HELM, or built once from its Go module into ~/.cache/omnisql/helm.
+# Helm is the program in $HELM or on the PATH (conda-forge: kubernetes-helm). Without one, it is built once from its Go module
+# into ~/.cache/omnisql/helm.
 # Usage: scripts/check-helm.sh
 set -euo pipefail
 
@@ -23,9 +24,10 @@ skip() {
 }
 
 find_helm() {
-  helm=${HELM:-${XDG_CACHE_HOME:-$HOME/.cache}/omnisql/helm/$version/helm}
+  if helm=$(command -v "${HELM:-helm}"); then return; fi
+  [ -z "${HELM:-}" ] || fail "HELM does not name a program: $HELM"
+  helm=${XDG_CACHE_HOME:-$HOME/.cache}/omnisql/helm/$version/helm
   [ ! -x "$helm" ] || return 0
-  [ -z "${HELM:-}" ] || fail "$HELM is no program"
   command -v go >/dev/null || skip "neither Helm nor Go is here"
   echo "check-helm.sh: Helm $version is built once"
   # Its module says which Go it needs; another one is not fetched behind our back.
@@ -44,7 +46,8 @@ render() { "$helm" template omnisql-operator "$chart" --namespace omnisql-system
 
 echo "== lint and package"
 "$helm" lint --strict "$chart" >"$work/log" 2>&1 || { cat "$work/log"; fail "lint has findings"; }
-project=$(sed -n 's|^  <version>\(.*\)-SNAPSHOT</version>|\1|p' pom.xml | head -n 1)
+project=$(scripts/version.sh)
+project=${project%-SNAPSHOT}
 grep -qx "version: $project" "$chart/Chart.yaml" || fail "Chart.yaml is not of the project's version $project"
 "$helm" package "$chart" --destination "$work" >"$work/log" 2>&1 || { cat "$work/log"; fail "no package"; }
 # A package holds the linked files themselves: it must do without this folder.
