@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Checks the links of the documents, and the format and style of all shell, Python, Go, TypeScript and Java files.
+# Checks the links of the documents, the copies of the version, the workflows, and the format and style of all shell, Python, Go, TypeScript
+# and Java files.
 # A linter that is not installed is skipped with a message.
 # Usage: scripts/lint.sh
 set -euo pipefail
@@ -54,6 +55,10 @@ if has gofmt 'Debian: golang-go'; then
   differences=$(sources '*.go' | xargs -d '\n' gofmt -d) || status=1
   [ -z "$differences" ] || { echo "$differences" && status=1; }
 fi
+if has actionlint 'conda-forge: actionlint'; then
+  actionlint .github/workflows/*.yml || status=1
+fi
+scripts/version.sh --check || status=1
 scripts/check-console.sh lint || status=1
 wait "$maven" || status=1
 cat "$java_findings"
