@@ -116,16 +116,19 @@ final class BallotLeaderElection {
     /**
      * If the member is the leader, this node is unhappy at once and corrects its replies. When the leader's process ends, all nodes do
      * so, and the next election timeout elects a successor. A single broken link deposes no leader, because other nodes stay happy.
+     *
+     * @return whether the member is the leader
      */
-    void onLinkDown(int member) {
+    boolean onLinkDown(int member) {
         if (members.leaderOf(leader) != member) {
-            return;
+            return false;
         }
         replies[member] = null;
         happy = false;
         for (int peer = 0; peer < members.count(); peer++) {
             reply(peer);
         }
+        return true;
     }
 
     /** Counts one reply per member, even if the reply arrives several times. */

@@ -144,8 +144,9 @@ final class Voter {
         }
         if (isUp) {
             election.onLinkUp(member);
-        } else {
-            election.onLinkDown(member);
+        } else if (election.onLinkDown(member)) {
+            // The round need not wait for the leader's reply. Half of it is left for the link to return.
+            electionTicks = Math.max(electionTicks, settings.electionTimeoutTicks() / 2);
         }
     }
 

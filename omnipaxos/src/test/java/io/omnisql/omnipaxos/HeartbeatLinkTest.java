@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Elections when the host reports links that open and break. One tick is one election timeout. */
+/** Elections when the host reports links that open and break. By default one tick is one election timeout. */
 class HeartbeatLinkTest {
-    private final ReplicaGroup group = ReplicaGroup.of(1, 2, 3);
+    private ReplicaGroup group = ReplicaGroup.of(1, 2, 3);
 
     @Test
     void newClusterElectsOneLeaderOnce() {
@@ -40,6 +40,22 @@ class HeartbeatLinkTest {
         timeOut(2, 1, 2, 1, 2);
 
         assertThat(group.node(2).status().promise()).isEqualTo(successor);
+    }
+
+    @Test
+    void successorOfAnEndedLeaderWaitsAtMostHalfATimeout() {
+        group = ReplicaGroup.of(new Settings(0, 10, 10, 1L << 20, 100, 1_000, 64L << 20), 1, 2, 3);
+        group.elect(3);
+        group.ticks(30);
+        group.node(3).crash();
+        report(1, 3, false);
+        report(2, 3, false);
+        group.deliverAll();
+
+        timeOut(1, 1, 1, 1);
+        assertThat(group.node(1).status().isLeading()).isFalse();
+        timeOut(1);
+        assertThat(group.node(1).status().isLeading()).isTrue();
     }
 
     @Test
