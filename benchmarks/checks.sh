@@ -5,15 +5,15 @@
 # Environment variables and their defaults:
 #   BASELINE=28eab2e1   the commit to compare with
 #   WARM_UP=40          seconds of load on each cluster before the turns
-#   TURNS=120           turns of half a second for each cluster
-#   IDLE_SECONDS=30     duration of a measurement of idle nodes, and of the pause before it
+#   TURNS=500           turns of 150 ms for each cluster
+#   IDLE_SECONDS=60     duration of a measurement of idle nodes
 set -euo pipefail
 
 port_offset=9700
 # shellcheck source=benchmarks/common.sh
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
-idle_seconds=${IDLE_SECONDS:-30}
+idle_seconds=${IDLE_SECONDS:-60}
 
 # at_baseline COMMAND...: runs a function of common.sh for the other cluster.
 at_baseline() {
@@ -30,7 +30,7 @@ prepare() {
   start_cluster
   url=$(address "$(node_of_role leader)")
   echo "*:$(sed -E 's|.*:([0-9]+)/.*|\1|' <<<"$url"):*:*:$PGPASSWORD" >>"$PGPASSFILE"
-  sql "$url" -c 'CREATE TABLE item (k bigint PRIMARY KEY, v bigint)'
+  sql "$url" -c 'CREATE TABLE item (k bigint PRIMARY KEY, v bigint)' -c 'INSERT INTO item SELECT generate_series(1, 100000), 0' -c 'VACUUM ANALYZE item'
   bench "${options[@]}" -T "${WARM_UP:-40}" "$url"
   echo "$url"
 }
@@ -44,10 +44,10 @@ ticks() {
   done | awk '{ sum += $12 + $13 + $14 + $15 } END { print sum }'
 }
 
-# measure_idle NAME: prints a row with the per cent of a core for each node.
+# measure_idle NAME PAUSE: prints a row with the per cent of a core for each node.
 measure_idle() {
   local node before=()
-  sleep "$idle_seconds"
+  sleep "$2"
   for node in 1 2 3; do before[node]=$(ticks "$node"); done
   sleep "$idle_seconds"
   printf '| %s ' "$1"
@@ -70,10 +70,10 @@ ours=$(prepare)
 
 machine
 printf '\n| 16 connections | per second | baseline | ratio ± two standard errors |\n|---|--:|--:|--:|\n| upserts '
-python3 "$root/benchmarks/alternate.py" "${TURNS:-120}" 500 "${options[@]}" "$ours" -- "${options[@]}" "$baseline"
+python3 "$root/benchmarks/alternate.py" "${TURNS:-500}" 150 "${options[@]}" "$ours" -- "${options[@]}" "$baseline"
 end_processes
 
 printf '\n| idle, %% of a core; node %s leads | node 1 | node 2 | node 3 |\n|---|--:|--:|--:|\n' "$(node_of_role leader)"
-measure_idle "one database"
+measure_idle "one database" 20
 seq -f 'CREATE DATABASE idle_%g STRATEGY file_copy;' 30 | sql "$ours"
-measure_idle "30 more databases"
+measure_idle "30 more databases" 75 # Within a minute autovacuum analyzes the new catalogs.
