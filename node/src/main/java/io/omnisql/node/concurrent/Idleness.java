@@ -27,14 +27,14 @@ public final class Idleness {
         return System.nanoTime() - activeNanos > QUIET_NANOS;
     }
 
-    /** If idle, waits until something happens or the time is over. Otherwise returns false at once. */
+    /** If idle, waits until something happens, at most for this time. Otherwise returns false at once. */
     public boolean rest(Duration max) throws InterruptedException {
         if (!isIdle()) {
             return false;
         }
         CountDownLatch activity = nextActivity.updateAndGet(known -> known == null ? new CountDownLatch(1) : known);
         if (activity != null && isIdle()) {
-            boolean _ = activity.await(max.toNanos(), TimeUnit.NANOSECONDS);
+            boolean _ = activity.await(Timers.atMost(max).toNanos(), TimeUnit.NANOSECONDS);
         }
         return true;
     }

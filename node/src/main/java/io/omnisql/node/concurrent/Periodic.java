@@ -18,9 +18,9 @@ public final class Periodic implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /** Starts to repeat the task, with this pause before each run. */
+    /** Starts to repeat the task, with about this pause before each run. */
     public void start(String name, Duration pause, Task task) {
-        repeat(name, () -> isClosedWithin(pause), task);
+        repeat(name, () -> isClosedWithin(Timers.about(pause)), task);
     }
 
     /** The same, but while the node is idle the pause lasts until something happens, up to {@code idlePause}. */

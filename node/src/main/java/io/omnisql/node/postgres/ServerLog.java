@@ -1,6 +1,7 @@
 package io.omnisql.node.postgres;
 
 import io.omnisql.node.concurrent.Idleness;
+import io.omnisql.node.concurrent.Timers;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -157,7 +158,7 @@ public final class ServerLog implements AutoCloseable {
     }
 
     private Duration pause() throws IOException {
-        return in.available() > 0 ? Duration.ZERO : idleness.isIdle() ? IDLE_POLL : POLL;
+        return in.available() > 0 ? Duration.ZERO : idleness.isIdle() ? Timers.atMost(IDLE_POLL) : POLL;
     }
 
     private void run() {

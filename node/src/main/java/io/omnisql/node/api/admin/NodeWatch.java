@@ -1,6 +1,7 @@
 package io.omnisql.node.api.admin;
 
 import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.node.concurrent.Timers;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.node.log.replica.LogActivity.DiskUse;
 import io.omnisql.node.log.replica.LogActivity.Retained;
@@ -73,8 +74,8 @@ public final class NodeWatch {
             diskUse = log.diskUse();
             retained = log.retained();
             if (replication.primary() != null || replication.standby() != null) {
-                dueNanos = System.nanoTime() + PERIOD.toNanos();
-                long bytes = size.bytes(postgres);
+                dueNanos = System.nanoTime() + Timers.about(PERIOD).toNanos();
+                long bytes = size.bytes(postgres, replication.appliedIndex());
                 answer = postgres.single(
                         QUERY,
                         row -> new Answer(row.getString(1), bytes, row.getLong(2), row.getLong(3), row.getLong(4)));

@@ -1,10 +1,12 @@
 package io.omnisql.node.cluster.transport;
 
+import io.omnisql.node.concurrent.Timers;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +53,8 @@ final class PeerSocket {
         this.events = events;
         this.parser = new FrameCodec.Parser(FIRST_FRAME_BYTES_MAX, FIRST_FRAME_BYTES_MAX, this::onFrame);
         this.sender = new FrameSender(vertx.getOrCreateContext(), socket, settings, () -> this.events.drained());
-        this.timer = vertx.setPeriodic(settings.pingInterval().toMillis(), id -> onTimer());
+        Duration interval = settings.pingInterval();
+        this.timer = vertx.setPeriodic(Timers.about(interval).toMillis(), interval.toMillis(), id -> onTimer());
         socket.exceptionHandler(failure -> reason = String.valueOf(failure.getMessage()));
         socket.closeHandler(closed -> onClosed());
         socket.handler(this::onBytes);

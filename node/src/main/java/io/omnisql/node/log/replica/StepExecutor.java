@@ -1,5 +1,6 @@
 package io.omnisql.node.log.replica;
 
+import io.omnisql.node.concurrent.Timers;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.Message;
@@ -220,7 +221,7 @@ final class StepExecutor implements Runnable {
             parts.core().tick();
             // After a pause (a long garbage collection, a suspended machine) missed ticks are not repeated: the
             // protocol would count each of them as silence of the peers.
-            nextTickNanos = now + parts.tick().toNanos();
+            nextTickNanos = System.nanoTime() + Timers.about(parts.tick()).toNanos();
         }
         if (parts.core().hasOutput()) {
             Output output = parts.core().takeOutput();

@@ -35,7 +35,7 @@ public final class LibraryCheck {
     private final Map<String, String> problemsByDatabase = new TreeMap<>();
     private volatile Optional<String> problem = Optional.empty();
 
-    /** The WAL position at the start of the last round over all databases; {@link #INCOMPLETE} if that round has left one out. */
+    /** The version of the catalogs at the start of the last round over all databases; {@link #INCOMPLETE} if that round has left one out. */
     private long checkedAt = INCOMPLETE;
 
     /** Checks nothing yet. */
@@ -60,15 +60,15 @@ public final class LibraryCheck {
     /**
      * Checks the next databases. One that cannot be checked keeps its last result.
      *
-     * @param position how far PostgreSQL has applied the WAL. Without new WAL no database needs a new library
+     * @param version of the catalogs; negative if unknown. While it stays, no database needs a new library
      */
-    public synchronized void run(long position) {
+    public synchronized void run(long version) {
         long deadline = System.nanoTime() + RUN_MAX.toNanos();
         try {
-            if (unchecked.isEmpty() && (position != checkedAt || problem.isPresent())) {
+            if (unchecked.isEmpty() && (version < 0 || version != checkedAt || problem.isPresent())) {
                 unchecked.addAll(server.queries().databases());
                 problemsByDatabase.keySet().retainAll(Set.copyOf(unchecked));
-                checkedAt = position;
+                checkedAt = version;
             }
             while (!unchecked.isEmpty() && System.nanoTime() - deadline < 0) {
                 check(unchecked.remove());

@@ -10,6 +10,7 @@ import io.omnisql.node.replication.standby.WalSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -59,15 +60,15 @@ final class HealthCheck {
         this.libraries = new LibraryCheck(server);
     }
 
-    void start(Periodic periodic) {
+    void start(Periodic periodic, LongSupplier catalogVersion) {
         periodic.start("health-check", PERIOD, this::run);
-        periodic.start("library-check", LIBRARY_PERIOD, this::checkLibraries);
+        periodic.start("library-check", LIBRARY_PERIOD, () -> checkLibraries(catalogVersion.getAsLong()));
     }
 
     /** Blocks for a few seconds at most. Any thread. */
-    void checkLibraries() {
+    void checkLibraries(long catalogVersion) {
         if (database.hasAcceptedSessions()) {
-            libraries.run(progress.applied().point().end());
+            libraries.run(catalogVersion);
         }
     }
 

@@ -13,7 +13,7 @@ final class LoginCheck {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
 
     /** A login starts a process, so after a success so many calls do without one. */
-    private static final int CALLS_WITHOUT_LOGIN = 3;
+    private static final int CALLS_WITHOUT_LOGIN = 4;
 
     /** One failure is normal on a busy machine. */
     private static final int FAILURES_MAX = 2;

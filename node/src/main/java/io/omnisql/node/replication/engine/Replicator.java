@@ -4,6 +4,7 @@ import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
 import io.omnisql.node.concurrent.Idleness;
 import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.node.concurrent.Timers;
 import io.omnisql.node.log.replica.AppliedIndex;
 import io.omnisql.node.log.replica.Applier;
 import io.omnisql.node.log.replica.DurableLog;
@@ -68,8 +69,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private static final Duration BUSY_PAUSE = Duration.ofMillis(4);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-    /** Well below the second for which the leader trusts the report of a standby. */
-    private static final Duration IDLE_PAUSE = Duration.ofMillis(400);
+    /** Half of the second for which the leader trusts the report of a standby. */
+    private static final Duration IDLE_PAUSE = Duration.ofMillis(500);
 
     private static final Duration STOP_MAX = Duration.ofSeconds(60);
 
@@ -170,7 +171,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                         () -> log.progress().decided().point().end(),
                         parts.server().files()::writeBack));
         reads.start(periodic);
-        health.start(healthChecks);
+        health.start(healthChecks, this::catalogVersion);
         collations.start(healthChecks);
         damage.start(healthChecks);
         guards.start(healthChecks, idleness);
@@ -198,7 +199,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             while (!isClosed) {
                 machine.step(System::nanoTime);
                 boolean isChanging = activity() == Activity.PROMOTING || activity() == Activity.STARTING;
-                LockSupport.parkNanos((isChanging ? BUSY_PAUSE : idleness.isIdle() ? IDLE_PAUSE : PAUSE).toNanos());
+                Duration pause = isChanging ? BUSY_PAUSE : Timers.atMost(idleness.isIdle() ? IDLE_PAUSE : PAUSE);
+                LockSupport.parkNanos(pause.toNanos());
             }
             synchronized (thread) {
                 boolean _ = Thread.interrupted(); // It was meant for a snapshot or a rewind.
@@ -329,7 +331,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         public void offerChanged() {
             changed();
             if (database.standby() != null) {
-                health.checkLibraries(); // Before the node becomes ready.
+                health.checkLibraries(CATALOG_CHANGING); // Before the node becomes ready.
             }
         }
 

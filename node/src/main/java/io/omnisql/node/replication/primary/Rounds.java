@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.primary;
 
+import io.omnisql.node.concurrent.Timers;
 import io.omnisql.node.postgres.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,7 +58,7 @@ final class Rounds implements AutoCloseable {
     private synchronized CompletableFuture<Void> take() throws InterruptedException {
         boolean isDue = false;
         while (next == null && !isDue) {
-            wait(period.toMillis());
+            wait(period.isZero() ? 0 : Timers.about(period).toMillis());
             isDue = !period.isZero();
         }
         CompletableFuture<Void> taken = next == null ? new CompletableFuture<>() : next;

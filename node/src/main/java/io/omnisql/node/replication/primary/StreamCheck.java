@@ -19,12 +19,16 @@ final class StreamCheck {
     /** How often {@link #run} must be called. */
     static final Duration PERIOD = Duration.ofSeconds(1);
 
+    /** After a success so many calls check nothing, which spares an idle primary. */
+    private static final int CALLS_WITHOUT_CHECK = 1;
+
     private static final int PAGE_BYTES = 8192;
     private static final int PAGE_HEADER_BYTES_MAX = 40;
 
     private final Queries queries;
     private final Runnable flush;
     private long lastDecided;
+    private int callsUntilCheck;
     private volatile int failedChecks;
 
     /** @param flush starts a flush of the primary's WAL, and does not block */
@@ -40,6 +44,10 @@ final class StreamCheck {
 
     /** Checks once. For one thread. */
     void run(@Nullable WalStream stream) {
+        if (callsUntilCheck > 0) {
+            callsUntilCheck--;
+            return;
+        }
         long before = lastDecided;
         lastDecided = stream == null ? 0 : stream.decided();
         int failed = failedChecks;
@@ -48,6 +56,7 @@ final class StreamCheck {
                 || stream.waitsForLog()
                 || (stream.ping() && !hasWalAfter(lastDecided))) {
             failedChecks = 0;
+            callsUntilCheck = CALLS_WITHOUT_CHECK;
             return;
         }
         if (failed == 1) {

@@ -19,15 +19,16 @@ class DatabaseSizeTest {
             var slow =
                     new DatabaseSize(() -> now.addAndGet(Duration.ofSeconds(1).toNanos()));
             var quick = new DatabaseSize(now::get);
-            long before = slow.bytes(queries);
-            assertThat(quick.bytes(queries)).isEqualTo(before);
+            long before = slow.bytes(queries, 1);
+            assertThat(quick.bytes(queries, 1)).isEqualTo(before);
 
             session.execute("CREATE DATABASE added");
-            assertThat(quick.bytes(queries)).isGreaterThan(before);
-            assertThat(slow.bytes(queries)).isEqualTo(before);
+            assertThat(quick.bytes(queries, 1)).isEqualTo(before);
+            assertThat(quick.bytes(queries, 2)).isGreaterThan(before);
+            assertThat(slow.bytes(queries, 2)).isEqualTo(before);
 
             now.addAndGet(Duration.ofMinutes(1).toNanos());
-            assertThat(slow.bytes(queries)).isGreaterThan(before);
+            assertThat(slow.bytes(queries, 2)).isGreaterThan(before);
         }
     }
 }
