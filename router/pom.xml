@@ -93,7 +93,6 @@
         <configuration>
           <!-- No Quarkus here: the JDK's own log manager. -->
           <systemPropertyVariables combine.self="override"/>
-          <argLine>@{argLine} -Xmx1g ${test.jvmArguments} --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
       <plugin>

@@ -52,7 +52,7 @@ start_router() {
     prepare_program router
     # shellcheck disable=SC2086 # Several options in one variable are several words.
     (umask 077 && cd "$root" && exec setsid "${java[@]}" -XX:+UseSerialGC -Xms64m -Xmx256m -XX:+ExitOnOutOfMemoryError ${OMNISQL_JAVA_OPTS:-} \
-      --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang=ALL-UNNAMED \
+      --enable-native-access=ALL-UNNAMED \
       -cp "$jar" io.omnisql.router.RouterMain "$data/router.properties" >>"$data/router.log" 2>&1 </dev/null &
     echo $! >"$data/router.pid")
   fi

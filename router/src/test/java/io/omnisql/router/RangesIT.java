@@ -270,7 +270,7 @@ class RangesIT {
                 "restored",
                 group -> Map.of(
                         "OMNISQL_RESTORE_LOCATION", store.apply(group), "OMNISQL_RESTORE_TARGET_NAME", "together"))) {
-            TestRouter router = restored.addRouterWithPlatformThreads();
+            TestRouter router = restored.addRouter(Map.of());
             restored.awaitNoPreparedTransactions();
             Bank.checkBooks(router);
             assertThat(router.query("SELECT count(*) > 5 FROM booking")).containsExactly("t");

@@ -51,17 +51,8 @@ final class TestDatabase implements AutoCloseable {
     /** Waits for the groups, then starts a router with these settings and waits for it. */
     @CanIgnoreReturnValue
     TestRouter addRouter(Map<String, String> settings) throws IOException {
-        return addRouter(settings, true);
-    }
-
-    /** A router whose command line lacks the option for event loops. */
-    TestRouter addRouterWithPlatformThreads() throws IOException {
-        return addRouter(Map.of(), false);
-    }
-
-    private TestRouter addRouter(Map<String, String> settings, boolean hasEventLoops) throws IOException {
         groups.forEach(TestCluster::awaitReady);
-        var router = new TestRouter(folder.resolve("router-" + (routers.size() + 1)), secret, hasEventLoops);
+        var router = new TestRouter(folder.resolve("router-" + (routers.size() + 1)), secret);
         routers.add(router);
         for (int number = 1; number <= groups.size(); number++) {
             router.addGroup(number, group(number));

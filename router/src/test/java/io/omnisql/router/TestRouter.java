@@ -32,15 +32,13 @@ final class TestRouter implements AutoCloseable {
     private static final Path JAR = Path.of("target", "omnisql-router.jar").toAbsolutePath();
 
     private final Path folder;
-    private final boolean hasEventLoops;
     private final int sqlPort = FreePorts.next();
     private final int adminPort = FreePorts.next();
     private final Map<String, String> settings = new TreeMap<>();
     private final Map<Integer, List<Wire>> wires = new TreeMap<>();
     private @Nullable Process process;
 
-    TestRouter(Path folder, Path secret, boolean hasEventLoops) throws IOException {
-        this.hasEventLoops = hasEventLoops;
+    TestRouter(Path folder, Path secret) throws IOException {
         this.folder = Files.createDirectories(folder);
         settings.putAll(Map.of(
                 "data-folder", folder.toString(),
@@ -90,22 +88,17 @@ final class TestRouter implements AutoCloseable {
     }
 
     private List<String> command() {
-        List<String> command = new ArrayList<>(List.of(
+        return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-Xmx128m",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED"));
-        if (hasEventLoops) {
-            command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
-        }
-        command.addAll(List.of(
+                "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 JAR + ":" + NODE,
                 RouterMain.class.getName(),
-                folder.resolve("router.properties").toString()));
-        return command;
+                folder.resolve("router.properties").toString());
     }
 
     void awaitReady() {

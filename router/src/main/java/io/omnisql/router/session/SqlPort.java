@@ -14,7 +14,6 @@ import io.omnisql.node.session.login.RouterSecret;
 import io.omnisql.router.cancel.Cancellations;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
-import io.omnisql.router.wire.ClientThreads;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Tls;
 import java.io.IOException;
@@ -41,16 +40,13 @@ public final class SqlPort implements AutoCloseable {
     private static final int BACKLOG = 1_024;
     private static final Duration LOGIN_MAX = Duration.ofSeconds(60);
 
-    /** A few busy loops sleep less often than many idle ones. The router's PostgreSQL needs cores too. */
-    private static final int LOOPS = Math.ceilDiv(Runtime.getRuntime().availableProcessors(), 2);
-
     /** Where the port listens, and how clients log in. Without {@code tls} it refuses encryption. */
     public record Access(
             InetSocketAddress address, @Nullable Tls tls, boolean isTlsRequired, RouterSecret secret) {}
 
     private final Shared shared;
     private final Access access;
-    private final ThreadFactory threads = ClientThreads.onLoops(LOOPS);
+    private final ThreadFactory threads = Thread.ofPlatform().name("client").daemon().factory();
     private final ServerSocketChannel server;
     private final PasswordAttempts attempts = new PasswordAttempts();
     private final UnauthenticatedConnections unauthenticated = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);

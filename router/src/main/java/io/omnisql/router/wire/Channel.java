@@ -24,7 +24,7 @@ import jdk.net.ExtendedSocketOptions;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** One connection as messages. One thread may read while another writes. If a thread of an {@link EventLoop} opens it, that loop polls it. */
+/** One connection as messages. One thread may read while another writes. */
 public final class Channel implements Closeable {
     private static final Logger LOG = Logger.getLogger(Channel.class);
     private static final int INPUT_BYTES = 16 << 10;
@@ -63,19 +63,11 @@ public final class Channel implements Closeable {
                 .setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_INTERVAL_SECONDS)
                 .setOption(ExtendedSocketOptions.TCP_KEEPCOUNT, KEEPALIVE_PROBES);
         Socket socket = tcp.socket();
-        if (EventLoop.CURRENT.isBound()) {
-            var polled = new PolledChannel(tcp, EventLoop.CURRENT.get());
-            return new Channel(polled, new PolledSocket(socket, polled), polled.input(), polled.output());
-        }
         return new Channel(tcp, socket, socket.getInputStream(), socket.getOutputStream());
     }
 
     /** A connection over a Unix socket. It has no timeout. */
     public static Channel overUnix(SocketChannel unix) throws IOException {
-        if (EventLoop.CURRENT.isBound()) {
-            var polled = new PolledChannel(unix, EventLoop.CURRENT.get());
-            return new Channel(polled, null, polled.input(), polled.output());
-        }
         return new Channel(unix, null, Channels.newInputStream(unix), Channels.newOutputStream(unix));
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Looks host names up on platform threads. A virtual thread would keep its carrier, so a slow name server would delay other sessions. */
+/** Looks host names up with a time limit, which the JDK's resolver lacks. */
 public final class HostLookup {
     /** More than the clients of a router. A lookup that has timed out keeps its thread until the resolver gives up. */
     private static final int LOOKUPS_MAX = 1_000;

@@ -26,33 +26,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Channels that an event loop polls. */
 class ChannelTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Buffer SHORT = message(1);
 
-    private static ThreadFactory onLoop;
 
     private Channel near;
     private Channel far;
 
-    @BeforeAll
-    static void startLoops() throws IOException {
-        onLoop = ClientThreads.onLoops(2);
-    }
-
     @BeforeEach
     void connect() throws Exception {
         try (var server = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            near = polled(SocketChannel.open(server.getLocalAddress()));
-            far = polled(server.accept());
+            near = Channel.overTcp(SocketChannel.open(server.getLocalAddress()));
+            far = Channel.overTcp(server.accept());
         }
-    }
-
-    private static Channel polled(SocketChannel tcp) throws Exception {
-        var opening = new FutureTask<>(() -> Channel.overTcp(tcp));
-        onLoop.newThread(opening).start();
-        return opening.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @AfterEach
@@ -80,29 +67,9 @@ class ChannelTest {
 
     private static <T> FutureTask<T> startAndAwaitBlocked(Callable<T> work) {
         var task = new FutureTask<>(work);
-        Thread thread = onLoop.newThread(task);
-        thread.start();
+        Thread thread = Thread.ofVirtual().start(task); // Its state shows that it waits for a socket.
         Awaitility.await().atMost(TIMEOUT).until(() -> thread.getState() == Thread.State.WAITING);
         return task;
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void noWakeUpIsLost(boolean isOnLoop) {
-        var _ = startAndAwaitBlocked(() -> {
-            while (true) {
-                send(far, receive(far));
-            }
-        });
-        var asking = new FutureTask<>(() -> {
-            for (int i = 0; i < 2_000; i++) {
-                send(near, SHORT);
-                assertThat(receive(near)).isEqualTo(SHORT);
-            }
-            return true;
-        });
-        (isOnLoop ? onLoop : Thread.ofPlatform().factory()).newThread(asking).start();
-        assertThat(asking).succeedsWithin(TIMEOUT);
     }
 
     @Test
