@@ -16,9 +16,12 @@
   </licenses>
 
   <modules>
-    <module>omnipaxos</module>
+    <module>libs/base</module>
+    <module>libs/omnipaxos</module>
+    <module>libs/postgres</module>
+    <module>libs/backup</module>
+    <module>libs/testkit</module>
     <module>client</module>
-    <module>backup</module>
     <module>console</module>
     <module>node</module>
     <module>router</module>
@@ -132,6 +135,21 @@
         <version>${quarkus.platform.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.omnisql</groupId>
+        <artifactId>omnisql-base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.omnisql</groupId>
+        <artifactId>omnisql-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.omnisql</groupId>
+        <artifactId>omnisql-testkit</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.omnisql</groupId>
@@ -299,6 +317,20 @@
                     <exclude>io.vertx:vertx-core:(,4.5.27)</exclude>
                     <exclude>org.postgresql:postgresql:(,42.7.13)</exclude>
                   </excludes>
+                </bannedDependencies>
+                <bannedDependencies>
+                  <message>Only tests may depend on a program or on the test kit. Move shared code to a module in libs/.</message>
+                  <excludes>
+                    <exclude>io.omnisql:omnisql-node</exclude>
+                    <exclude>io.omnisql:omnisql-router</exclude>
+                    <exclude>io.omnisql:omnisql-operator</exclude>
+                    <exclude>io.omnisql:omnisql-cli</exclude>
+                    <exclude>io.omnisql:omnisql-client</exclude>
+                    <exclude>io.omnisql:omnisql-testkit</exclude>
+                  </excludes>
+                  <includes>
+                    <include>io.omnisql:*:*:*:test</include>
+                  </includes>
                 </bannedDependencies>
               </rules>
             </configuration>

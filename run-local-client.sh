@@ -33,7 +33,7 @@ fail() {
 
 build() {
   check_checkout "$root"
-  if [ -f "$jar" ] && [ -z "$(find "$root/pom.xml" "$root/client/pom.xml" "$root/client/src/main" -newer "$jar" -print -quit)" ]; then
+  if [ -f "$jar" ] && [ -z "$(find "$root/pom.xml" "$root"/{libs/base,client}/{pom.xml,src/main} -newer "$jar" -print -quit)" ]; then
     return
   fi
   command -v mvn >/dev/null || fail "Maven 3.8 or newer is needed to build (Debian: apt-get install maven)"

@@ -124,7 +124,7 @@ select_postgresql() {
 # A build with -Dquick compiles without static analysis. So only the classes that this script has compiled are kept.
 delete_unchecked_classes() {
   local classes
-  for classes in ./*/target/classes; do
+  for classes in {.,libs}/*/target/classes; do
     if [ ! -f "$classes.checked" ] || [ -n "$(find "$classes" -name '*.class' -newer "$classes.checked" -print -quit 2>&1)" ]; then
       rm -rf "$classes"
     fi
@@ -133,7 +133,7 @@ delete_unchecked_classes() {
 
 mark_classes_as_checked() {
   local classes
-  for classes in ./*/target/classes; do
+  for classes in {.,libs}/*/target/classes; do
     [ ! -d "$classes" ] || touch "$classes.checked"
   done
 }
@@ -141,12 +141,12 @@ mark_classes_as_checked() {
 # Maven goes on with the other modules after a failure, so the failed test can be thousands of lines before the end of the output.
 print_failed_tests() {
   echo "The build failed. Failed tests, if any:"
-  grep -h -A 12 -E '<<< (FAILURE|ERROR)!$' ./*/target/{surefire,failsafe}-reports/*.txt 2>/dev/null | cut -c 1-400 | head -n 60
+  grep -h -A 12 -E '<<< (FAILURE|ERROR)!$' {.,libs}/*/target/{surefire,failsafe}-reports/*.txt 2>/dev/null | cut -c 1-400 | head -n 60
 }
 
 print_slowest_classes() {
   echo "The slowest test classes:"
-  sed -n 's/^Tests run.*Time elapsed: \([0-9]*\)[.0-9]* s.* in .*\.\([^.]*\)$/\1 s \2/p' ./*/target/{surefire,failsafe}-reports/*.txt 2>/dev/null |
+  sed -n 's/^Tests run.*Time elapsed: \([0-9]*\)[.0-9]* s.* in .*\.\([^.]*\)$/\1 s \2/p' {.,libs}/*/target/{surefire,failsafe}-reports/*.txt 2>/dev/null |
     sort -rn | sed -n '1,10s/^/  /p'
 }
 
@@ -154,7 +154,7 @@ print_slowest_classes() {
 maven() {
   local status=0
   delete_unchecked_classes
-  rm -rf ./*/target/{surefire,failsafe}-reports
+  rm -rf {.,libs}/*/target/{surefire,failsafe}-reports
   mvn -B -T 2 "-Dseed.base=${commit:0:12}" -Dspotless.check.skip -Dcheckstyle.skip "$@" || status=$?
   mark_classes_as_checked
   print_slowest_classes || true

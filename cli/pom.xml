@@ -13,6 +13,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.omnisql</groupId>
+      <artifactId>omnisql-base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -13,7 +13,8 @@ from lib.environment import Environment, parser
 from lib.prerequisites import Prerequisites
 
 IMAGES = ("node", "postgres", "operator")
-IMAGE_SOURCES = ("pom.xml", "*/*.xml", "*/src/main/**/*", "compose/prometheus/alerts.yml", "crds/*", "images/**/*", "scripts/java-runtime.sh")
+MODULE_SOURCES = ("pom.xml", "*/*.xml", "*/src/main/**/*", "libs/*/pom.xml", "libs/*/src/main/**/*")
+IMAGE_SOURCES = (*MODULE_SOURCES, "compose/prometheus/alerts.yml", "crds/*", "images/**/*", "scripts/java-runtime.sh")
 DEPLOY_ATTEMPTS = 20
 DEPLOY_PAUSE_SECONDS = 5
 

@@ -72,7 +72,7 @@ runtime() { # FOLDER
   cp -r "$work/runtime" "$1/runtime"
 }
 
-application() { # MODULE FOLDER [MODULE THAT DEPENDS ON IT]
+application() { # MODULE FOLDER [ALL MODULES TO BUILD]
   echo "Building the $1 ..."
   (cd "$root" && mvn -q -B -pl "${3:-$1}" -am package -Dquick)
   cp -r "$root/$1/target/quarkus-app" "$2/app"
@@ -94,7 +94,7 @@ for image in "${images[@]}"; do
   case "$image" in
     node)
       cp "$root/images/node/psql" "$root/images/node/omnisql-router" "$context/"
-      application node "$context" router
+      application node "$context" node,router
       cp "$root/router/target/omnisql-router.jar" "$context/app/"
       unpack_opendal "$(cd "$context" && pwd)"
       # The embedded PostgreSQL is for machines without containers. Here only the training for the ahead-of-time cache uses it.

@@ -12,11 +12,25 @@
   <description>One address in front of the groups of a sharded database.</description>
 
   <dependencies>
+    <!-- The router runs with the node's class path, which has all of these. -->
     <dependency>
-      <!-- The router runs with the node's class path, and has no libraries of its own. -->
       <groupId>io.omnisql</groupId>
-      <artifactId>omnisql-node</artifactId>
-      <version>${project.version}</version>
+      <artifactId>omnisql-postgres</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus-simpleclient</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jboss.logmanager</groupId>
+      <artifactId>jboss-logmanager</artifactId>
       <scope>provided</scope>
     </dependency>
   </dependencies>
@@ -31,21 +45,22 @@
       </activation>
       <dependencies>
         <dependency>
+          <!-- The tests start nodes, so Maven must build the node first. -->
           <groupId>io.omnisql</groupId>
           <artifactId>omnisql-node</artifactId>
           <version>${project.version}</version>
-          <type>test-jar</type>
+          <type>pom</type>
           <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
         <dependency>
           <groupId>io.omnisql</groupId>
-          <artifactId>omnisql-omnipaxos</artifactId>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.postgresql</groupId>
-          <artifactId>postgresql</artifactId>
+          <artifactId>omnisql-testkit</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -1,6 +1,6 @@
 package io.omnisql.node;
 
-import io.omnisql.node.postgres.Posix;
+import io.omnisql.postgres.server.Posix;
 import io.omnisql.node.runtime.EventLoops;
 import io.omnisql.node.runtime.NodeLifecycle;
 import io.omnisql.node.runtime.NodeParts;

@@ -16,8 +16,6 @@ class ArchitectureTest {
 
     /** Each part may use only those before it. */
     private static final List<String> PARTS = List.of(
-            "text",
-            "concurrent",
             "log",
             "postgres",
             "cluster",
@@ -41,12 +39,6 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(later);
     }
-
-    @ArchTest
-    static final ArchRule TEXT = usesOnlyEarlierParts("text");
-
-    @ArchTest
-    static final ArchRule CONCURRENT = usesOnlyEarlierParts("concurrent");
 
     @ArchTest
     static final ArchRule LOG = usesOnlyEarlierParts("log");

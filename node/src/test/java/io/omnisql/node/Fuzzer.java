@@ -2,7 +2,7 @@ package io.omnisql.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.cluster.Program;
+import io.omnisql.testkit.Program;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

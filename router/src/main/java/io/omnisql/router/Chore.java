@@ -1,6 +1,6 @@
 package io.omnisql.router;
 
-import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;

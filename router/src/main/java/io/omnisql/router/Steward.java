@@ -1,6 +1,6 @@
 package io.omnisql.router;
 
-import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Member;
 import io.omnisql.router.change.Revision;

@@ -2,7 +2,7 @@ package io.omnisql.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.testkit.TestCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.omnisql.router;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -3,8 +3,8 @@ package io.omnisql.router;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.session.login.RouterSecret;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.wire.Tls;
 import io.smallrye.certs.CertificateGenerator;

@@ -1,5 +1,7 @@
 package io.omnisql.client.load;
 
+import java.nio.file.NoSuchFileException;
+import io.omnisql.base.file.TextFile;
 import io.omnisql.client.connection.ReadLevel;
 import io.omnisql.client.connection.SessionSettings;
 import io.omnisql.client.connection.SessionSettings.LevelBy;
@@ -49,7 +51,7 @@ public final class ProfileFile {
         try {
             // A space after a backslash would keep it from continuing the line.
             String text =
-                    TRAILING_SPACES.matcher(TextFile.read("profile", file)).replaceAll("");
+                    TRAILING_SPACES.matcher(readText("profile", file)).replaceAll("");
             properties.load(new StringReader(text));
         } catch (IllegalArgumentException error) {
             throw new ProfileException("profile", "not a properties file: " + error.getMessage());
@@ -132,7 +134,7 @@ public final class ProfileFile {
         if (password != null || file == null) {
             return password;
         }
-        return TextFile.read("password.file", path("password.file", file)).strip();
+        return readText("password.file", path("password.file", file)).strip();
     }
 
     private static Path path(String key, String text) throws ProfileException {
@@ -185,5 +187,16 @@ public final class ProfileFile {
 
     private static String[] listed(String text) {
         return Arrays.stream(text.split(",", -1)).map(String::strip).toArray(String[]::new);
+    }
+
+    /** An error starts with {@code key}. */
+    private static String readText(String key, Path file) throws ProfileException {
+        try {
+            return TextFile.read(file);
+        } catch (NoSuchFileException error) {
+            throw new ProfileException(key, "there is no such file: " + file);
+        } catch (IOException error) {
+            throw new ProfileException(key, file + " cannot be read: " + error);
+        }
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.client.connection.SessionSettings.LevelBy;
 import io.omnisql.client.connection.SessionSettings.Reconnect;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
-import io.omnisql.testing.FreePorts;
+import io.omnisql.testkit.FreePorts;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;

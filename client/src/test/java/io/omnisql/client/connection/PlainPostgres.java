@@ -3,7 +3,7 @@ package io.omnisql.client.connection;
 import io.omnisql.client.connection.SessionSettings.LevelBy;
 import io.omnisql.client.connection.SessionSettings.Reconnect;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
-import io.omnisql.testing.FreePorts;
+import io.omnisql.testkit.FreePorts;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;

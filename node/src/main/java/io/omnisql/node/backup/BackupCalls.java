@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.backup.archive.ArchiveJson;
 import io.omnisql.backup.leader.Refusal;
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.time.Duration;

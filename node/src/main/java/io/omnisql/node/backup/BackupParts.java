@@ -2,7 +2,7 @@ package io.omnisql.node.backup;
 
 import io.omnisql.node.cluster.membership.StatusWatch;
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.replication.decided.WalCursor;
 import io.omnisql.node.replication.engine.Replicator;
 import java.util.UUID;

@@ -8,7 +8,7 @@ import io.omnisql.backup.leader.Refusal;
 import io.omnisql.backup.leader.Report;
 import io.omnisql.backup.leader.Task;
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Term;
 import java.io.IOException;

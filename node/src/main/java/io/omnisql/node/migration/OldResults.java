@@ -1,7 +1,7 @@
 package io.omnisql.node.migration;
 
-import io.omnisql.node.postgres.client.PostgresSession;
-import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.protocol.Frames;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.ByteBuffer;

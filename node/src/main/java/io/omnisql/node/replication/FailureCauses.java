@@ -1,6 +1,6 @@
 package io.omnisql.node.replication;
 
-import io.omnisql.node.postgres.CrashReport;
+import io.omnisql.postgres.server.CrashReport;
 
 /** Why a request has failed on this node's PostgreSQL, where its backend cannot say so. Thread-safe; no method blocks. */
 public interface FailureCauses {

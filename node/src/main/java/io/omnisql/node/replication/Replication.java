@@ -1,7 +1,7 @@
 package io.omnisql.node.replication;
 
-import io.omnisql.node.postgres.jdbc.Queries;
-import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.postgres.jdbc.Queries;
+import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;

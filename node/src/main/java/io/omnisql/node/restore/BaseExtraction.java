@@ -1,6 +1,6 @@
 package io.omnisql.node.restore;
 
-import io.omnisql.node.log.replica.DurableFile;
+import io.omnisql.base.file.DurableFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;

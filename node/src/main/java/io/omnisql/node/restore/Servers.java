@@ -1,6 +1,6 @@
 package io.omnisql.node.restore;
 
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.util.Map;
 

@@ -2,7 +2,7 @@ package io.omnisql.node.restore;
 
 import io.omnisql.backup.archive.WalArchive;
 import io.omnisql.backup.archive.WalPosition;
-import io.omnisql.node.postgres.WalSpool;
+import io.omnisql.postgres.server.WalSpool;
 import io.omnisql.node.replication.wal.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.base.concurrent.Blocking;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.DeploymentOptions;

@@ -9,7 +9,7 @@ import io.omnisql.node.cluster.membership.ReaderWatch;
 import io.omnisql.node.cluster.transport.DiscoveryService;
 import io.omnisql.node.cluster.transport.TransportSettings;
 import io.omnisql.node.migration.Migration;
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.restore.ClusterRestore;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.recovery.RecoveryOrder;

@@ -1,7 +1,7 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.postgres.PostgresBinaries;
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.postgres.server.PostgresBinaries;
+import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.restore.ScratchVerifier;
 import io.omnisql.node.runtime.settings.Limits;
 import io.omnisql.node.runtime.settings.NodeConfig;

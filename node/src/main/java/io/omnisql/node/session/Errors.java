@@ -1,8 +1,8 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.session.sql.Pin;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.Pin;
 
 /** The errors with which the node itself ends a request, a login or a session. */
 final class Errors {

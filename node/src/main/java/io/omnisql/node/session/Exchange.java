@@ -1,11 +1,11 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.Outbox;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.Outbox;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.routing.Effects;
@@ -13,8 +13,8 @@ import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.Site;
-import io.omnisql.node.session.sql.Statement;
-import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.replication.reads.ReadLevel;
-import io.omnisql.node.session.sql.Pin;
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.sql.Pin;
 import java.time.Duration;
 
 /** Receives the end of client requests, for metrics. Called on event loops, so implementations must only count. */

@@ -1,6 +1,6 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -3,7 +3,7 @@ package io.omnisql.node.session;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.CodeCache;
 import io.omnisql.node.session.backend.Servers;
-import io.omnisql.node.session.routing.ClientSettings;
+import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.node.session.routing.MemoryBudget;
 import java.util.concurrent.atomic.AtomicReference;
 

@@ -1,12 +1,12 @@
 package io.omnisql.node.api;
 
-import static io.omnisql.node.cluster.TestCluster.execute;
-import static io.omnisql.node.cluster.TestCluster.query;
+import static io.omnisql.testkit.TestCluster.execute;
+import static io.omnisql.testkit.TestCluster.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

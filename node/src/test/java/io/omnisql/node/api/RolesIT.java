@@ -3,8 +3,8 @@ package io.omnisql.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;

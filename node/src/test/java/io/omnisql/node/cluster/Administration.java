@@ -1,6 +1,7 @@
 package io.omnisql.node.cluster;
 
-import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import io.omnisql.testkit.TestCluster;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;

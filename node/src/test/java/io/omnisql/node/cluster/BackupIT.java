@@ -1,5 +1,7 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 

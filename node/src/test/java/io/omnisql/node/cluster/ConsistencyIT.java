@@ -1,5 +1,7 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,11 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.Folders;
 import static io.omnisql.node.cluster.Disaster.NUMBERS;
-import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

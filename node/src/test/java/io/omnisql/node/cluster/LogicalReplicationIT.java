@@ -1,17 +1,20 @@
 package io.omnisql.node.cluster;
 
-import static io.omnisql.node.cluster.TestCluster.DATABASE;
-import static io.omnisql.node.cluster.TestCluster.PASSWORD;
-import static io.omnisql.node.cluster.TestCluster.ROLE;
-import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
-import static io.omnisql.node.cluster.TestCluster.execute;
-import static io.omnisql.node.cluster.TestCluster.query;
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.PlainPostgres;
+import static io.omnisql.testkit.TestCluster.DATABASE;
+import static io.omnisql.testkit.TestCluster.PASSWORD;
+import static io.omnisql.testkit.TestCluster.ROLE;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
+import static io.omnisql.testkit.TestCluster.execute;
+import static io.omnisql.testkit.TestCluster.query;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.node.postgres.PostgresBinaries;
+import io.omnisql.postgres.server.PostgresBinaries;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;

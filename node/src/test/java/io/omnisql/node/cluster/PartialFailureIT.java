@@ -1,8 +1,10 @@
 package io.omnisql.node.cluster;
 
-import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
-import static io.omnisql.node.cluster.TestCluster.execute;
-import static io.omnisql.node.cluster.TestCluster.query;
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
+import static io.omnisql.testkit.TestCluster.execute;
+import static io.omnisql.testkit.TestCluster.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -1,9 +1,10 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.SharedCluster;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.postgres.Names;
+import io.omnisql.postgres.server.Names;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

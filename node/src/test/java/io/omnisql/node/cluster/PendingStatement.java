@@ -1,6 +1,8 @@
 package io.omnisql.node.cluster;
 
-import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
 
 import java.sql.Connection;
 import java.sql.ResultSet;

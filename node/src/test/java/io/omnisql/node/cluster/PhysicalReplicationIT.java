@@ -1,5 +1,9 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.SharedCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.TestCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 

@@ -1,7 +1,10 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.Folders;
 import static io.omnisql.node.cluster.PendingStatement.undecidedCommit;
-import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.Program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 

@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.TestNode;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.IOException;

@@ -1,9 +1,12 @@
 package io.omnisql.node.cluster;
 
-import static io.omnisql.node.cluster.TestCluster.DATABASE;
-import static io.omnisql.node.cluster.TestCluster.PASSWORD;
-import static io.omnisql.node.cluster.TestCluster.ROLE;
-import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.Folders;
+import static io.omnisql.testkit.TestCluster.DATABASE;
+import static io.omnisql.testkit.TestCluster.PASSWORD;
+import static io.omnisql.testkit.TestCluster.ROLE;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,8 +17,8 @@ import io.omnisql.backup.archive.RestorePoint;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.StoreSettings;
-import io.omnisql.node.postgres.TestPostgres;
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.TestPostgres;
+import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.node.restore.TestArchive;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,8 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.Program;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

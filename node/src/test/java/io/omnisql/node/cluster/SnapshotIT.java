@@ -1,6 +1,9 @@
 package io.omnisql.node.cluster;
 
-import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.Folders;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

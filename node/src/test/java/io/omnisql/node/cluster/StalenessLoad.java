@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.TestCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.Connection;

@@ -1,12 +1,15 @@
 package io.omnisql.node.cluster;
 
-import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.Folders;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static io.omnisql.node.cluster.Upgrades.awaitApplied;
 import static io.omnisql.node.cluster.Upgrades.awaitProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.node.postgres.TestSidecar;
+import io.omnisql.postgres.server.TestSidecar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,11 @@
 package io.omnisql.node.cluster;
 
-import static io.omnisql.node.cluster.TestCluster.TIMEOUT;
+import io.omnisql.testkit.TestNode;
+import io.omnisql.testkit.TestCluster;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.testing.FreePorts;
+import io.omnisql.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

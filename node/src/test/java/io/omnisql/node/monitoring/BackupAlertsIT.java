@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.backup.store.Minio;
-import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.cluster.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import io.omnisql.node.monitoring.Prometheus.Alert;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.omnisql.node.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.testing.FreePorts;
+import io.omnisql.testkit.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.Messages;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.omnisql.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.omnisql.node.cluster.Program;
-import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

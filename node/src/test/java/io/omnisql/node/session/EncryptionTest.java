@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.node.TestCertificates;
-import io.omnisql.node.cluster.PlainPostgres;
+import io.omnisql.testkit.PlainPostgres;
 import io.smallrye.certs.CertificateRequest;
 import io.smallrye.certs.PemCertificateFiles;
 import io.vertx.core.http.ClientAuth;

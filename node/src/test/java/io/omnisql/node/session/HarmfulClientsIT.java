@@ -1,15 +1,15 @@
 package io.omnisql.node.session;
 
-import static io.omnisql.node.cluster.TestCluster.DATABASE;
-import static io.omnisql.node.cluster.TestCluster.PASSWORD;
-import static io.omnisql.node.cluster.TestCluster.ROLE;
+import static io.omnisql.testkit.TestCluster.DATABASE;
+import static io.omnisql.testkit.TestCluster.PASSWORD;
+import static io.omnisql.testkit.TestCluster.ROLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.node.cluster.SmallDisks;
-import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.cluster.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -2,8 +2,8 @@ package io.omnisql.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.cluster.TestNode;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

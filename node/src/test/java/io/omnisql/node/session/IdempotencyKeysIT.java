@@ -5,9 +5,9 @@ import static io.omnisql.node.session.WireClient.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.omnisql.node.cluster.Program;
-import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
 import io.omnisql.node.session.ClientMessage.Bind;
 import io.omnisql.node.session.ClientMessage.Parse;
 import java.io.IOException;

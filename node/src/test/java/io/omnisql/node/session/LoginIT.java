@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.node.session.ClientMessage.SASLInitialResponse;
 import io.omnisql.node.session.ClientMessage.SASLResponse;
 import io.omnisql.node.session.ClientMessage.StartupMessage;

@@ -5,8 +5,8 @@ import static io.omnisql.node.session.WireClient.SYNC;
 import static io.omnisql.node.session.WireClient.bind;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.cluster.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import io.omnisql.node.session.ClientMessage.Parse;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.omnisql.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.cluster.PlainPostgres;
-import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

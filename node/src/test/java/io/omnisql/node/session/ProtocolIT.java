@@ -7,10 +7,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.cluster.TestNode;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestNode;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.session.ClientMessage.CopyData;
 import io.omnisql.node.session.ClientMessage.CopyDone;
 import io.omnisql.node.session.ClientMessage.CopyFail;

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.node.cluster.PlainPostgres;
-import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.session.ClientMessage.CopyData;

@@ -3,8 +3,8 @@ package io.omnisql.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.cluster.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  */
 public final class NodeParameters {
     private static final Path SOURCE =
-            Path.of("../node/src/main/java/io/omnisql/node/postgres/PostgresParameters.java");
+            Path.of("../libs/postgres/src/main/java/io/omnisql/postgres/server/PostgresParameters.java");
 
     private static final Pattern LIST = Pattern.compile("ALLOWED = new TreeSet<>\\(Set\\.of\\(\"\"\"([^\"]*)");
     private static final Pattern WITH_RULE = Pattern.compile("(?:Map\\.entry\\(|String [A-Z_]+ = )\"(\\w+)\"");

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * A rule for each of PostgreSQL's parameters: its type and its range. With a wrong value PostgreSQL does not start, and a rollout would stop at the
- * first pod. The ranges are PostgreSQL's own; the node's ParameterRangesTest writes them to the file.
+ * first pod. The ranges are PostgreSQL's own; ParameterRangesTest writes them to the file.
  */
 public final class ParameterRules {
     private static final Path RANGES = Path.of("src/test/resources/postgresql-parameters.txt");

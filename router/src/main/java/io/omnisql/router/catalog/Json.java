@@ -2,8 +2,8 @@ package io.omnisql.router.catalog;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 
 /** The JSON that the functions in the groups take and return. */
 public final class Json {

@@ -1,7 +1,7 @@
 package io.omnisql.router.catalog;
 
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;

@@ -1,6 +1,6 @@
 package io.omnisql.router.catalog;
 
-import io.omnisql.node.postgres.Superuser;
+import io.omnisql.postgres.server.Superuser;
 import java.util.HashMap;
 import java.util.Map;
 

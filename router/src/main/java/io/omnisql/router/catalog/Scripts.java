@@ -2,7 +2,7 @@ package io.omnisql.router.catalog;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.node.text.TextFile;
+import io.omnisql.base.file.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
 

@@ -1,8 +1,8 @@
 package io.omnisql.router.change;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.catalog.HistoryEntry;

@@ -1,8 +1,8 @@
 package io.omnisql.router.change;
 
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.HistoryEntry;
 import io.omnisql.router.catalog.Layout;

@@ -2,8 +2,8 @@ package io.omnisql.router.change;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.HistoryEntry;
 import io.omnisql.router.catalog.Json;
 import io.omnisql.router.catalog.Layout;

@@ -1,6 +1,6 @@
 package io.omnisql.router.code;
 
-import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.code.Reference.Use;
 import io.omnisql.router.wire.Sql;
 import java.util.List;

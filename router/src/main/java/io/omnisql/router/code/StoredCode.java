@@ -1,6 +1,6 @@
 package io.omnisql.router.code;
 
-import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.router.catalog.Scripts;
 import io.omnisql.router.code.Definition.Kind;
 import io.omnisql.router.code.Reference.Use;

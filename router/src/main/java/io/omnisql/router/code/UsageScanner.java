@@ -1,8 +1,8 @@
 package io.omnisql.router.code;
 
-import io.omnisql.node.session.sql.Dialect;
-import io.omnisql.node.session.sql.Lexer;
-import io.omnisql.node.session.sql.Lexer.Token;
+import io.omnisql.postgres.sql.Dialect;
+import io.omnisql.postgres.sql.Lexer;
+import io.omnisql.postgres.sql.Lexer.Token;
 import io.omnisql.router.code.Reference.Use;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;

@@ -1,6 +1,6 @@
 package io.omnisql.router.commit;
 
-import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.wire.Row;

@@ -1,8 +1,8 @@
 package io.omnisql.router.session;
 
-import static io.omnisql.node.session.backend.Targets.ROLE_REPLACED;
+import static io.omnisql.postgres.protocol.SqlError.ROLE_REPLACED;
 
-import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.wire.Backend;
 

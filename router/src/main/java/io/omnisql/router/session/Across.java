@@ -1,10 +1,10 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.session.routing.ClientSettings;
-import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.code.Limits;
 import io.omnisql.router.code.Reach;

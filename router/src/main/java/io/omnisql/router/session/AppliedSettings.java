@@ -1,6 +1,6 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.session.routing.ClientSettings;
+import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Sql;

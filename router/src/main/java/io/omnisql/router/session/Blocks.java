@@ -1,9 +1,9 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.wire.Channel;

@@ -1,10 +1,10 @@
 package io.omnisql.router.session;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.session.sql.Statement.Kind;
-import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Limits;

@@ -2,12 +2,12 @@ package io.omnisql.router.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.session.sql.Statement;
-import io.omnisql.node.session.sql.Statement.Kind;
-import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.statement.Parameters;

@@ -1,9 +1,9 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.HistoryEntry;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;

@@ -1,10 +1,10 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.StartupPacket;
-import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
-import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.StartupPacket;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Deadline;
 import io.vertx.core.buffer.Buffer;

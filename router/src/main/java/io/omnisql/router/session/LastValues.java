@@ -1,6 +1,6 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Reach;

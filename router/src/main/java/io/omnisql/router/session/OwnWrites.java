@@ -1,6 +1,6 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Row;

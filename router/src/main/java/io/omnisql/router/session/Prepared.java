@@ -2,10 +2,10 @@ package io.omnisql.router.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.session.sql.Statement;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.Statement;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.code.StoredCode;

@@ -1,8 +1,8 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Range;

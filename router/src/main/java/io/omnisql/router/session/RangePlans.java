@@ -2,7 +2,7 @@ package io.omnisql.router.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Range;
 import io.omnisql.router.statement.KeyLookup;

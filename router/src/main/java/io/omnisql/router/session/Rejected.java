@@ -1,7 +1,7 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.SqlError;
 import io.vertx.core.buffer.Buffer;
 
 /** An ErrorResponse for the client. It is an expected outcome, so it has no stack trace. */

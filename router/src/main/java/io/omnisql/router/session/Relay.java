@@ -2,11 +2,11 @@ package io.omnisql.router.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Sql;

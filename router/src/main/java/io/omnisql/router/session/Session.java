@@ -1,14 +1,14 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.ProtocolViolation;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.session.sql.Classifier;
-import io.omnisql.node.session.sql.Dialect;
-import io.omnisql.node.session.sql.Statement;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.ProtocolViolation;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.Classifier;
+import io.omnisql.postgres.sql.Dialect;
+import io.omnisql.postgres.sql.Statement;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Channel;

@@ -1,9 +1,9 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.session.sql.Classifier;
-import io.omnisql.node.session.sql.Dialect;
-import io.omnisql.node.session.sql.Lexer;
-import io.omnisql.node.session.sql.Lexer.Token;
+import io.omnisql.postgres.sql.Classifier;
+import io.omnisql.postgres.sql.Dialect;
+import io.omnisql.postgres.sql.Lexer;
+import io.omnisql.postgres.sql.Lexer.Token;
 import io.omnisql.router.change.SequenceBlocks;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.wire.Backend;

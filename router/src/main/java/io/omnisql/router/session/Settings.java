@@ -1,12 +1,12 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.replication.reads.ReadLevel;
-import io.omnisql.node.session.routing.ClientSettings;
-import io.omnisql.node.session.sql.Statement;
-import io.omnisql.node.session.sql.Statement.Kind;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.catalog.Range;

@@ -1,16 +1,16 @@
 package io.omnisql.router.session;
 
 import io.micrometer.core.instrument.Gauge;
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.postgres.protocol.StartupPacket;
-import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
-import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
-import io.omnisql.node.session.admission.ClientNetwork;
-import io.omnisql.node.session.admission.PasswordAttempts;
-import io.omnisql.node.session.admission.UnauthenticatedConnections;
-import io.omnisql.node.session.login.RouterSecret;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.StartupPacket;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
+import io.omnisql.postgres.admission.ClientNetwork;
+import io.omnisql.postgres.admission.PasswordAttempts;
+import io.omnisql.postgres.admission.UnauthenticatedConnections;
+import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.router.cancel.Cancellations;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;

@@ -2,11 +2,11 @@ package io.omnisql.router.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.session.sql.Statement.Kind;
-import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.statement.Parameters;

@@ -1,6 +1,6 @@
 package io.omnisql.router.session;
 
-import io.omnisql.node.postgres.Names;
+import io.omnisql.postgres.server.Names;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.engine.Engine;

@@ -2,8 +2,8 @@ package io.omnisql.router.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.change.SchemaChange;

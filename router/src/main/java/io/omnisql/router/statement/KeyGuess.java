@@ -2,8 +2,8 @@ package io.omnisql.router.statement;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.session.sql.Lexer.Token;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.sql.Lexer.Token;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Range;
 import io.omnisql.router.catalog.ShardedTable;

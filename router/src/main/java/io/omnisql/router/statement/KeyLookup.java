@@ -1,6 +1,6 @@
 package io.omnisql.router.statement;
 
-import io.omnisql.node.session.sql.Lexer.Token;
+import io.omnisql.postgres.sql.Lexer.Token;
 import io.omnisql.router.catalog.Range;
 import io.vertx.core.buffer.Buffer;
 import java.math.BigInteger;

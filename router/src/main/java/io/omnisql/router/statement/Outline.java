@@ -1,11 +1,11 @@
 package io.omnisql.router.statement;
 
-import io.omnisql.node.session.sql.Dialect;
-import io.omnisql.node.session.sql.Lexer;
-import io.omnisql.node.session.sql.Lexer.Token;
-import io.omnisql.node.session.sql.Statement;
-import io.omnisql.node.session.sql.Statement.Kind;
-import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.postgres.sql.Dialect;
+import io.omnisql.postgres.sql.Lexer;
+import io.omnisql.postgres.sql.Lexer.Token;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.postgres.sql.Statement.Trait;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.omnisql.router.wire;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.ErrorFields;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.StartupPacket;
-import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
-import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.ErrorFields;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.StartupPacket;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.vertx.core.buffer.Buffer;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.omnisql.router.wire;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.ProtocolViolation;
-import io.omnisql.node.postgres.protocol.StartupPacket;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.ProtocolViolation;
+import io.omnisql.postgres.protocol.StartupPacket;
 import io.vertx.core.buffer.Buffer;
 import java.io.Closeable;
 import java.io.EOFException;

@@ -1,10 +1,10 @@
 package io.omnisql.router.wire;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 

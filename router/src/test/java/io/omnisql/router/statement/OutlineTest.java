@@ -3,8 +3,8 @@ package io.omnisql.router.statement;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.session.sql.Classifier;
-import io.omnisql.node.session.sql.Dialect;
+import io.omnisql.postgres.sql.Classifier;
+import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Range;
 import io.omnisql.router.catalog.ShardedTable;

@@ -3,7 +3,7 @@ package io.omnisql.router.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.Messages;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -16,7 +16,7 @@ import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.membership.RoleRequest;
 import io.omnisql.node.cluster.membership.SchemaRequest;
 import io.omnisql.node.cluster.membership.SuperuserRequest;
-import io.omnisql.node.session.admission.HttpConnections;
+import io.omnisql.node.session.login.HttpConnections;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;

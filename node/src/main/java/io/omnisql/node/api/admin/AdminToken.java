@@ -1,6 +1,6 @@
 package io.omnisql.node.api.admin;
 
-import io.omnisql.node.text.TextFile;
+import io.omnisql.base.file.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.omnisql.node.api.admin;
 
-import io.omnisql.node.postgres.jdbc.Queries;
+import io.omnisql.postgres.jdbc.Queries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.LongSupplier;

@@ -1,6 +1,6 @@
 package io.omnisql.node.api.admin;
 
-import io.omnisql.node.session.admission.RequestedHost;
+import io.omnisql.postgres.admission.RequestedHost;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.ext.web.RoutingContext;

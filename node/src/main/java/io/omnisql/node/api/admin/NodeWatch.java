@@ -1,13 +1,13 @@
 package io.omnisql.node.api.admin;
 
-import io.omnisql.node.concurrent.Periodic;
-import io.omnisql.node.concurrent.Timers;
+import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.base.concurrent.Timers;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.node.log.replica.LogActivity.DiskUse;
 import io.omnisql.node.log.replica.LogActivity.Retained;
-import io.omnisql.node.postgres.DataFolder;
-import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.jdbc.Queries;
+import io.omnisql.postgres.server.DataFolder;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.jdbc.Queries;
 import io.omnisql.node.replication.engine.Replicator;
 import java.io.IOException;
 import java.time.Duration;

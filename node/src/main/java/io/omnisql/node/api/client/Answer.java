@@ -1,6 +1,6 @@
 package io.omnisql.node.api.client;
 
-import io.omnisql.node.postgres.protocol.ErrorFields;
+import io.omnisql.postgres.protocol.ErrorFields;
 import java.util.List;
 
 /** How a transaction ended. */

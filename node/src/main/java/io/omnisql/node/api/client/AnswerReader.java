@@ -1,12 +1,12 @@
 package io.omnisql.node.api.client;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.BackendMessage.Column;
-import io.omnisql.node.postgres.protocol.ErrorFields;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.Outbox;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.BackendMessage.Column;
+import io.omnisql.postgres.protocol.ErrorFields;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.Outbox;
+import io.omnisql.postgres.protocol.SqlState;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

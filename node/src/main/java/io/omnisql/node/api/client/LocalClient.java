@@ -1,11 +1,11 @@
 package io.omnisql.node.api.client;
 
-import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.postgres.protocol.ErrorFields;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.protocol.ErrorFields;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.node.session.LocalSession;
 import io.omnisql.node.session.PgServer;
 import io.omnisql.node.session.wire.Link;

@@ -1,7 +1,7 @@
 package io.omnisql.node.api.client;
 
-import io.omnisql.node.postgres.protocol.BackendMessage.Column;
-import io.omnisql.node.postgres.protocol.ErrorFields;
+import io.omnisql.postgres.protocol.BackendMessage.Column;
+import io.omnisql.postgres.protocol.ErrorFields;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.omnisql.node.api.client;
 
-import io.omnisql.node.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Frames;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.omnisql.node.api.console;
 
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
 import java.util.Locale;
 
 /** A call of the page cannot be executed. {@link Call} converts this exception into a response. */

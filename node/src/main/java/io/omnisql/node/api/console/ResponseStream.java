@@ -1,6 +1,6 @@
 package io.omnisql.node.api.console;
 
-import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.base.concurrent.Blocking;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.omnisql.node.api.console;
 
-import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.postgres.login.ReadLevel;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.omnisql.node.api.http;
 
 import io.omnisql.node.api.client.Answer;
 import io.omnisql.node.api.client.LocalClient;
-import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.node.session.PgServer;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,8 +2,8 @@ package io.omnisql.node.api.http;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.omnisql.node.postgres.protocol.ErrorFields;
-import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.ErrorFields;
+import io.omnisql.postgres.protocol.SqlError;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 

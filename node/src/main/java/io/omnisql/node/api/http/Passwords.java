@@ -1,12 +1,12 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.concurrent.Blocking;
-import io.omnisql.node.postgres.Names;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.postgres.scram.ScramVerifier;
-import io.omnisql.node.session.admission.ClientNetwork;
-import io.omnisql.node.session.admission.PasswordAttempts;
+import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.scram.ScramVerifier;
+import io.omnisql.postgres.admission.ClientNetwork;
+import io.omnisql.postgres.admission.PasswordAttempts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlError;
 
 /** The request cannot be executed and had no effect. The endpoint converts this exception into a response. */
 public final class RequestRefused extends Exception {

@@ -1,7 +1,7 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the memory for the results of one request, and of all requests together. Thread-safe; never blocks. */

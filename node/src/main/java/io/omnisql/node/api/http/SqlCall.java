@@ -1,7 +1,7 @@
 package io.omnisql.node.api.http;
 
 import io.omnisql.node.api.client.Statement;
-import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.postgres.login.ReadLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;

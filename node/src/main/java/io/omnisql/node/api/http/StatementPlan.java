@@ -1,10 +1,10 @@
 package io.omnisql.node.api.http;
 
 import io.omnisql.node.api.client.Statement;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.replication.reads.ReadLevel;
-import io.omnisql.node.session.sql.Classifier;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.sql.Classifier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

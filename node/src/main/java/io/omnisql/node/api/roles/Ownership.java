@@ -1,10 +1,10 @@
 package io.omnisql.node.api.roles;
 
-import static io.omnisql.node.postgres.Names.quoted;
+import static io.omnisql.postgres.server.Names.quoted;
 
 import io.omnisql.node.cluster.membership.DatabaseRequest;
 import io.omnisql.node.cluster.membership.SchemaRequest;
-import io.omnisql.node.postgres.client.PostgresError;
+import io.omnisql.postgres.client.PostgresError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,14 +1,14 @@
 package io.omnisql.node.api.roles;
 
-import static io.omnisql.node.postgres.Names.quoted;
+import static io.omnisql.postgres.server.Names.quoted;
 
 import io.omnisql.node.api.roles.StoredRole.Grantor;
 import io.omnisql.node.cluster.membership.RoleRequest;
 import io.omnisql.node.cluster.membership.SuperuserRequest;
-import io.omnisql.node.postgres.Names;
-import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.postgres.scram.ScramVerifier;
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.scram.ScramVerifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

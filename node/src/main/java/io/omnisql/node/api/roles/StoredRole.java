@@ -2,8 +2,8 @@ package io.omnisql.node.api.roles;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.postgres.scram.ScramVerifier;
+import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.scram.ScramVerifier;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

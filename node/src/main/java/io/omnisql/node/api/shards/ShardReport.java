@@ -3,7 +3,7 @@ package io.omnisql.node.api.shards;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
-import io.omnisql.node.postgres.Names;
+import io.omnisql.postgres.server.Names;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

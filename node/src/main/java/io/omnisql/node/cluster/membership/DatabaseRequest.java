@@ -1,6 +1,6 @@
 package io.omnisql.node.cluster.membership;
 
-import io.omnisql.node.postgres.Names;
+import io.omnisql.postgres.server.Names;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.omnisql.node.cluster.membership;
 
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
-import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.base.concurrent.Periodic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.omnisql.node.cluster.transport;
 
-import io.omnisql.node.concurrent.Timers;
+import io.omnisql.base.concurrent.Timers;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;

@@ -1,6 +1,6 @@
 package io.omnisql.node.cluster.transport;
 
-import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.log.replica.PeerLinks;
 import io.omnisql.node.log.replica.ReplicaInbox;
 import io.omnisql.omnipaxos.Message;

@@ -1,6 +1,6 @@
 package io.omnisql.node.log.replica;
 
-import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
 import java.time.Duration;

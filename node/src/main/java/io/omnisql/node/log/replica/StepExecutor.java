@@ -1,6 +1,6 @@
 package io.omnisql.node.log.replica;
 
-import io.omnisql.node.concurrent.Timers;
+import io.omnisql.base.concurrent.Timers;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.Message;

@@ -1,6 +1,6 @@
 package io.omnisql.node.log.storage;
 
-import io.omnisql.node.log.replica.DurableFile;
+import io.omnisql.base.file.DurableFile;
 import io.omnisql.node.log.replica.LogActivity;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.omnisql.node.postgres.guard;
 
-import io.omnisql.node.postgres.jdbc.Queries;
+import io.omnisql.postgres.jdbc.Queries;
 import java.io.IOException;
 import java.time.Duration;
 import org.jboss.logging.Logger;

@@ -1,7 +1,7 @@
 package io.omnisql.node.postgres.guard;
 
-import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.jdbc.Queries;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.jdbc.Queries;
 import java.io.IOException;
 import org.jboss.logging.Logger;
 

@@ -1,7 +1,7 @@
 package io.omnisql.node.postgres.guard;
 
-import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.TemporaryFiles;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.server.TemporaryFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.node.postgres.ControlFile;
+import io.omnisql.postgres.server.ControlFile;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.damage;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.concurrent.Periodic;
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.postgres.server.PostgresServer;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;

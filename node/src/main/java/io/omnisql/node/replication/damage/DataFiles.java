@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.node.postgres.DataFolder;
+import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.node.replication.wal.Lsn;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.node.postgres.ControlFile;
+import io.omnisql.postgres.server.ControlFile;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalCursor;
 import io.omnisql.node.replication.wal.InvalidWal;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.time.Duration;

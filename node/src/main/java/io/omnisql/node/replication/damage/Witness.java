@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.node.concurrent.Blocking;
-import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import java.io.IOException;
 import java.time.Duration;

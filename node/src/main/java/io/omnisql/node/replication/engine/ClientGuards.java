@@ -1,9 +1,9 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.concurrent.Idleness;
-import io.omnisql.node.concurrent.Periodic;
-import io.omnisql.node.postgres.CrashReport;
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.base.concurrent.Idleness;
+import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.postgres.server.CrashReport;
+import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.postgres.guard.ReplayGuard;
 import io.omnisql.node.postgres.guard.TemporaryFileGuard;
 import io.omnisql.node.replication.FailureCauses;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.concurrent.Periodic;
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.postgres.guard.LibraryCheck;
 import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.decided.WalProgress;

@@ -1,11 +1,11 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.cluster.transport.Identity;
-import io.omnisql.node.concurrent.Blocking;
-import io.omnisql.node.postgres.ControlFile;
-import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.PrimaryTuning;
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.postgres.server.ControlFile;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.server.PrimaryTuning;
+import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;

@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.concurrent.Idleness;
-import io.omnisql.node.concurrent.Periodic;
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.base.concurrent.Idleness;
+import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.postgres.guard.SlotGuard;
 import io.omnisql.node.postgres.guard.SubscriptionGuard;
 import io.omnisql.node.postgres.guard.WorkerGuard;

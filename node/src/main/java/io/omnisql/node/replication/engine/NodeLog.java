@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.replication.decided.BaseCandidates;
 import io.omnisql.node.replication.decided.LogEntry;

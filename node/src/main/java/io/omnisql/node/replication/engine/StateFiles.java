@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.cluster.membership.Json;
-import io.omnisql.node.log.replica.DurableFile;
-import io.omnisql.node.postgres.DataFolder;
+import io.omnisql.base.file.DurableFile;
+import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.role.Copy;
 import io.omnisql.omnipaxos.SnapshotMark;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.log.replica.DurableLog;
-import io.omnisql.node.postgres.DataFolder;
+import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.role.Copy;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.base.concurrent.Periodic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.LongSupplier;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.node.concurrent.Timers;
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.base.concurrent.Timers;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

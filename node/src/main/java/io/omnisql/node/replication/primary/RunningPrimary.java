@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.node.concurrent.Periodic;
-import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.PrimaryTuning;
+import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.server.PrimaryTuning;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;

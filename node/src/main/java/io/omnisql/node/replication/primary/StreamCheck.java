@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.node.postgres.jdbc.Queries;
+import io.omnisql.postgres.jdbc.Queries;
 import io.omnisql.node.replication.wal.Lsn;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.postgres.client.PostgresSession;
-import io.omnisql.node.postgres.client.ReplicationConnection;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.client.ReplicationConnection;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.wal.Lsn;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.reads;
 
-import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlError;
 
 /** Whether a read may be executed now. */
 public sealed interface ReadGrant {

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.reads;
 
+import io.omnisql.postgres.login.ReadLevel;
 import java.time.Duration;
 
 /**

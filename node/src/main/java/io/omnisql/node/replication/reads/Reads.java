@@ -1,12 +1,13 @@
 package io.omnisql.node.replication.reads;
 
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.concurrent.Idleness;
-import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.base.concurrent.Idleness;
+import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.log.replica.AppliedIndex;
 import io.omnisql.node.log.replica.ReplicaLoop;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Output.ReadOutcome;
 import io.omnisql.omnipaxos.Status;

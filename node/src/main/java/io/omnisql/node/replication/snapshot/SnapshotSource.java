@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.snapshot;
 
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.replication.damage.Verification;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.SnapshotMark;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.snapshot;
 
-import io.omnisql.node.concurrent.Blocking;
-import io.omnisql.node.concurrent.Periodic;
+import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.replication.damage.Verification;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.SnapshotMark;

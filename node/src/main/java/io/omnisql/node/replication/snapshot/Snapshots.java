@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.postgres.DataFolder;
+import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;

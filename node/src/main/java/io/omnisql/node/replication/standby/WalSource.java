@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.standby;
 
-import io.omnisql.node.concurrent.Idleness;
-import io.omnisql.node.postgres.DataFolder;
-import io.omnisql.node.postgres.PostgresServer;
+import io.omnisql.base.concurrent.Idleness;
+import io.omnisql.postgres.server.DataFolder;
+import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalCursor;

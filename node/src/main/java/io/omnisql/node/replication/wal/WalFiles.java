@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.wal;
 
-import io.omnisql.node.postgres.ControlFile;
-import io.omnisql.node.postgres.DataFolder;
+import io.omnisql.postgres.server.ControlFile;
+import io.omnisql.postgres.server.DataFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

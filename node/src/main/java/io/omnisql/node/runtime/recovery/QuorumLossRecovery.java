@@ -6,7 +6,7 @@ import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.membership.ReaderId;
-import io.omnisql.node.concurrent.Blocking;
+import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;

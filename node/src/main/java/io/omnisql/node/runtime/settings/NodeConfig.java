@@ -1,7 +1,7 @@
 package io.omnisql.node.runtime.settings;
 
 import io.omnisql.node.backup.BackupConfig;
-import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.node.restore.RestoreConfig;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithConverter;

@@ -1,6 +1,6 @@
 package io.omnisql.node.runtime.settings;
 
-import io.omnisql.node.text.TextFile;
+import io.omnisql.base.file.TextFile;
 import jakarta.annotation.Priority;
 import java.io.IOException;
 import java.io.InputStream;

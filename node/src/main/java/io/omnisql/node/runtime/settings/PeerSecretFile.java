@@ -1,7 +1,7 @@
 package io.omnisql.node.runtime.settings;
 
 import io.omnisql.node.cluster.transport.ClusterSecret;
-import io.omnisql.node.text.TextFile;
+import io.omnisql.base.file.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

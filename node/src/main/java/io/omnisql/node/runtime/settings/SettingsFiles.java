@@ -2,7 +2,7 @@ package io.omnisql.node.runtime.settings;
 
 import static io.smallrye.config.SmallRyeConfig.SMALLRYE_CONFIG_LOCATIONS;
 
-import io.omnisql.node.text.TextFile;
+import io.omnisql.base.file.TextFile;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.smallrye.config.AbstractLocationConfigSourceFactory;
 import io.smallrye.config.ConfigSourceContext;

@@ -1,6 +1,6 @@
 package io.omnisql.node.runtime.settings;
 
-import io.omnisql.node.text.TextFile;
+import io.omnisql.base.file.TextFile;
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
 import io.smallrye.config.ConfigValue;

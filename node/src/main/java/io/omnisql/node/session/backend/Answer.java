@@ -1,7 +1,7 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.session.sql.Footprint;
-import io.omnisql.node.session.sql.Pin;
-import io.omnisql.node.session.sql.Statement;
-import io.omnisql.node.session.sql.Statement.Kind;
-import io.omnisql.node.session.sql.Statement.Trait;
-import io.omnisql.node.session.sql.StoredCode;
-import io.omnisql.node.session.sql.Words;
+import io.omnisql.postgres.sql.Footprint;
+import io.omnisql.postgres.sql.Pin;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.postgres.sql.StoredCode;
+import io.omnisql.postgres.sql.Words;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.concurrent.Blocking;
-import io.omnisql.node.postgres.Names;
-import io.omnisql.node.postgres.Superuser;
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.StartupPacket;
-import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
+import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.server.Superuser;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.StartupPacket;
+import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.node.session.routing.Site;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;

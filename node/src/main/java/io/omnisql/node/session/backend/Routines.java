@@ -1,6 +1,6 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.session.sql.Statement;
+import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashSet;

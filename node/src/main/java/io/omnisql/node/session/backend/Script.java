@@ -1,6 +1,6 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.FrontendMessage;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;

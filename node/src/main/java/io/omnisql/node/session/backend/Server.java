@@ -1,6 +1,6 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.session.leader.Control;

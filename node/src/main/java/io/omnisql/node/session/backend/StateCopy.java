@@ -1,6 +1,6 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.node.session.routing.Prepared;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

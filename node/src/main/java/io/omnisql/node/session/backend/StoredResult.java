@@ -1,11 +1,11 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.BackendMessage.Column;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.BackendMessage.Column;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.session.routing.ClientSettings;
+import io.omnisql.postgres.login.ClientSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Prepared;

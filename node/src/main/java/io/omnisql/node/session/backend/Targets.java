@@ -1,12 +1,12 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.postgres.protocol.StartupPacket;
-import io.omnisql.node.postgres.protocol.StartupPacket.StartupMessage;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.StartupPacket;
+import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Context;
@@ -23,12 +23,6 @@ import org.jspecify.annotations.Nullable;
 public final class Targets {
     /** After its term, a leader gets this long to deliver its last answers and to say which requests it has not run. */
     private static final Duration LAST_WORDS = Duration.ofMillis(200);
-
-    /** The error for a session whose login role no longer has its name. */
-    public static final SqlError ROLE_REPLACED = SqlError.withHint(
-            SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
-            "the role of this session was dropped or renamed",
-            "Connect again.");
 
     /** The error that ends a session whose database no longer has its name. A primary does not see the sessions of standbys. */
     public static final SqlError DATABASE_REPLACED = SqlError.withHint(
@@ -79,7 +73,7 @@ public final class Targets {
         if (origin == null) {
             origin = found;
         } else if (!origin.hasRoleOf(found)) {
-            throw new SqlFailure(ROLE_REPLACED);
+            throw new SqlFailure(SqlError.ROLE_REPLACED);
         } else if (!origin.database().equals(found.database())) {
             throw new SqlFailure(DATABASE_REPLACED);
         }

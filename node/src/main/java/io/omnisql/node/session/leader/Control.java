@@ -1,9 +1,9 @@
 package io.omnisql.node.session.leader;
 
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.ProtocolViolation;
-import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.ProtocolViolation;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -1,14 +1,14 @@
 package io.omnisql.node.session.leader;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.Outbox;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Outbox;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.reads.ReadGrant;
-import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Stages;

@@ -1,6 +1,6 @@
 package io.omnisql.node.session.leader;
 
-import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.replication.ClientSessions;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;

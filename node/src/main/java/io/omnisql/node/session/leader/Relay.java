@@ -1,7 +1,7 @@
 package io.omnisql.node.session.leader;
 
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.session.wire.Link;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;

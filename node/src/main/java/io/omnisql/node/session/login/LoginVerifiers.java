@@ -1,10 +1,10 @@
 package io.omnisql.node.session.login;
 
-import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.postgres.scram.ScramVerifier;
+import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.scram.ScramVerifier;
 import io.omnisql.node.replication.Replication;
-import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.node.session.backend.PrimaryQuery;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.omnisql.node.session.routing;
 
-import io.omnisql.node.session.sql.Statement;
-import io.omnisql.node.session.sql.Statement.Kind;
-import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.postgres.sql.Statement.Trait;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.omnisql.node.session.routing;
 
-import io.omnisql.node.session.sql.Statement;
+import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,8 @@
 package io.omnisql.node.session.routing;
 
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.session.sql.Statement;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 

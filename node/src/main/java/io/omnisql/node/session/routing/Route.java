@@ -1,6 +1,7 @@
 package io.omnisql.node.session.routing;
 
-import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.SqlError;
 
 /** What happens with a request. */
 public sealed interface Route {

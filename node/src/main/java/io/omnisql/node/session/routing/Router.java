@@ -1,15 +1,16 @@
 package io.omnisql.node.session.routing;
 
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.node.session.routing.Route.Delivery;
 import io.omnisql.node.session.routing.Route.Freshness;
-import io.omnisql.node.session.sql.Statement;
-import io.omnisql.node.session.sql.Statement.Kind;
-import io.omnisql.node.session.sql.Statement.Trait;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.postgres.sql.Statement.Trait;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;

@@ -1,13 +1,13 @@
 package io.omnisql.node.session.stream;
 
-import io.omnisql.node.postgres.Names;
-import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.FrontendMessage;
-import io.omnisql.node.postgres.protocol.SqlError;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
-import io.omnisql.node.postgres.protocol.StartupPacket;
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.wire.Link;

@@ -1,8 +1,8 @@
 package io.omnisql.node.session.stream;
 
-import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.protocol.SqlFailure;
-import io.omnisql.node.postgres.protocol.SqlState;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -2,11 +2,11 @@ package io.omnisql.node.api.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.postgres.protocol.BackendMessage;
-import io.omnisql.node.postgres.protocol.ErrorFields;
-import io.omnisql.node.postgres.protocol.Frames;
-import io.omnisql.node.postgres.protocol.Messages;
-import io.omnisql.node.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.ErrorFields;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlError;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.cluster.TestNode;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

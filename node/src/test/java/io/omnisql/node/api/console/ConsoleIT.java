@@ -3,8 +3,8 @@ package io.omnisql.node.api.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

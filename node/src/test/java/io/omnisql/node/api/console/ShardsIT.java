@@ -3,9 +3,9 @@ package io.omnisql.node.api.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.cluster.TestNode;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.omnisql.node.cluster.SharedCluster;
-import io.omnisql.node.cluster.TestCluster;
-import io.omnisql.node.cluster.TestNode;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.sql.Connection;

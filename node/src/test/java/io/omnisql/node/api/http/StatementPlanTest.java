@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.node.api.client.Statement;
-import io.omnisql.node.replication.reads.ReadLevel;
+import io.omnisql.postgres.login.ReadLevel;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.omnisql.node.cluster.random;
 
-import io.omnisql.node.cluster.PlainPostgres;
-import io.omnisql.node.cluster.TestCluster;
+import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.TestCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

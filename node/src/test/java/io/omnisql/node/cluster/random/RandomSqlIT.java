@@ -1,7 +1,7 @@
 package io.omnisql.node.cluster.random;
 
-import io.omnisql.node.cluster.PlainPostgres;
-import io.omnisql.node.cluster.SharedCluster;
+import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.omnisql.node.cluster.transport;
 
 import io.omnisql.node.runtime.EventLoops;
 import io.omnisql.omnipaxos.NodeId;
-import io.omnisql.testing.FreePorts;
+import io.omnisql.testkit.FreePorts;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServerOptions;

@@ -2,10 +2,10 @@ package io.omnisql.node.replication.decided;
 
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.omnisql.node.postgres.PostgresServer;
-import io.omnisql.node.postgres.TestPostgres;
-import io.omnisql.node.postgres.client.PostgresSession;
-import io.omnisql.node.postgres.client.ReplicationConnection;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.server.TestPostgres;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.client.ReplicationConnection;
 import io.omnisql.node.replication.standby.WalSource;
 import io.omnisql.node.replication.wal.Lsn;
 import java.io.IOException;

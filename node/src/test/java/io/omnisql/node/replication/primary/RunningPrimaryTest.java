@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.node.postgres.Names;
-import io.omnisql.node.postgres.PrimaryTuning;
-import io.omnisql.node.postgres.TestPostgres;
-import io.omnisql.node.postgres.client.PostgresError;
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.server.PrimaryTuning;
+import io.omnisql.postgres.server.TestPostgres;
+import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogEntry;

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.reads;
 
+import io.omnisql.postgres.login.ReadLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -3,8 +3,8 @@ package io.omnisql.node.replication.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.postgres.TestPostgres;
-import io.omnisql.node.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.TestPostgres;
+import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.node.replication.simulation.WalWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,0 +1,65 @@
+package io.omnisql.base.concurrent;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jboss.logging.Logger;
+
+/** Repeats tasks until it is closed, each on a thread of its own. A failure is logged, and the next run follows. Thread-safe. */
+public final class Periodic implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(Periodic.class);
+
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** One run. It may block. */
+    @FunctionalInterface
+    public interface Task {
+        void run() throws IOException;
+    }
+
+    /** Starts to repeat the task, with about this pause before each run. */
+    public void start(String name, Duration pause, Task task) {
+        repeat(name, () -> isClosedWithin(Timers.about(pause)), task);
+    }
+
+    /** The same, but while the node is idle the pause lasts until something happens, up to {@code idlePause}. */
+    public void start(String name, Duration pause, Idleness idleness, Duration idlePause, Task task) {
+        repeat(name, () -> isClosedWithin(idleness.rest(idlePause) ? Duration.ZERO : pause), task);
+    }
+
+    private interface Pause {
+        /** Returns whether the runs have ended. */
+        boolean await() throws InterruptedException;
+    }
+
+    private static void repeat(String name, Pause pause, Task task) {
+        Thread.ofPlatform().name(name).daemon().start(() -> {
+            try {
+                while (!pause.await()) {
+                    run(name, task);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private static void run(String name, Task task) {
+        try {
+            task.run();
+        } catch (IOException | RuntimeException e) {
+            LOG.errorf(e, "A periodic task failed, the next run follows: task=%s", name);
+        }
+    }
+
+    private boolean isClosedWithin(Duration pause) throws InterruptedException {
+        return closed.await(pause.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** No further run begins. Does not wait for the current ones. */
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

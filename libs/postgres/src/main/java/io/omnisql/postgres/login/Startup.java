@@ -1,0 +1,134 @@
+package io.omnisql.postgres.login;
+
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.protocol.StartupPacket;
+import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** A client's checked startup: the role as PostgreSQL stores it, the parameters that it gets, and the settings among them. */
+public record Startup(String role, Map<String, String> parameters, ClientSettings settings) {
+
+    private static final int NAME_BYTES_MAX = 63;
+    private static final Set<String> FALSE = Set.of("false", "off", "no", "0");
+    private static final Set<String> TRUE = Set.of("true", "on", "yes", "1");
+    private static final String LOGICAL = "database";
+
+    /** PostgreSQL splits options at white space, where a backslash escapes the next character. */
+    private static final Pattern WORD = Pattern.compile("(?:\\\\.|[^\\s\\\\])++", Pattern.DOTALL);
+
+    /** The prefix of parameters that request protocol extensions instead of settings. */
+    private static final String PROTOCOL_OPTION = "_pq_.";
+
+    /** Checks the parameters. Throws {@link SqlFailure} if the node does not accept them. */
+    public static Startup of(Map<String, String> given, ClientSettings defaults) {
+        String role = truncated(given.getOrDefault("user", ""));
+        if (role.isEmpty()) {
+            throw new SqlFailure(
+                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+                    "no PostgreSQL user name specified in startup packet");
+        }
+        String replication = given.getOrDefault("replication", "off");
+        if (!FALSE.contains(replication) && !TRUE.contains(replication) && !replication.equals(LOGICAL)) {
+            throw new SqlFailure(SqlError.withHint(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "invalid value for parameter \"replication\"",
+                    "Valid values are: \"false\", 0, \"true\", 1, \"database\"."));
+        }
+        var parameters = new LinkedHashMap<>(given);
+        parameters.keySet().removeIf(name -> name.startsWith(PROTOCOL_OPTION));
+        parameters.put("user", role);
+        ClientSettings settings = defaults;
+        for (String assignment : assignments(given.getOrDefault("options", ""))) {
+            String[] parts = assignment.split("=", 2);
+            settings = with(settings, parts[0].replace('-', '_'), parts.length == 2 ? parts[1] : "", defaults);
+        }
+        for (Map.Entry<String, String> parameter : parameters.entrySet()) {
+            settings = with(settings, parameter.getKey(), parameter.getValue(), defaults);
+        }
+        return new Startup(role, parameters, settings);
+    }
+
+    /** The database; by default that with the name of the role. */
+    public String database() {
+        String named = parameters.getOrDefault("database", "");
+        return named.isEmpty() ? role : named;
+    }
+
+    /** Whether the client asks for a connection of logical or physical replication. */
+    public boolean isReplication() {
+        return LOGICAL.equals(parameters.get("replication")) || isPhysicalReplication();
+    }
+
+    /** Whether the client asks for a connection of physical replication, as pg_basebackup does. */
+    public boolean isPhysicalReplication() {
+        return TRUE.contains(parameters.getOrDefault("replication", "off"));
+    }
+
+    /** The first answer to a client that requests more than protocol 3.0. Throws {@link SqlFailure} for another major version. */
+    public static Optional<Buffer> negotiation(StartupMessage client) {
+        int major = client.version() >>> Short.SIZE;
+        if (major != StartupPacket.VERSION >>> Short.SIZE) {
+            throw new SqlFailure(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "unsupported frontend protocol " + major + "." + (client.version() & 0xFFFF)
+                            + ": this server speaks 3.0");
+        }
+        List<String> unknown = client.parameters().keySet().stream()
+                .filter(name -> name.startsWith(PROTOCOL_OPTION))
+                .toList();
+        return client.version() == StartupPacket.VERSION && unknown.isEmpty()
+                ? Optional.empty()
+                : Optional.of(BackendMessage.negotiation(StartupPacket.VERSION, unknown));
+    }
+
+    private static ClientSettings with(ClientSettings settings, String name, String value, ClientSettings defaults) {
+        String folded = name.toLowerCase(Locale.ROOT);
+        return folded.startsWith(ClientSettings.PREFIX)
+                ? settings.with(folded.substring(ClientSettings.PREFIX.length()), value, defaults)
+                : settings;
+    }
+
+    /** Cuts a name between two characters. */
+    private static String truncated(String given) {
+        String name = given;
+        while (name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
+            name = name.substring(0, name.offsetByCodePoints(Math.min(name.length(), NAME_BYTES_MAX + 1), -1));
+        }
+        return name;
+    }
+
+    private static List<String> assignments(String options) {
+        List<String> assignments = new ArrayList<>();
+        Iterator<String> words = WORD.matcher(options)
+                .results()
+                .map(word -> word.group().replaceAll("(?s)\\\\(.?)", "$1"))
+                .iterator();
+        while (words.hasNext()) {
+            String word = words.next();
+            if (word.equals("-c") && words.hasNext()) {
+                assignments.add(words.next());
+            } else if (word.startsWith("-c") || word.startsWith("--")) {
+                assignments.add(word.substring(2));
+            } else {
+                throw new SqlFailure(SqlError.withHint(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "the option \"" + word + "\" is not supported",
+                        "Use -c name=value or --name=value."));
+            }
+        }
+        return assignments;
+    }
+}

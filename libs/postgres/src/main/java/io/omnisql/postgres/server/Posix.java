@@ -1,0 +1,85 @@
+package io.omnisql.postgres.server;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The system calls for which Java has no API. */
+public final class Posix {
+    static final int SIGINT = 2;
+    static final int SIGQUIT = 3;
+    static final int SIGUSR1 = 10;
+
+    private static final int READ_ONLY = 0;
+    private static final int OWNER_READS_AND_WRITES = 0600;
+    private static final int OTHERS_RIGHTS = 0077;
+    private static final MethodHandle KILL = function("kill", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
+    private static final MethodHandle MKFIFO = function("mkfifo", ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
+    private static final MethodHandle OPEN = function("open", ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
+    private static final MethodHandle SYNCFS = function("syncfs", ValueLayout.JAVA_INT);
+    private static final MethodHandle CLOSE = function("close", ValueLayout.JAVA_INT);
+
+    private Posix() {}
+
+    /** Sets the umask, so that new files and folders of this process are accessible only to its user. */
+    public static void createPrivateFiles() {
+        try {
+            int _ = (int) function("umask", ValueLayout.JAVA_INT).invokeExact(OTHERS_RIGHTS);
+        } catch (Throwable e) { // The function cannot fail.
+            throw new IllegalStateException("umask cannot be called", e);
+        }
+    }
+
+    @SuppressWarnings("restricted")
+    private static MethodHandle function(String name, MemoryLayout... arguments) {
+        Linker linker = Linker.nativeLinker();
+        return linker.downcallHandle(
+                linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(ValueLayout.JAVA_INT, arguments));
+    }
+
+    /** Sends a signal. Does nothing if the process has ended. */
+    static void signal(Process process, int signal) {
+        try {
+            if (process.isAlive()) {
+                int _ = (int) KILL.invokeExact((int) process.pid(), signal);
+            }
+        } catch (Throwable e) { // The function reports errors by its result.
+            throw new IllegalStateException("kill cannot be called", e);
+        }
+    }
+
+    /** Writes all changed files in the file system of this folder to disk; false if that failed. Their own flushes still get the errors. */
+    static boolean syncFileSystem(Path folder) {
+        try (Arena arena = Arena.ofConfined()) {
+            int descriptor = (int) OPEN.invokeExact(arena.allocateFrom(folder.toString()), READ_ONLY);
+            if (descriptor < 0) {
+                return false;
+            }
+            int result = (int) SYNCFS.invokeExact(descriptor);
+            int _ = (int) CLOSE.invokeExact(descriptor);
+            return result == 0;
+        } catch (Throwable e) { // The functions report errors by their results.
+            throw new IllegalStateException("syncfs cannot be called", e);
+        }
+    }
+
+    /** Creates a named pipe unless it exists, and opens it for reading and writing, which never waits for the other side. */
+    static RandomAccessFile openPipe(Path path) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            int _ = (int) MKFIFO.invokeExact(arena.allocateFrom(path.toString()), OWNER_READS_AND_WRITES);
+        } catch (Throwable e) { // The function reports errors by its result.
+            throw new IllegalStateException("mkfifo cannot be called", e);
+        }
+        if (!Files.exists(path) || Files.isRegularFile(path)) {
+            throw new IOException("The named pipe " + path + " cannot be created");
+        }
+        return new RandomAccessFile(path.toFile(), "rw");
+    }
+}

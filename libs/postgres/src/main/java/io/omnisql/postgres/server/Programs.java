@@ -1,0 +1,38 @@
+package io.omnisql.postgres.server;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Runs PostgreSQL's programs on this node's data. Used by one thread, which must live as long as PostgreSQL shall run. */
+interface Programs extends AutoCloseable {
+    /** The named pipe to which PostgreSQL writes its log. */
+    Path logPipe();
+
+    /** Where the lines of PostgreSQL's log go after the node has read them. */
+    ServerLog.Sink logSink() throws IOException;
+
+    /** Runs initdb. The data must not exist. A crash leaves no incomplete data. */
+    void initialise() throws IOException;
+
+    /** Starts PostgreSQL; returns before it accepts sessions. */
+    void start() throws IOException;
+
+    boolean isRunning() throws IOException;
+
+    /** Makes a standby look for the file that requests its promotion. */
+    void signalPromotion() throws IOException;
+
+    /** Requests a fast shutdown and does not wait for it. */
+    void signalShutdown() throws IOException;
+
+    /** Stops PostgreSQL as in a crash, also one of an earlier run of the node. Returns when none of its processes is left. */
+    void kill() throws IOException;
+
+    boolean canRewind();
+
+    /** Runs pg_rewind against the server whose socket has this port in the socket folder. */
+    void rewind(int port) throws IOException;
+
+    @Override
+    void close() throws IOException;
+}

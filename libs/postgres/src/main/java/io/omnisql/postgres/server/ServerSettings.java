@@ -1,0 +1,132 @@
+package io.omnisql.postgres.server;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Writes PostgreSQL's configuration files. They are replaced at every start, because the data may come from another node. A promotion
+ * needs no change that takes a restart.
+ *
+ * @param isSmall whether PostgreSQL must fit into a container with little memory and a small volume
+ * @param chosen the administrator's settings; they override the node's values
+ */
+record ServerSettings(
+        DataFolder files, Path socketFolder, int clientConnectionsMax, boolean isSmall, Map<String, String> chosen) {
+    /** Number of the node's own sessions, in addition to those of clients. */
+    private static final int INTERNAL_SESSIONS = 64;
+
+    private static final int PREPARED_TRANSACTIONS_MAX = 200;
+    private static final String TUNING_FILE = "commit-delay.conf";
+
+    /** Checkpoints remove no WAL, and subscriptions confirm no rows unless their publisher demands an answer. */
+    private static final String WHILE_UNDECIDED = "wal_keep_size = 1TB\nwal_receiver_status_interval = 0\n";
+
+    /** The libpq connection string of the socket with this port. */
+    static String connection(Path socketFolder, int port) {
+        String host = socketFolder.toString().replace("\\", "\\\\").replace("'", "\\'");
+        return "host='" + host + "' port=" + port + " user=" + Names.SUPERUSER + " dbname="
+                + Names.MAINTENANCE_DATABASE;
+    }
+
+    /** The node's and the administrator's settings. */
+    Map<String, String> values() {
+        var values = new LinkedHashMap<String, String>();
+        putGeneral(values);
+        putReplication(values);
+        putLogging(values);
+        values.putAll(chosen);
+        int clients = PostgresParameters.connectionsMax(chosen).orElse(clientConnectionsMax);
+        values.put(PostgresParameters.CONNECTIONS, Integer.toString(clients + INTERNAL_SESSIONS));
+        values.remove(PostgresParameters.SLOT_SIZE);
+        values.put("log_line_prefix", ServerLog.PREFIX + values.getOrDefault("log_line_prefix", "%m [%p] "));
+        return values;
+    }
+
+    /** Writes the files. {@code overrides} take precedence over all other settings. */
+    void write(Map<String, String> overrides) throws IOException {
+        var values = new LinkedHashMap<>(values());
+        values.putAll(overrides);
+        values.put("include_if_exists", TUNING_FILE);
+        files.write("postgresql.conf", lines(values));
+        files.write("postgresql.auto.conf", "");
+        files.write("pg_hba.conf", """
+                # Only the node itself reaches the folder of the unix socket; it has checked who its clients are.
+                local all         all trust
+                local replication all trust
+                """);
+    }
+
+    /** Writes the settings that change while a primary runs. They take precedence over all others. */
+    void write(PrimaryTuning tuning) throws IOException {
+        String delay = "commit_delay = " + TimeUnit.MICROSECONDS.convert(tuning.commitDelay()) + "\n";
+        files.write(TUNING_FILE, tuning.keepsAllWal() ? delay + WHILE_UNDECIDED : delay);
+    }
+
+    private void putGeneral(Map<String, String> values) {
+        values.put("listen_addresses", ""); // Clients must connect to the node.
+        values.put("port", Integer.toString(PostgresServer.PORT));
+        values.put("unix_socket_directories", '"' + socketFolder.toString().replace("\"", "\"\"") + '"');
+        values.put("unix_socket_permissions", "0700");
+        // A standby refuses to run with lower values of these four, or of max_connections, than its primary has.
+        values.put("max_prepared_transactions", Integer.toString(PREPARED_TRANSACTIONS_MAX));
+        values.put("max_worker_processes", "8");
+        values.put("max_wal_senders", "10");
+        values.put("max_locks_per_transaction", "64");
+        values.put("superuser_reserved_connections", "16");
+        if (isSmall) {
+            values.put("shared_buffers", "64MB");
+            values.put("max_wal_size", "512MB");
+        }
+        values.put("temp_file_limit", Long.toString(new TemporaryFiles(files).defaultLimitKib()));
+        values.put("fsync", "on");
+        values.put("password_encryption", "scram-sha-256");
+        // After a crash recovery undecided commits are visible, so only the node may start PostgreSQL.
+        values.put("restart_after_crash", "off");
+        values.put("allow_alter_system", "off");
+        values.put("jit", "off");
+        values.put("timezone", "UTC");
+        values.put("datestyle", "ISO, MDY");
+        values.put("default_text_search_config", "pg_catalog.english");
+    }
+
+    private void putReplication(Map<String, String> values) {
+        values.put("wal_level", "replica");
+        values.put("synchronous_standby_names", PostgresServer.SYNCHRONOUS_STANDBY);
+        values.put("wal_keep_size", "32MB"); // Covers the moment between a promotion and the creation of the slot.
+        values.put("wal_sender_timeout", "0"); // Without a majority the node stops reading, for any length of time.
+        // By default it grows with shared_buffers, and large writes could not be slowed down (WalThrottle).
+        values.put("wal_buffers", isSmall ? "2MB" : "4MB");
+        values.put("primary_conninfo", connection(socketFolder, PostgresServer.SOURCE_PORT));
+        values.put("wal_retrieve_retry_interval", "20ms");
+        values.put("wal_receiver_status_interval", "1s");
+        values.put("hot_standby_feedback", "on");
+        values.put("max_standby_streaming_delay", "1s");
+        values.put("max_standby_archive_delay", "1s");
+    }
+
+    /** {@link ServerLog} depends on these. */
+    private static void putLogging(Map<String, String> values) {
+        values.put("logging_collector", "off");
+        values.put("log_destination", "stderr");
+        values.put("log_min_messages", "warning");
+        values.put("lc_messages", "C");
+        // Without statement and context a warning is short, so one atomic write puts it into the pipe.
+        values.put("log_min_error_statement", "panic");
+        values.put("log_error_verbosity", "terse");
+        values.put("log_timezone", "UTC");
+        // Parameters of the node's own statements contain secrets.
+        values.put("log_parameter_max_length", "0");
+        values.put("log_parameter_max_length_on_error", "0");
+    }
+
+    private static String lines(Map<String, String> values) {
+        return values.entrySet().stream()
+                .map(entry -> entry.getKey() + " = '"
+                        + entry.getValue().replace("\\", "\\\\").replace("'", "''") + "'\n")
+                .collect(Collectors.joining("", "# Written by the node at every start.\n", ""));
+    }
+}

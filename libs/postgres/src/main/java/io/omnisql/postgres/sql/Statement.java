@@ -1,0 +1,182 @@
+package io.omnisql.postgres.sql;
+
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the node knows about one statement. Texts are raw: each character stands for one byte of the client's encoding.
+ *
+ * @param name the setting of SET and SHOW; the prepared statement of PREPARE, EXECUTE and DEALLOCATE; otherwise empty
+ * @param value the value of SET, null for its default; the whole text of PREPARE
+ * @param body the statement that PREPARE defines
+ * @param hints the values of a leading comment <code>/&#42; omnisql: name=value &#42;/</code>
+ */
+public record Statement(
+        Kind kind,
+        Set<Trait> traits,
+        String name,
+        @Nullable String value,
+        @Nullable Statement body,
+        Map<String, String> hints,
+        Names names) {
+
+    /**
+     * What a statement names.
+     *
+     * @param routines the functions and procedures that it calls, apart from common built-in ones
+     * @param customSettings names with a dot that it may set. PostgreSQL has no list of such settings
+     * @param words those by which it may reach stored code
+     * @param footprint what its own text does to the session, beyond its traits
+     */
+    public record Names(Set<String> routines, Set<String> customSettings, Words words, Footprint footprint) {
+        static final Names NONE = new Names(Set.of(), Set.of(), Words.NONE, Footprint.NONE);
+
+        private Names with(Names other) {
+            return new Names(
+                    union(routines, other.routines),
+                    union(customSettings, other.customSettings),
+                    words.with(other.words),
+                    footprint.with(other.footprint));
+        }
+
+        private Names with(Footprint replacement) {
+            return new Names(routines, customSettings, words, replacement);
+        }
+    }
+
+    /** A statement that the node has not read, so it may do anything. */
+    public static final Statement UNKNOWN = of(
+                    Kind.OTHER, EnumSet.of(Trait.UNREAD, Trait.OPAQUE, Trait.SEQUENCE, Trait.SETTINGS, Trait.RESOURCES))
+            .with(Footprint.of(Pin.Reason.UNREAD_CODE));
+
+    /** The text of a Parse message without a statement. */
+    public static final Statement EMPTY = of(Kind.SESSION, Set.of());
+
+    /** What a statement does. */
+    public enum Kind {
+        /** A query. Its functions may still write. */
+        READ,
+        /** Changes or locks rows, behaves the same inside and outside a block, and cannot commit. */
+        WRITE,
+        COPY_IN,
+        BEGIN,
+        /** COMMIT, END or PREPARE TRANSACTION. */
+        COMMIT,
+        ROLLBACK,
+        /** Savepoints and the modes of the current transaction. */
+        SUBTRANSACTION,
+        /** SET or RESET. */
+        SET,
+        SHOW,
+        PREPARE,
+        EXECUTE,
+        /** FETCH, MOVE or CLOSE. */
+        CURSOR,
+        /** DEALLOCATE, DISCARD, UNLISTEN, or an empty statement. */
+        SESSION,
+        /** Everything else: it may write, and may commit several times. */
+        OTHER
+    }
+
+    /** A property that is independent of the kind. */
+    public enum Trait {
+        /** It takes or releases advisory locks. A standby would grant them, although they exclude nobody there. */
+        ADVISORY_LOCK,
+        /** It may take a lock that outlasts its transaction. */
+        SESSION_LOCK,
+        /** It names nextval, setval or a function of replication slots. Their results can depend on undecided WAL. */
+        SEQUENCE,
+        /** It names synchronous_commit, so the commit of its transaction may not wait. */
+        COMMIT_MODE,
+        /** It calls set_config, so its parameters may be names of settings. */
+        SET_CONFIG,
+        /** It may change a setting {@code omnisql.*} beyond its transaction. */
+        OWN_SETTINGS,
+        /** It may change any setting beyond its transaction. */
+        SETTINGS,
+        /** It may create temporary objects, held cursors, subscriptions or session locks. */
+        RESOURCES,
+        /** It may reset settings. */
+        RESETS,
+        /** It may drop what {@link #RESOURCES} creates. */
+        RELEASES,
+        /** It may create, change or drop a function, trigger, view, rule or policy. */
+        DEFINES_CODE,
+        /** It may drop or replace a function or procedure. */
+        REPLACES_CODE,
+        /** It runs code that has no name. */
+        OPAQUE,
+        /** The node has not read it, so it may even end a block. */
+        UNREAD,
+        CREATES_TABLESPACE,
+        READ_ONLY,
+        /** It asks for READ WRITE or SERIALIZABLE, or for pg_prepared_xacts, which is empty on a standby. */
+        NEEDS_PRIMARY,
+        /** AND CHAIN. */
+        CHAIN
+    }
+
+    /** A statement without names. */
+    public static Statement of(Kind kind, Set<Trait> traits) {
+        return new Statement(kind, traits, "", null, null, Map.of(), Names.NONE);
+    }
+
+    /** See {@link Names#routines}. */
+    public Set<String> routines() {
+        return names.routines;
+    }
+
+    /** See {@link Names#customSettings}. */
+    public Set<String> customSettings() {
+        return names.customSettings;
+    }
+
+    /** Whether it has the trait. */
+    public boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    /** This EXECUTE as the statement that it runs. */
+    public Statement executing(Statement prepared) {
+        return new Statement(
+                prepared.kind,
+                union(traits, prepared.traits),
+                "",
+                null,
+                null,
+                hints.isEmpty() ? prepared.hints : hints,
+                prepared.names.with(prepared.names.footprint.unbound()).with(names));
+    }
+
+    /** This statement with the raw bytes of its parameters, which may name settings and values for set_config. */
+    public Statement boundTo(String parameters) {
+        Set<Trait> more = parameters.contains(Classifier.COMMIT_SETTING) ? Set.of(Trait.COMMIT_MODE) : Set.of();
+        var bound = new Names(Set.of(), Classifier.dottedNames(parameters), Words.NONE, Footprint.NONE);
+        return new Statement(kind, union(traits, more), name, value, body, hints, names.with(bound));
+    }
+
+    /** This statement with the raw values of its parameters, numbered from 1. An empty value stands for an unknown one. */
+    public Statement withParameters(IntFunction<String> values) {
+        return with(names.footprint.bound(values));
+    }
+
+    /** This statement as one that no standby gets. */
+    public Statement atPrimary() {
+        return new Statement(kind, union(traits, Set.of(Trait.NEEDS_PRIMARY)), name, value, body, hints, names);
+    }
+
+    /** This statement with another footprint. */
+    public Statement with(Footprint footprint) {
+        return new Statement(kind, traits, name, value, body, hints, names.with(footprint));
+    }
+
+    static <T> Set<T> union(Set<T> one, Set<T> other) {
+        Set<T> both = new HashSet<>(one);
+        both.addAll(other);
+        return both;
+    }
+}

@@ -1,0 +1,125 @@
+package io.omnisql.postgres.sql;
+
+import io.omnisql.postgres.sql.Pin.Reason;
+import io.omnisql.postgres.sql.Statement.Trait;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names by which a statement can reach code of one database that is not harmless. A name has the {@link Footprint} of its own code and
+ * of all names in that code. It stands for all objects of that name, in any schema. Immutable.
+ */
+public final class StoredCode {
+    /** The functions of PostgreSQL and of well-known extensions that affect a session, apart from set_config. */
+    public static final Map<String, Footprint> BUILT_IN = builtIn();
+
+    /** That of a database without code of its own. */
+    public static final StoredCode EMPTY = new StoredCode(List.of());
+
+    private final Map<Integer, Footprint> byWord = new HashMap<>();
+
+    /** How a statement must use a name to run its code. */
+    public enum Use {
+        ANY,
+        WRITE,
+        CALL;
+
+        private int code(String name) {
+            return Words.code(name) | (this == WRITE ? Words.WRITTEN : this == CALL ? Words.CALLED : 0);
+        }
+    }
+
+    /**
+     * Code behind a name, as raw texts.
+     *
+     * @param name empty if any statement may run the code, like that of an operator
+     * @param source null if the node cannot read its language
+     */
+    public record Definition(String name, Use use, @Nullable String source) {}
+
+    /** Reads the definitions, which can take too long for an event loop. */
+    public StoredCode(List<Definition> definitions) {
+        Deque<Integer> changed = new ArrayDeque<>();
+        BUILT_IN.forEach((name, footprint) -> add(Use.CALL.code(name), footprint.in(name), changed));
+        add(Use.WRITE.code("pg_settings"), Footprint.of(Trait.SETTINGS), changed);
+        add(Words.TOO_MANY, Footprint.of(Reason.UNREAD_CODE), changed);
+        Map<Integer, Set<Integer>> users = new HashMap<>();
+        for (Definition definition : definitions) {
+            int user = definition.use.code(definition.name);
+            Footprint own = Footprint.of(Reason.FOREIGN_CODE);
+            if (definition.source != null) {
+                var source = new Source(definition.source, Dialect.STANDARD);
+                own = source.footprint().unbound();
+                for (int word : source.words().codes()) {
+                    users.computeIfAbsent(word, _ -> new HashSet<>()).add(user);
+                }
+            }
+            add(user, own.in(definition.name), changed);
+        }
+        while (!changed.isEmpty()) {
+            int word = changed.remove();
+            add(word | Words.WRITTEN, behind(word), changed);
+            users.getOrDefault(word, Set.of()).forEach(user -> add(user, behind(word), changed));
+        }
+    }
+
+    private StoredCode(Footprint ofEveryStatement) {
+        byWord.put(Words.code(""), ofEveryStatement);
+    }
+
+    /** That of a database with more code than the node reads. */
+    public static StoredCode unread() {
+        return new StoredCode(Footprint.of(Reason.UNREAD_CODE));
+    }
+
+    /** What statements with these words may do through stored code. */
+    public Footprint behind(Words words) {
+        Footprint all = words.codes().length == 0 ? Footprint.NONE : behind(Words.code(""));
+        for (int word : words.codes()) {
+            Footprint found = byWord.get(word);
+            all = found == null ? all : all.with(found);
+        }
+        return all;
+    }
+
+    private Footprint behind(int word) {
+        return byWord.getOrDefault(word, Footprint.NONE);
+    }
+
+    private void add(int word, Footprint more, Deque<Integer> changed) {
+        Footprint both = behind(word).with(more);
+        if (!both.equals(behind(word))) {
+            byWord.put(word, both);
+            changed.add(word);
+        }
+    }
+
+    private static Map<String, Footprint> builtIn() {
+        Map<String, Footprint> functions = new HashMap<>();
+        for (String lock :
+                List.of("pg_advisory%s", "pg_advisory%s_shared", "pg_try_advisory%s", "pg_try_advisory%s_shared")) {
+            functions.put(
+                    lock.formatted("_lock"), Footprint.of(Trait.ADVISORY_LOCK, Trait.SESSION_LOCK, Trait.RESOURCES));
+            functions.put(lock.formatted("_xact_lock"), Footprint.of(Trait.ADVISORY_LOCK));
+        }
+        for (String suffix : List.of("", "_shared", "_all")) {
+            functions.put("pg_advisory_unlock" + suffix, Footprint.of(Trait.RELEASES));
+        }
+        for (String input : List.of("query", "table", "schema", "database")) {
+            functions.put(input + "_to_xml", Footprint.of(Reason.DYNAMIC_SQL));
+            functions.put(input + "_to_xml_and_xmlschema", Footprint.of(Reason.DYNAMIC_SQL));
+        }
+        functions.put("ts_stat", Footprint.of(Reason.DYNAMIC_SQL));
+        functions.put("ts_rewrite", Footprint.of(Reason.DYNAMIC_SQL));
+        functions.put("setseed", Footprint.of(Reason.FOREIGN_CODE));
+        functions.put("isn_weak", Footprint.of(Reason.FOREIGN_CODE));
+        functions.put("set_limit", Footprint.of(Trait.SETTINGS));
+        return Map.copyOf(functions);
+    }
+}

@@ -1,0 +1,95 @@
+package io.omnisql.postgres.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.omnisql.postgres.server.TestPostgres;
+import io.omnisql.postgres.client.PostgresSession;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.SimpleTimeZone;
+import java.util.TimeZone;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+class QueryPoolTest {
+    private static final Duration SOON = Duration.ofSeconds(30);
+
+    @AutoClose
+    static TestPostgres postgres;
+
+    static QueryPool pool;
+
+    @BeforeAll
+    static void startPostgres() throws IOException {
+        postgres = TestPostgres.start();
+        pool = postgres.server().queries();
+    }
+
+    private static String value(Queries queries, String sql) throws IOException {
+        return queries.single(sql, row -> row.getString(1));
+    }
+
+    @Test
+    void sessionIsKeptUntilItIsLostAndItsLossFailsNoQuery() throws IOException {
+        String first = value(pool, "SELECT pg_backend_pid()");
+        assertThatIOException().isThrownBy(() -> pool.execute("SELECT 1 / 0")).withMessageStartingWith("22012");
+        assertThat(value(pool, "SELECT pg_backend_pid()")).isEqualTo(first);
+
+        try (PostgresSession administrator = postgres.session()) {
+            administrator.execute("SELECT pg_terminate_backend(" + first + ", 30000)");
+        }
+        String second = value(pool, "SELECT pg_backend_pid()");
+        postgres.restart();
+
+        assertThat(second).isNotEqualTo(first);
+        assertThat(value(pool, "SELECT pg_backend_pid()")).isNotEqualTo(second);
+    }
+
+    @Test
+    void sessionDependsNeitherOnDefaultsNorOnTheTimeZoneOfTheJvm() throws IOException {
+        try (PostgresSession administrator = postgres.session()) {
+            administrator.execute("CREATE DATABASE \"a/b?c=ä +%\"");
+            administrator.execute("ALTER ROLE ALL SET idle_session_timeout = '1h'");
+        }
+        TimeZone before = TimeZone.getDefault();
+        TimeZone.setDefault(new SimpleTimeZone(0, "Unknown/Zone"));
+        try (JdbcSession session = pool.open("a/b?c=ä +%", SOON);
+                PostgresSession own = postgres.session()) {
+            assertThat(value(session, "SHOW idle_session_timeout")).isEqualTo("0");
+            assertThat(own.single("SHOW idle_session_timeout")).isEqualTo("0");
+        } finally {
+            TimeZone.setDefault(before);
+        }
+    }
+
+    @Test
+    void loginsBehindARenameLeaveNoBackends() throws IOException {
+        try (PostgresSession owner = postgres.session()) {
+            owner.execute("CREATE DATABASE renamed");
+            owner.execute("BEGIN; ALTER DATABASE renamed RENAME TO other");
+
+            assertThatIOException().isThrownBy(() -> pool.open("renamed", SOON)).withMessageContaining("blocks logins");
+        }
+    }
+
+    @Test
+    void loginsBehindALockedCatalogLeaveOneBackendAtMost() throws IOException {
+        try (JdbcSession holder = pool.open("template1", SOON)) {
+            holder.execute("BEGIN");
+            holder.execute("LOCK pg_class");
+
+            for (int attempt = 0; attempt < 3; attempt++) {
+                assertThatIOException().isThrownBy(() -> {
+                    try (JdbcSession session = pool.open("template1", Duration.ofSeconds(1))) {
+                        session.execute("TABLE pg_proc");
+                    }
+                });
+            }
+
+            assertThat(value(pool, "SELECT count(*) FROM pg_locks WHERE NOT granted"))
+                    .isIn("0", "1");
+        }
+    }
+}

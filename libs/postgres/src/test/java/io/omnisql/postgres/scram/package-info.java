@@ -1,0 +1,3 @@
+/** Tests of verifiers. */
+@org.jspecify.annotations.NullMarked
+package io.omnisql.postgres.scram;

@@ -1,0 +1,29 @@
+package io.omnisql.postgres.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class OpenSegmentsTest {
+    @Test
+    void recycledSegmentsDoNotDisplaceThoseThatARewindNeeds() throws IOException {
+        try (var postgres = TestPostgres.start();
+                var segments = new OpenSegments(postgres.server().files())) {
+            assertThat(postgres.server().shutDown(Duration.ofMinutes(1))).isTrue();
+            Path needed = postgres.folder().resolve("pgdata/pg_wal/000000010000000000000001");
+            for (int recycled = 1; recycled <= 1_100; recycled++) {
+                Files.createFile(needed.resolveSibling("00000001%08X00000000".formatted(recycled)));
+            }
+
+            segments.open();
+            Files.delete(needed);
+            segments.restoreFor("START WAL LOCATION: 0/1000028\nCHECKPOINT LOCATION: 0/2000028\n");
+
+            assertThat(needed).hasSize(16 << 20);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.omnisql.postgres.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.postgres.client.PostgresSession;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The schema of the Kubernetes resource validates parameters with this file, so that PostgreSQL can start with all
+ * accepted values.
+ */
+class ParameterRangesTest {
+    private static final Path FILE = Path.of("../../operator/src/test/resources/postgresql-parameters.txt");
+
+    @Test
+    void fileMatchesTheParameterRangesOfPostgres() throws Exception {
+        String names = PostgresParameters.names().stream()
+                .map(name -> "'" + name + "'")
+                .collect(Collectors.joining(", "));
+        String ranges;
+        try (var postgres = TestPostgres.start();
+                PostgresSession session = postgres.session()) {
+            ranges = session.single("SELECT string_agg(concat_ws('|', name, vartype, coalesce(unit, ''),"
+                    + " coalesce(min_val, ''), coalesce(max_val, ''), array_to_string(enumvals, ',')), E'\\n' ORDER BY name)"
+                    + " FROM pg_settings WHERE name IN (" + names + ")");
+        }
+
+        if (System.getProperty("rewrite") != null) {
+            Files.writeString(FILE, ranges + "\n");
+        }
+        assertThat(ranges + "\n")
+                .as("%s differs from PostgreSQL: run the test with -Drewrite", FILE)
+                .isEqualTo(Files.readString(FILE));
+    }
+}

@@ -1,0 +1,52 @@
+package io.omnisql.postgres.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PostgresParametersTest {
+    @Test
+    void settingsOfLibrariesGetTheirDot() {
+        var given = Map.of(
+                "shared.preload.libraries", "auto_explain, pg_cron",
+                "pg.stat.statements.track.utility", "off",
+                "auto_explain.log_min_duration", "1s",
+                "cron.database_name", "shop");
+
+        assertThat(PostgresParameters.checked(given))
+                .containsOnlyKeys(
+                        "shared_preload_libraries",
+                        "pg_stat_statements.track_utility",
+                        "auto_explain.log_min_duration",
+                        "cron.database_name");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "auto_explain.log_min_duration, 1s,          not among the settings",
+        "pg_stat_statements.a=b,        1,           not among the settings",
+        "shared_preload_libraries,      ../tmp/code, expected names of libraries",
+        "wal_level,                     minimal,     expected replica or logical",
+        "max_connections,               0,           from 1 to 10000",
+        "max_connections,               10001,       from 1 to 10000",
+        "max_wal_senders,               3,           at least 4",
+        "max_worker_processes,          010,         expected a number",
+        "max_slot_wal_keep_size,        much,        expected -1 or a size"
+    })
+    void refusesWhatTheNodeCannotRunWith(String name, String value, String reason) {
+        assertThatThrownBy(() -> PostgresParameters.checked(Map.of(name, value)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, 9223372036854775807", "64, 67108864", "8kB, 8192", "2 GB, 2147483648"})
+    void readsTheLimitOfSlotsAsPostgresDoes(String value, long bytes) {
+        assertThat(PostgresParameters.slotBytesMax(Map.of("max_slot_wal_keep_size", value)))
+                .isEqualTo(bytes);
+    }
+}

@@ -1,3 +1,0 @@
-/** Waiting and repeating on threads that may block. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.concurrent;

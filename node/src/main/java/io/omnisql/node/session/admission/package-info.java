@@ -1,3 +1,0 @@
-/** Limits for clients that have not authenticated yet, on the SQL, HTTP and management ports. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.session.admission;

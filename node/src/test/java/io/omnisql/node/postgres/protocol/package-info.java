@@ -1,3 +1,0 @@
-/** Tests of the wire protocol's codecs. */
-@org.jspecify.annotations.NullMarked
-package io.omnisql.node.postgres.protocol;
