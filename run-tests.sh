@@ -13,10 +13,15 @@ usage() {
 Usage: ./run-tests.sh [WHAT] [OPTION...] [-Dkey=value...]
 
 WHAT
-  standard     lint, unit tests and cluster tests, without those that have the tag long (default)
-  all          everything except e2e, compose, vm, upgrade and regression
-  fast         lint and unit tests, without those that have the tag long
-  lint         format and style of the Java, TypeScript, shell, Python and Go files
+  standard     the unit and cluster tests without the tag long (default)
+  fast         only the unit tests of these
+  lint         format, style and static analysis of the Java, TypeScript, shell, Python and Go files
+  all          lint, java, programs and deployment
+  java         all unit and cluster tests
+  programs     applications, tour, compatibility and console
+  deployment   terraform and helm
+  compatibility
+               everything that the last release offered is still there
   simulate     random runs of the simulators of the protocol and of replication
   fuzz         coverage-guided fuzzing of the parsers of client messages, peer messages and WAL
   cluster      tests with three real nodes
@@ -44,7 +49,7 @@ OPTIONS
   -Dseed.base=HEX  simulate: select other seeds
   --hours N        simulate, soak, random-sql: try new seeds for N hours (0.5 is half an hour). Only random-sql continues after a
                    failure. fuzz: the time for each parser
-  --no-lint        standard, all, fast: leave out lint, because it has run already
+  --no-lint        all: leave out lint, because it has run already
   --all            e2e: also run the tests that take long
   --turn N         e2e: run InstallIT, FailoverIT and a few of the other classes. Consecutive numbers select all classes in turn
 
@@ -59,7 +64,8 @@ TEXT
 what=standard
 case "${1:-}" in
   -h | --help) usage && exit 0 ;;
-  standard | all | fast | lint | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
+  standard | all | fast | lint | java | programs | deployment | simulate | fuzz | soak | cluster | sharding | upgrade | random-sql | e2e | \
+    compatibility | terraform | helm | compose | vm | console | tour | applications | regression) what=$1 && shift ;;
   -D* | --no-lint | "") ;;
   *)
     usage >&2
@@ -121,21 +127,13 @@ select_postgresql() {
   fi
 }
 
-# A build with -Dquick compiles without static analysis. So only the classes that this script has compiled are kept.
-delete_unchecked_classes() {
-  local classes
-  for classes in {.,libs}/*/target/classes; do
-    if [ ! -f "$classes.checked" ] || [ -n "$(find "$classes" -name '*.class' -newer "$classes.checked" -print -quit 2>&1)" ]; then
-      rm -rf "$classes"
-    fi
-  done
-}
-
-mark_classes_as_checked() {
-  local classes
-  for classes in {.,libs}/*/target/classes; do
-    [ ! -d "$classes" ] || touch "$classes.checked"
-  done
+# Error Prone is part of the compiler, and Maven compiles only what has changed.
+run_linters() {
+  step "linters"
+  scripts/lint.sh
+  step "Error Prone"
+  rm -rf {.,libs}/*/target/{,test-}classes
+  mvn -B -q -T 2 --fail-at-end test-compile -Dlint
 }
 
 # Maven goes on with the other modules after a failure, so the failed test can be thousands of lines before the end of the output.
@@ -150,26 +148,45 @@ print_slowest_classes() {
     sort -rn | sed -n '1,10s/^/  /p'
 }
 
-# The operator does not depend on the other modules, so Maven tests it beside them. scripts/lint.sh runs Spotless and Checkstyle.
+# The last line of a run. The XML reports have one element for each test.
+print_totals() {
+  local result=FAILED
+  [ "$1" != 0 ] || result=passed
+  { cat {.,libs}/*/target/{surefire,failsafe}-reports/TEST-*.xml 2>/dev/null || true; } | awk -v result=$result -v seconds=$SECONDS '
+    /^  <testcase / { all++ } /^    <(failure|error)[ >]/ { failed++ } /^    <skipped[ >\/]/ { skipped++ }
+    END { printf "== %s: %d tests passed, %d failed, %d skipped (after %d:%02d)\n", result, all - failed - skipped, failed, skipped, seconds / 60, seconds % 60 }'
+}
+
+# Maven tests independent modules side by side.
 maven() {
   local status=0
-  delete_unchecked_classes
   rm -rf {.,libs}/*/target/{surefire,failsafe}-reports
-  mvn -B -T 2 "-Dseed.base=${commit:0:12}" -Dspotless.check.skip -Dcheckstyle.skip "$@" || status=$?
-  mark_classes_as_checked
+  trap 'print_totals $?' EXIT
+  mvn -B -T 2 "-Dseed.base=${commit:0:12}" "$@" || status=$?
   print_slowest_classes || true
   [ "$status" = 0 ] || print_failed_tests >&2 || true
   return "$status"
 }
 
-lint_and_test() {
-  if [ "$lint" = yes ]; then
-    step "lint"
-    scripts/lint.sh
-  fi
+test_java() {
   step "build and tests"
   select_postgresql
-  maven verify "$@"
+  maven verify -pl '!e2e' "$@"
+}
+
+test_programs() {
+  step "applications and the commands of the documents"
+  (. scripts/programs.sh && prepare_program router && prepare_program cli) # The checks would build at the same time.
+  side_by_side check-applications.sh tour.sh
+  step "compatibility with the last release"
+  scripts/check-compatibility.py
+  step "web console"
+  scripts/check-console.sh test
+}
+
+test_deployment() {
+  step "Terraform and Helm"
+  side_by_side check-terraform.sh check-helm.sh
 }
 
 # side_by_side CHECK...: runs the scripts at once. Each uses about one core, and their clusters have different ports. The output of those that
@@ -195,22 +212,23 @@ side_by_side() {
 }
 
 # A class that is asked for by its name runs although it has the tag long.
-short=(-Dseeds=100)
-[[ " $*" == *" -Dtest="* || " $*" == *" -Dit.test="* ]] || short+=(-DexcludedGroups=long)
+short=(-Dseeds=20)
+[[ " $*" == *" -Dtest="* || " $*" == *" -Dit.test="* ]] || short+=(-DexcludedGroups=long -Doperator.skipPackage -Dtest.noAotCache)
 
 case "$what" in
-  standard) lint_and_test "${short[@]}" "$@" ;;
+  standard) test_java "${short[@]}" "$@" ;;
+  fast) test_java "${short[@]}" -DskipITs "$@" ;;
+  lint) run_linters ;;
   all)
-    lint_and_test "$@"
-    step "applications and the commands of the documents"
-    side_by_side check-applications.sh tour.sh
-    step "Terraform and Helm" # Their compilers would starve the nodes of a cluster.
-    side_by_side check-terraform.sh check-helm.sh
-    step "web console"
-    scripts/check-console.sh test
+    [ "$lint" = no ] || run_linters
+    test_java "$@"
+    test_programs
+    test_deployment
     ;;
-  fast) lint_and_test "${short[@]}" -DskipITs "$@" ;;
-  lint) scripts/lint.sh ;;
+  java) test_java "$@" ;;
+  programs) test_programs ;;
+  deployment) test_deployment ;;
+  compatibility) scripts/check-compatibility.py ;;
   simulate) maven -pl node -am test -Dtest="$simulation" "$@" ;;
   fuzz) maven -pl node -am package '-Dtest=*FuzzTest' "$@" ;;
   cluster) select_postgresql && maven -pl node -am verify -DskipUnitTests=true "$@" ;;
@@ -231,4 +249,4 @@ case "$what" in
     ;;
   tour) scripts/tour.sh ;;
 esac
-step "passed"
+[ -n "$(trap -p EXIT)" ] || step "passed"

@@ -16,6 +16,8 @@
     <forkCount>1</forkCount>
     <!-- The operator SDK before the lost events of its 5.3 line was made for this one: CONTRIBUTING.md#dependencies. -->
     <quarkus.platform.version>3.30.7</quarkus.platform.version>
+    <!-- Only the long tests need the packaged operator. -->
+    <operator.skipPackage>false</operator.skipPackage>
   </properties>
 
   <dependencyManagement>
@@ -111,6 +113,10 @@
         <groupId>io.quarkus.platform</groupId>
         <artifactId>quarkus-maven-plugin</artifactId>
         <extensions>true</extensions>
+        <configuration>
+          <skip>${operator.skipPackage}</skip>
+          <skipSourceGeneration>${operator.skipPackage}</skipSourceGeneration>
+        </configuration>
         <executions>
           <execution>
             <goals>

@@ -1,5 +1,6 @@
 package io.omnisql.node.api;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** SQL over HTTP, status and metrics of a whole cluster. */
+@Tag("long")
 class HttpClusterIT {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Duration REQUEST_MAX = Duration.ofSeconds(40);

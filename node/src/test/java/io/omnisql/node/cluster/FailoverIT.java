@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster;
 
+import org.junit.jupiter.api.Tag;
 import io.omnisql.testkit.TestNode;
 import io.omnisql.testkit.TestCluster;
 import static io.omnisql.node.cluster.PendingStatement.undecidedCommit;
@@ -96,6 +97,7 @@ class FailoverIT {
     }
 
     @Test
+    @Tag("long")
     void killOfAllNodesLosesNothing() throws SQLException {
         try (var load = new CheckedLoad(cluster)) {
             load.awaitProgress("at first");
@@ -111,6 +113,7 @@ class FailoverIT {
 
     /** PostgreSQL makes a commit visible when its wait is cancelled, and reports success. */
     @Test
+    @Tag("long")
     void commitThatIsCancelledWithoutAMajorityIsNeverSeen() throws SQLException {
         TestNode leader = cluster.leader();
         var steps = new ReplicationSteps(leader);
@@ -139,6 +142,7 @@ class FailoverIT {
 
     /** PostgreSQL itself answers both statements without waiting for its synchronous standby. */
     @Test
+    @Tag("long")
     void sequenceValuesAndAsynchronousCommitsWaitForAMajority() throws SQLException {
         cluster.execute("CREATE SEQUENCE ticket");
         TestNode leader = cluster.leader();
@@ -162,6 +166,7 @@ class FailoverIT {
     }
 
     @Test
+    @Tag("long")
     void handoverAndShutdownOfTheLeaderNeedNoRewindOrSnapshot() throws SQLException {
         List<ReplicationSteps> steps =
                 cluster.running().stream().map(ReplicationSteps::new).toList();

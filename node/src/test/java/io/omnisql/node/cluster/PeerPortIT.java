@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster;
 
+import org.junit.jupiter.api.Tag;
 import io.omnisql.testkit.SharedCluster;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The peer port carries sessions of the primary, so it must not answer a caller that lacks the cluster's secret. */
+@Tag("long")
 class PeerPortIT {
     private static final int PROTOCOL_3 = 3 << 16;
     private static final int FRAME_KINDS_MAX = 16;

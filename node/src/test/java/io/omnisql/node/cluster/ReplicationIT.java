@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster;
 
+import org.junit.jupiter.api.Tag;
 import io.omnisql.testkit.TestNode;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.SharedCluster;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replication while all nodes are healthy. */
+@Tag("long")
 class ReplicationIT {
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster();

@@ -1,5 +1,6 @@
 package io.omnisql.node.restore;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The origin commits the numbers 1 to 9, each in a segment of its own, and is idle after that. */
+@Tag("long")
 class RestorationTest {
     private static final Duration STEP_MAX = Duration.ofSeconds(90);
     private static final int LAST = 9;

@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** TLS between clients and the SQL port. */
 @Timeout(60)
+@Tag("long")
 class EncryptionTest {
     private static final byte[] SSL_REQUEST =
             ByteBuffer.allocate(8).putInt(8).putInt(80_877_103).array();

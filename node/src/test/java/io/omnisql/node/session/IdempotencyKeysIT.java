@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import org.junit.jupiter.api.Tag;
 import static io.omnisql.node.session.WireClient.EXECUTE;
 import static io.omnisql.node.session.WireClient.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All attempts of a write with the same key write once, and get the first result. */
+@Tag("long")
 class IdempotencyKeysIT {
     private static final String INSERT = "INSERT INTO t (v) VALUES ('a') RETURNING id";
 

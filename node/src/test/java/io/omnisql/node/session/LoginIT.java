@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins are accepted and refused as by PostgreSQL, with the same errors. */
+@Tag("long")
 class LoginIT {
     private static final String MECHANISM = "SCRAM-SHA-256";
 

@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import org.junit.jupiter.api.Tag;
 import static io.omnisql.node.session.WireClient.EXECUTE;
 import static io.omnisql.node.session.WireClient.SYNC;
 import static io.omnisql.node.session.WireClient.bind;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The leader dies while writes commit. The log tells which of them are decided, and what their results were. */
+@Tag("long")
 class LostAnswerIT {
     private static final String SCHEMA = """
             CREATE TABLE t (id serial, v text, lock int);

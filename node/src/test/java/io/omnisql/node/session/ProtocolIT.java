@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import org.junit.jupiter.api.Tag;
 import static io.omnisql.node.session.WireClient.EXECUTE;
 import static io.omnisql.node.session.WireClient.SYNC;
 import static io.omnisql.node.session.WireClient.bind;
@@ -39,6 +40,7 @@ import org.postgresql.largeobject.LargeObject;
 import org.postgresql.largeobject.LargeObjectManager;
 
 /** The parts of PostgreSQL's protocol beyond statements and their results, through a follower. */
+@Tag("long")
 class ProtocolIT {
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster();

@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where the statements of a follower's client run, and how the settings {@code omnisql.*} choose that. */
+@Tag("long")
 class ReadLevelsIT {
     private static final String AT_STANDBY = "SELECT pg_is_in_recovery()";
     private static final String LOCAL = "omnisql.read_level=local";

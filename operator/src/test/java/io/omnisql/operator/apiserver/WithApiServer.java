@@ -20,4 +20,5 @@ import org.junit.jupiter.api.extension.ExtendWith;
         disabledReason = "KUBE_API_TEST_DIR names no folder with kube-apiserver, etcd and kubectl")
 @Tag("long")
 @ExtendWith(ApiServerExtension.class)
+@Tag("long")
 public @interface WithApiServer {}

@@ -1,5 +1,6 @@
 package io.omnisql.postgres.server;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the node together with the shipped entrypoint of the PostgreSQL container. */
+@Tag("long")
 class SidecarPostgresTest {
     private static final String DERIVED_FROM_SHARED_BUFFERS =
             "'wal_buffers', 'commit_timestamp_buffers', 'subtransaction_buffers', 'transaction_buffers', 'shared_memory_size', 'shared_memory_size_in_huge_pages'";

@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster.transport;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.TestCertificates;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * their own hosts.
  */
 @Timeout(60)
+@Tag("long")
 class PeerCertificateTest {
     private static final PeerCalls.Handler ECHO = (from, kind, payload) -> CompletableFuture.completedStage(payload);
 

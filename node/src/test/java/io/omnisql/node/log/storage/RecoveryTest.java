@@ -1,5 +1,6 @@
 package io.omnisql.node.log.storage;
 
+import org.junit.jupiter.api.Tag;
 import static io.omnisql.node.log.storage.Batches.CONFIGURATION;
 import static io.omnisql.node.log.storage.Batches.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recovery of a log that was truncated or corrupted at every possible byte. */
+@Tag("long")
 class RecoveryTest {
     private static final WalSettings SETTINGS = new WalSettings(8 << 10, 8 << 10, 1 << 20, 1 << 20, 8 << 20, 5_000);
     private static final int BATCHES = 14;

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.primary;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A real primary, and a log whose decisions the test controls. */
+@Tag("long")
 class RunningPrimaryTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final NodeId SELF = new NodeId(1);

@@ -1,0 +1,99 @@
+#!/usr/bin/env python3
+"""Chooses the slow test classes of one run of continuous integration. Usage: classes.py waiting|kubernetes TURN|all < CHANGED_FILES
+
+A run has the classes of its turn, and a few that test the changed folders. `waiting` prints the cluster classes that it leaves to other
+runs, and `kubernetes` the classes of e2e/ that it has.
+"""
+
+import subprocess
+import sys
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+ADDED_MAX = 2
+
+CLUSTER_TURNS = (
+    "DamageIT PartialFailureIT BackupIT SingleNodeIT",
+    "CrashPointsIT BackupStoreIT EncryptionIT RangesIT",
+    "RejoinIT BackupAlertsIT MigrationIT BoundedStalenessIT",
+    "MembershipIT RestoreIT LogicalReplicationIT AtomicCommitIT",
+    "SnapshotIT PartialPartitionIT DisasterIT MonitoringIT ReadReplicaIT",
+)
+CLUSTER_BY_FOLDER = {
+    "libs/omnipaxos/": "PartialPartitionIT MembershipIT",
+    "/backup/": "BackupIT BackupStoreIT BackupAlertsIT",
+    "/restore/": "RestoreIT",
+    "/migration/": "MigrationIT",
+    "/membership/": "MembershipIT DisasterIT ReadReplicaIT",
+    "/transport/": "EncryptionIT PartialPartitionIT",
+    "/tls/": "EncryptionIT",
+    "/guard/": "LogicalReplicationIT",
+    "/postgres/server/": "RejoinIT SingleNodeIT",
+    "/replication/damage/": "DamageIT",
+    "/replication/engine/": "PartialFailureIT CrashPointsIT",
+    "/replication/primary/": "PartialFailureIT",
+    "/replication/reads/": "BoundedStalenessIT",
+    "/replication/role/": "CrashPointsIT RejoinIT",
+    "/replication/snapshot/": "SnapshotIT",
+    "/router/change/": "RangesIT",
+    "/router/commit/": "AtomicCommitIT",
+    "compose/prometheus/": "MonitoringIT",
+}
+KUBERNETES_BY_FOLDER = {
+    "cli/": "CommandLineIT",
+    "images/": "ImageIT",
+    "manifests/helm/": "HelmIT",
+    "/operator/api/": "EdgeCasesIT ParameterIT",
+    "/operator/certificate/": "CertificateIT ClientCertificateIT",
+    "/operator/dependent/": "LeaderServiceIT StorageIT",
+    "/operator/plan/": "ScaleIT LostVolumeIT",
+    "/operator/reconcile/": "OperatorIT RolesIT",
+}
+
+
+def added(others: set[str], by_folder: dict[str, str], changed: list[str], turn: int) -> set[str]:
+    """Those of the other classes that have changed or test a changed folder. If they are too many, they take turns.
+
+    >>> added({"A", "B"}, {"x/": "A"}, ["README.md"], 0)
+    set()
+    >>> sorted(added({"A", "B", "C"}, {"x/": "A D"}, ["x/file", "y/B.java"], 0))
+    ['A', 'B']
+    >>> [sorted(added({"A", "B", "C"}, {"x/": "A B C"}, ["x/file"], turn)) for turn in (0, 1)]
+    [['A', 'B'], ['A', 'C']]
+    """
+    affected = {Path(file).stem for file in changed}
+    for folder, names in by_folder.items():
+        if any(folder in file for file in changed):
+            affected.update(names.split())
+    wanted = sorted(affected & others)
+    return {wanted[(turn * ADDED_MAX + step) % len(wanted)] for step in range(ADDED_MAX) if wanted}
+
+
+def waiting(changed: list[str], turn: int | None) -> set[str]:
+    """The slow cluster classes that do not run."""
+    if turn is None:
+        return set()
+    others = set(" ".join(CLUSTER_TURNS).split()) - set(CLUSTER_TURNS[turn % len(CLUSTER_TURNS)].split())
+    return others - added(others, CLUSTER_BY_FOLDER, changed, turn)
+
+
+def kubernetes(changed: list[str], turn: int | None) -> set[str]:
+    """The classes that run on Kubernetes."""
+    every = {file.stem for file in (ROOT / "e2e/src/test").rglob("*IT.java")}
+    if turn is None:
+        return every
+    own = set(subprocess.check_output([ROOT / "scripts/e2e-turn.sh", str(turn)], text=True).strip().split(","))
+    return own | added(every - own, KUBERNETES_BY_FOLDER, [file for file in changed if not file.startswith("node/")], turn)
+
+
+def main() -> None:
+    match sys.argv[1:]:
+        case ["waiting" | "kubernetes" as kind, turn] if turn == "all" or turn.isdecimal():
+            choose = waiting if kind == "waiting" else kubernetes
+            print(",".join(sorted(choose(sys.stdin.read().splitlines(), None if turn == "all" else int(turn)))))
+        case _:
+            sys.exit("Usage: classes.py waiting|kubernetes TURN|all < CHANGED_FILES")
+
+
+if __name__ == "__main__":
+    main()
