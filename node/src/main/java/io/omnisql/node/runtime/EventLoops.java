@@ -1,5 +1,13 @@
 package io.omnisql.node.runtime;
 
+import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ThreadFactory;
+import io.vertx.core.spi.transport.Transport;
+import io.vertx.core.impl.VertxThread;
+import io.vertx.core.impl.VertxInternal;
+import io.netty.channel.EventLoopGroup;
 import io.omnisql.base.concurrent.Blocking;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.Context;
@@ -16,12 +24,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Assigns separate event loops to peer messages, heartbeats and client sessions, as far as Vert.x has enough of them. Otherwise Vert.x
- * would run everything that one thread starts on the same event loop.
+ * Assigns separate event loops to peer messages, heartbeats and client sessions. Those of the peers are not in the pool of Vert.x, because
+ * Quarkus serves HTTP on every loop of that pool, and one slow request there would cause an election.
  */
 public final class EventLoops implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int FOR_PEERS = 2;
+    private static final int IO_PERCENT = 50;
     private static final int FOR_OTHERS = 2;
 
     private final Vertx vertx;
@@ -39,19 +48,18 @@ public final class EventLoops implements AutoCloseable {
         return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
 
-    /** The number of event loops that Vert.x should have: one for each purpose here, and a few for HTTP and the admin API. */
+    /** The number of event loops that Vert.x should have: those for sessions, and a few for HTTP and the admin API. */
     public static int wanted() {
         int cores = Runtime.getRuntime().availableProcessors();
-        return Math.max(cores, FOR_PEERS + forSessions() + FOR_OTHERS);
+        return Math.max(cores, forSessions() + FOR_OTHERS);
     }
 
     static EventLoops begin(Vertx vertx) throws IOException {
         return begin(vertx, forSessions());
     }
 
-    /** Reserves two event loops for peers and at least one for clients. Blocks for at most ten seconds. */
+    /** Starts two event loops for peers, and chooses at least one for clients. Blocks for at most ten seconds. */
     public static EventLoops begin(Vertx vertx, int forSessions) throws IOException {
-        int count = FOR_PEERS + forSessions;
         Map<Thread, Context> found = new ConcurrentHashMap<>();
         // Vert.x assigns its loops round-robin, also to other callers. Deploying twice as many makes it likely that
         // enough different ones are among them.
@@ -61,18 +69,29 @@ public final class EventLoops implements AutoCloseable {
                 found.putIfAbsent(Thread.currentThread(), context);
             }
         };
-        Future<String> deployed = vertx.deployVerticle(loop, new DeploymentOptions().setInstances(2 * count));
+        Future<String> deployed = vertx.deployVerticle(loop, new DeploymentOptions().setInstances(2 * forSessions));
         String deployment = Blocking.await(deployed.toCompletionStage(), TIMEOUT, "Vert.x provided no event loops");
-        return new EventLoops(vertx, deployment, shared(List.copyOf(found.values()), count));
+        List<Context> contexts = new ArrayList<>(forPeers((VertxInternal) vertx));
+        found.values().stream().limit(forSessions).forEach(contexts::add);
+        return new EventLoops(vertx, deployment, List.copyOf(contexts));
     }
 
-    /** If there are too few loops, sessions share the loop of the heartbeats; with a single loop everything shares it. */
-    private static List<Context> shared(List<Context> different, int count) {
-        var all = new ArrayList<Context>(different.subList(0, Math.min(count, different.size())));
-        while (all.size() < FOR_PEERS + 1) {
-            all.add(all.getLast());
-        }
-        return List.copyOf(all);
+    /** They end after Vert.x, which needs them to close their sockets. */
+    private static List<Context> forPeers(VertxInternal vertx) {
+        var numbers = new AtomicInteger();
+        ThreadFactory threads = task -> {
+            var thread = new VertxThread(task, "peer-eventloop-" + numbers.getAndIncrement(), false, 0, TimeUnit.SECONDS);
+            thread.setDaemon(true);
+            return thread;
+        };
+        EventLoopGroup group = vertx.transport().eventLoopGroup(Transport.IO_EVENT_LOOP_GROUP, FOR_PEERS, threads, IO_PERCENT);
+        var _ = vertx.getEventLoopGroup().terminationFuture().addListener(ended -> {
+            var _ = group.shutdownGracefully();
+        });
+        ClassLoader classes = Thread.currentThread().getContextClassLoader();
+        return Stream.<Context>generate(() -> vertx.createEventLoopContext(group.next(), vertx.getWorkerPool(), classes))
+                .limit(FOR_PEERS)
+                .toList();
     }
 
     /** Runs a task on the calling thread: on an event loop after the event that the loop handles now, on any other thread immediately. */
@@ -100,7 +119,7 @@ public final class EventLoops implements AutoCloseable {
         return contexts.subList(FOR_PEERS, contexts.size());
     }
 
-    /** Releases the event loops. Servers and timers on them stop. */
+    /** Releases the event loops of the sessions. Servers and timers on them stop. */
     @Override
     public void close() {
         var _ = vertx.undeploy(deployment);

@@ -20,15 +20,22 @@ class EventLoopsTest {
     }
 
     @Test
-    void peerMessagesKeepTheirOwnThreadInASmallPool() throws Exception {
-        List<Thread> threads = threads(2, 4);
-        assertThat(threads).hasSize(3);
-        assertThat(threads.get(1)).isNotEqualTo(threads.get(0)).isEqualTo(threads.get(2));
+    void onlySessionsShareASmallPool() throws Exception {
+        assertThat(threads(2, 4)).hasSize(4).doesNotHaveDuplicates();
     }
 
     @Test
-    void poolOfOneThreadWorks() throws Exception {
-        assertThat(threads(1, 1)).hasSize(3);
+    void peersAreServedWhileThePoolIsBlocked() throws Exception {
+        Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+        var answered = new CompletableFuture<Boolean>();
+        try (EventLoops loops = EventLoops.begin(vertx, 1)) {
+            vertx.runOnContext(slowRequest -> answered.join());
+
+            assertThat(thread(loops.messages())).isNotEqualTo(thread(loops.heartbeats()));
+        } finally {
+            answered.complete(true);
+            vertx.close().toCompletionStage().toCompletableFuture().join();
+        }
     }
 
     /** Returns the threads for messages, for heartbeats and for each event loop of sessions. */
