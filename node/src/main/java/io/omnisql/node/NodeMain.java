@@ -1,6 +1,5 @@
 package io.omnisql.node;
 
-import io.omnisql.postgres.server.Posix;
 import io.omnisql.node.runtime.EventLoops;
 import io.omnisql.node.runtime.NodeLifecycle;
 import io.omnisql.node.runtime.NodeParts;
@@ -8,6 +7,7 @@ import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.runtime.settings.EffectiveConfig;
 import io.omnisql.node.runtime.settings.Exposure;
+import io.omnisql.postgres.server.Posix;
 import io.quarkus.runtime.ApplicationLifecycleManager;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;

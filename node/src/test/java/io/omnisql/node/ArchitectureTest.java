@@ -16,16 +16,7 @@ class ArchitectureTest {
 
     /** Each part may use only those before it. */
     private static final List<String> PARTS = List.of(
-            "log",
-            "postgres",
-            "cluster",
-            "replication",
-            "backup",
-            "restore",
-            "migration",
-            "session",
-            "api",
-            "runtime");
+            "log", "postgres", "cluster", "replication", "backup", "restore", "migration", "session", "api", "runtime");
 
     private static ArchRule usesOnlyEarlierParts(String part) {
         String[] later = PARTS.stream()

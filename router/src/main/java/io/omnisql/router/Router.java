@@ -1,8 +1,8 @@
 package io.omnisql.router;
 
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.server.PostgresBinaries;
 import io.omnisql.postgres.server.PostgresServer;
-import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.cancel.Cancellations;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Groups;

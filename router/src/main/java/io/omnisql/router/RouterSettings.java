@@ -1,7 +1,7 @@
 package io.omnisql.router;
 
-import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.base.file.TextFile;
+import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.change.Balancer;
 import io.omnisql.router.session.SqlPort;

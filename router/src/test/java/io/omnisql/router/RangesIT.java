@@ -2,9 +2,9 @@ package io.omnisql.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
-import io.omnisql.postgres.protocol.FrontendMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

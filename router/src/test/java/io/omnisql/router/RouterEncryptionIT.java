@@ -3,10 +3,10 @@ package io.omnisql.router;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.testkit.TestCluster;
 import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.wire.Tls;
+import io.omnisql.testkit.TestCluster;
 import io.smallrye.certs.CertificateGenerator;
 import io.smallrye.certs.CertificateRequest;
 import io.smallrye.certs.Format;

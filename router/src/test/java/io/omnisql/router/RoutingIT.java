@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.testkit.PlainPostgres;
-import io.omnisql.testkit.TestCluster;
+import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Messages;
-import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.router.catalog.Groups;
+import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.TestCluster;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.StringReader;

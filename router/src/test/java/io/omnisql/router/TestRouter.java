@@ -2,8 +2,8 @@ package io.omnisql.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.FreePorts;
+import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -1,6 +1,5 @@
 package io.omnisql.client.load;
 
-import java.nio.file.NoSuchFileException;
 import io.omnisql.base.file.TextFile;
 import io.omnisql.client.connection.ReadLevel;
 import io.omnisql.client.connection.SessionSettings;
@@ -11,6 +10,7 @@ import io.omnisql.client.connection.Target;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,8 +50,7 @@ public final class ProfileFile {
         Properties properties = new Properties();
         try {
             // A space after a backslash would keep it from continuing the line.
-            String text =
-                    TRAILING_SPACES.matcher(readText("profile", file)).replaceAll("");
+            String text = TRAILING_SPACES.matcher(readText("profile", file)).replaceAll("");
             properties.load(new StringReader(text));
         } catch (IllegalArgumentException error) {
             throw new ProfileException("profile", "not a properties file: " + error.getMessage());

@@ -10,5 +10,6 @@ import com.tngtech.archunit.lang.ArchRule;
 @AnalyzeClasses(packages = "io.omnisql.postgres", importOptions = DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule NO_CYCLES = slices().matching("io.omnisql.postgres.(**)").should().beFreeOfCycles();
+    static final ArchRule NO_CYCLES =
+            slices().matching("io.omnisql.postgres.(**)").should().beFreeOfCycles();
 }

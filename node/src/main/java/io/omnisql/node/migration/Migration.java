@@ -1,5 +1,6 @@
 package io.omnisql.node.migration;
 
+import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.membership.DiscoveryMessage;
 import io.omnisql.node.cluster.membership.IdentityFile;
@@ -7,7 +8,6 @@ import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.transport.DiscoveryService;
-import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.postgres.server.Folders;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.omnisql.node.migration;
 
-import io.omnisql.postgres.server.Names;
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

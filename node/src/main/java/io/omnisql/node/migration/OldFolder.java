@@ -1,11 +1,11 @@
 package io.omnisql.node.migration;
 
+import io.omnisql.base.file.DurableFile;
 import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.Json;
-import io.omnisql.base.file.DurableFile;
-import io.omnisql.postgres.server.Folders;
 import io.omnisql.node.replication.engine.InheritedData;
+import io.omnisql.postgres.server.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.omnisql.node.replication;
 
-import io.omnisql.postgres.jdbc.Queries;
-import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.postgres.jdbc.Queries;
+import io.omnisql.postgres.protocol.SqlError;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.omnisql.node.restore;
 
 import io.omnisql.backup.archive.WalArchive;
 import io.omnisql.backup.archive.WalPosition;
-import io.omnisql.postgres.server.WalSpool;
 import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.postgres.server.WalSpool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;

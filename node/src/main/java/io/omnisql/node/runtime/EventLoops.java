@@ -1,12 +1,5 @@
 package io.omnisql.node.runtime;
 
-import java.util.stream.Stream;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ThreadFactory;
-import io.vertx.core.spi.transport.Transport;
-import io.vertx.core.impl.VertxThread;
-import io.vertx.core.impl.VertxInternal;
 import io.netty.channel.EventLoopGroup;
 import io.omnisql.base.concurrent.Blocking;
 import io.vertx.core.AbstractVerticle;
@@ -15,13 +8,20 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Verticle;
 import io.vertx.core.Vertx;
+import io.vertx.core.impl.VertxInternal;
+import io.vertx.core.impl.VertxThread;
+import io.vertx.core.spi.transport.Transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Assigns separate event loops to peer messages, heartbeats and client sessions. Those of the peers are not in the pool of Vert.x, because
@@ -80,16 +80,19 @@ public final class EventLoops implements AutoCloseable {
     private static List<Context> forPeers(VertxInternal vertx) {
         var numbers = new AtomicInteger();
         ThreadFactory threads = task -> {
-            var thread = new VertxThread(task, "peer-eventloop-" + numbers.getAndIncrement(), false, 0, TimeUnit.SECONDS);
+            var thread =
+                    new VertxThread(task, "peer-eventloop-" + numbers.getAndIncrement(), false, 0, TimeUnit.SECONDS);
             thread.setDaemon(true);
             return thread;
         };
-        EventLoopGroup group = vertx.transport().eventLoopGroup(Transport.IO_EVENT_LOOP_GROUP, FOR_PEERS, threads, IO_PERCENT);
+        EventLoopGroup group =
+                vertx.transport().eventLoopGroup(Transport.IO_EVENT_LOOP_GROUP, FOR_PEERS, threads, IO_PERCENT);
         var _ = vertx.getEventLoopGroup().terminationFuture().addListener(ended -> {
             var _ = group.shutdownGracefully();
         });
         ClassLoader classes = Thread.currentThread().getContextClassLoader();
-        return Stream.<Context>generate(() -> vertx.createEventLoopContext(group.next(), vertx.getWorkerPool(), classes))
+        return Stream.<Context>generate(
+                        () -> vertx.createEventLoopContext(group.next(), vertx.getWorkerPool(), classes))
                 .limit(FOR_PEERS)
                 .toList();
     }

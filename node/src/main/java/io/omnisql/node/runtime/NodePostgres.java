@@ -1,10 +1,10 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.postgres.server.PostgresBinaries;
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.restore.ScratchVerifier;
 import io.omnisql.node.runtime.settings.Limits;
 import io.omnisql.node.runtime.settings.NodeConfig;
+import io.omnisql.postgres.server.PostgresBinaries;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.Outbox;
-import io.omnisql.node.replication.Replication;
-import io.omnisql.node.session.backend.SessionState;
-import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.sql.Pin;
-import io.omnisql.node.session.wire.Link;
 import io.vertx.core.buffer.Buffer;
 
 /**

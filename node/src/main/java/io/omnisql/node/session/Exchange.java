@@ -1,11 +1,5 @@
 package io.omnisql.node.session;
 
-import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Frames;
-import io.omnisql.postgres.protocol.FrontendMessage;
-import io.omnisql.postgres.protocol.Messages;
-import io.omnisql.postgres.protocol.Outbox;
-import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.routing.Effects;
@@ -13,6 +7,12 @@ import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.Site;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.Outbox;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.buffer.Buffer;

@@ -1,12 +1,12 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.login.Startup;
-import io.omnisql.node.session.wire.Link;
-import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.CompletableFuture;

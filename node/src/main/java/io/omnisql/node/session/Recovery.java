@@ -1,7 +1,5 @@
 package io.omnisql.node.session;
 
-import io.omnisql.postgres.server.CrashReport;
-import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.WatchedWrite.Outcome;
@@ -10,9 +8,11 @@ import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
 import io.omnisql.node.session.routing.Effects;
 import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.wire.Stages;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.server.CrashReport;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
-import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

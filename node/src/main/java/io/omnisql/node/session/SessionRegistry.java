@@ -1,7 +1,7 @@
 package io.omnisql.node.session;
 
-import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.security.SecureRandom;

@@ -3,8 +3,8 @@ package io.omnisql.node.session;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.CodeCache;
 import io.omnisql.node.session.backend.Servers;
-import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.node.session.routing.MemoryBudget;
+import io.omnisql.postgres.login.ClientSettings;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** What all sessions of a node share. The defaults are the settings of a session that has changed none. Thread-safe. */

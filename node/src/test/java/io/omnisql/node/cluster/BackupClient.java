@@ -1,12 +1,12 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.TestNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;

@@ -1,7 +1,5 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.TestCluster;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +13,8 @@ import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.StoreSettings;
 import io.omnisql.node.replication.wal.RecordListener;
 import io.omnisql.node.replication.wal.WalParser;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.Folders;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 
+import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

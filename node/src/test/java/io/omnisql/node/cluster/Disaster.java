@@ -1,8 +1,5 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.Folders;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static io.omnisql.testkit.TestCluster.execute;
 import static io.omnisql.testkit.TestCluster.query;
@@ -11,6 +8,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.backup.archive.WalPosition;
+import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,9 +1,5 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.Program;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.Folders;
 import static io.omnisql.node.cluster.Disaster.NUMBERS;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static java.util.Objects.requireNonNull;
@@ -14,6 +10,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.store.Minio;
 import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

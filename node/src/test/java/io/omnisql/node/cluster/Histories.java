@@ -1,6 +1,5 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestCluster;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import io.omnisql.client.consistency.ConsistencyRun;
 import io.omnisql.client.consistency.ConsistencySettings;
 import io.omnisql.client.consistency.Verdict;
 import io.omnisql.client.consistency.WorkloadKind;
+import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,5 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.PlainPostgres;
 import static io.omnisql.testkit.TestCluster.DATABASE;
 import static io.omnisql.testkit.TestCluster.PASSWORD;
 import static io.omnisql.testkit.TestCluster.ROLE;
@@ -15,6 +12,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.postgres.server.PostgresBinaries;
+import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,14 +1,14 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.Program;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.PlainPostgres;
 import static io.omnisql.testkit.TestCluster.execute;
 import static io.omnisql.testkit.TestCluster.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import io.omnisql.postgres.server.Names;
+import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
 import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

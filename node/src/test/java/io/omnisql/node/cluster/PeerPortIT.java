@@ -1,16 +1,16 @@
 package io.omnisql.node.cluster;
 
-import org.junit.jupiter.api.Tag;
-import io.omnisql.testkit.SharedCluster;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.postgres.server.Names;
+import io.omnisql.testkit.SharedCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

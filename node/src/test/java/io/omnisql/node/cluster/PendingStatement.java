@@ -1,9 +1,9 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.TestCluster;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

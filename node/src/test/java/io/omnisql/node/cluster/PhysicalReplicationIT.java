@@ -1,11 +1,11 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.Program;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.SharedCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

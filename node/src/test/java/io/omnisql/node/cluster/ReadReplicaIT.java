@@ -1,12 +1,12 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.Program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.TestCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.Folders;
-import io.omnisql.testkit.Program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.Program;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,14 +1,13 @@
 package io.omnisql.node.cluster;
 
-import org.junit.jupiter.api.Tag;
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.SharedCluster;
 import static io.omnisql.testkit.TestCluster.execute;
 import static io.omnisql.testkit.TestCluster.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

@@ -1,8 +1,8 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

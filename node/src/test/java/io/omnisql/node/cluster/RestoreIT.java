@@ -1,8 +1,5 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.Folders;
 import static io.omnisql.testkit.TestCluster.DATABASE;
 import static io.omnisql.testkit.TestCluster.PASSWORD;
 import static io.omnisql.testkit.TestCluster.ROLE;
@@ -17,9 +14,12 @@ import io.omnisql.backup.archive.RestorePoint;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.StoreSettings;
-import io.omnisql.postgres.server.TestPostgres;
-import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.node.restore.TestArchive;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.TestPostgres;
+import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

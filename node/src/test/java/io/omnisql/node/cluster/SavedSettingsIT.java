@@ -1,13 +1,13 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.Program;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.TestCertificates;
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import io.smallrye.certs.CertificateRequest;
 import io.smallrye.certs.PemCertificateFiles;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.Program;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.Folders;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

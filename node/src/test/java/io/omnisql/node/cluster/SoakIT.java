@@ -1,13 +1,13 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.Program;
-import io.omnisql.testkit.TestCluster;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import io.omnisql.postgres.server.Names;
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

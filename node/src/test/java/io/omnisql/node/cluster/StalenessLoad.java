@@ -1,8 +1,8 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.testkit.TestCluster;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

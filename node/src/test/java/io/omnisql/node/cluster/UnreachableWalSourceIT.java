@@ -1,13 +1,13 @@
 package io.omnisql.node.cluster;
 
-import io.omnisql.testkit.TestNode;
-import io.omnisql.testkit.Program;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.testkit.SharedCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.testkit.Program;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

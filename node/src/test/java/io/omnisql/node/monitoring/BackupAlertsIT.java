@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.backup.store.Minio;
+import io.omnisql.node.monitoring.Prometheus.Alert;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
-import io.omnisql.node.monitoring.Prometheus.Alert;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

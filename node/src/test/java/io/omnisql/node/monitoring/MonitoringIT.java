@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnisql.node.cluster.Damage;
-import io.omnisql.testkit.Program;
 import io.omnisql.node.cluster.SmallDisks;
+import io.omnisql.node.monitoring.Prometheus.Alert;
+import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
-import io.omnisql.node.monitoring.Prometheus.Alert;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

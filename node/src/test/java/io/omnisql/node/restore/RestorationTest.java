@@ -1,6 +1,5 @@
 package io.omnisql.node.restore;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,11 +9,11 @@ import io.omnisql.backup.archive.WalObject;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.StoreSettings;
+import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.PostgresBinaries;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.TestPostgres;
 import io.omnisql.postgres.server.TestSidecar;
-import io.omnisql.postgres.client.PostgresSession;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,16 +1,15 @@
 package io.omnisql.node.session;
 
-import org.junit.jupiter.api.Tag;
 import static io.omnisql.node.session.WireClient.EXECUTE;
 import static io.omnisql.node.session.WireClient.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.omnisql.node.session.ClientMessage.Bind;
+import io.omnisql.node.session.ClientMessage.Parse;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;
-import io.omnisql.node.session.ClientMessage.Bind;
-import io.omnisql.node.session.ClientMessage.Parse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;

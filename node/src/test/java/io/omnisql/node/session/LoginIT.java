@@ -1,20 +1,20 @@
 package io.omnisql.node.session;
 
-import org.junit.jupiter.api.Tag;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.testkit.SharedCluster;
-import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.node.session.ClientMessage.SASLInitialResponse;
 import io.omnisql.node.session.ClientMessage.SASLResponse;
 import io.omnisql.node.session.ClientMessage.StartupMessage;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.testkit.SharedCluster;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,17 +1,17 @@
 package io.omnisql.node.session;
 
-import org.junit.jupiter.api.Tag;
 import static io.omnisql.node.session.WireClient.EXECUTE;
 import static io.omnisql.node.session.WireClient.SYNC;
 import static io.omnisql.node.session.WireClient.bind;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.session.ClientMessage.Parse;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
-import io.omnisql.node.session.ClientMessage.Parse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,6 +1,5 @@
 package io.omnisql.node.session;
 
-import org.junit.jupiter.api.Tag;
 import static io.omnisql.node.session.WireClient.EXECUTE;
 import static io.omnisql.node.session.WireClient.SYNC;
 import static io.omnisql.node.session.WireClient.bind;
@@ -8,10 +7,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.testkit.SharedCluster;
-import io.omnisql.testkit.TestNode;
-import io.omnisql.postgres.protocol.FrontendMessage;
-import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.session.ClientMessage.CopyData;
 import io.omnisql.node.session.ClientMessage.CopyDone;
 import io.omnisql.node.session.ClientMessage.CopyFail;
@@ -21,6 +16,10 @@ import io.omnisql.node.session.ClientMessage.Parse;
 import io.omnisql.node.session.ClientMessage.Query;
 import io.omnisql.node.session.ClientMessage.Target;
 import io.omnisql.node.session.leader.Control;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
+import io.omnisql.testkit.SharedCluster;
+import io.omnisql.testkit.TestNode;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.sql.Connection;
@@ -31,6 +30,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;

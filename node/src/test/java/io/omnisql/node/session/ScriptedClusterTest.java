@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.testkit.PlainPostgres;
-import io.omnisql.testkit.TestCluster;
-import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.session.ClientMessage.CopyData;
 import io.omnisql.node.session.ClientMessage.CopyDone;
 import io.omnisql.node.session.ClientMessage.Parse;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.sql.Connection;

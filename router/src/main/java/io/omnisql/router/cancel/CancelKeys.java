@@ -1,7 +1,7 @@
 package io.omnisql.router.cancel;
 
-import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.login.RouterSecret;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

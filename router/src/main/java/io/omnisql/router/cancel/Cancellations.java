@@ -1,10 +1,10 @@
 package io.omnisql.router.cancel;
 
+import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
-import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.wire.Backend;
 import java.io.IOException;

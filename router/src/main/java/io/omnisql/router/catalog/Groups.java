@@ -1,11 +1,11 @@
 package io.omnisql.router.catalog;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket;
-import io.omnisql.postgres.login.RouterSecret;
+import io.omnisql.postgres.server.Names;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.HostLookup;

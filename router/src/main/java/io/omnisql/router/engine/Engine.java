@@ -1,9 +1,9 @@
 package io.omnisql.router.engine;
 
-import io.omnisql.postgres.server.Names;
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.catalog.HistoryEntry;

@@ -1,9 +1,9 @@
 package io.omnisql.router.session;
 
-import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.protocol.ErrorFields;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.server.Names;
 import io.omnisql.router.catalog.Json;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.change.RestorePoint;

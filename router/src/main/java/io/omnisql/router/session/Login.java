@@ -1,6 +1,9 @@
 package io.omnisql.router.session;
 
-import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.admission.ClientNetwork;
+import io.omnisql.postgres.admission.PasswordAttempts;
+import io.omnisql.postgres.login.ScramExchange;
+import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.ProtocolViolation;
@@ -11,10 +14,7 @@ import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.postgres.scram.ScramVerifier;
-import io.omnisql.postgres.admission.ClientNetwork;
-import io.omnisql.postgres.admission.PasswordAttempts;
-import io.omnisql.postgres.login.ScramExchange;
-import io.omnisql.postgres.login.Startup;
+import io.omnisql.postgres.server.Names;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Row;

@@ -1,10 +1,10 @@
 package io.omnisql.router.session;
 
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.login.ReadLevel;
-import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.router.catalog.Layout;

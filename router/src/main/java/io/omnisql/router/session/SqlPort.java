@@ -1,16 +1,16 @@
 package io.omnisql.router.session;
 
 import io.micrometer.core.instrument.Gauge;
+import io.omnisql.postgres.admission.ClientNetwork;
+import io.omnisql.postgres.admission.PasswordAttempts;
+import io.omnisql.postgres.admission.UnauthenticatedConnections;
+import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
-import io.omnisql.postgres.admission.ClientNetwork;
-import io.omnisql.postgres.admission.PasswordAttempts;
-import io.omnisql.postgres.admission.UnauthenticatedConnections;
-import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.router.cancel.Cancellations;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
@@ -46,7 +46,8 @@ public final class SqlPort implements AutoCloseable {
 
     private final Shared shared;
     private final Access access;
-    private final ThreadFactory threads = Thread.ofPlatform().name("client").daemon().factory();
+    private final ThreadFactory threads =
+            Thread.ofPlatform().name("client").daemon().factory();
     private final ServerSocketChannel server;
     private final PasswordAttempts attempts = new PasswordAttempts();
     private final UnauthenticatedConnections unauthenticated = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);

@@ -1,9 +1,9 @@
 package io.omnisql.router.session;
 
-import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.server.Names;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Backend;

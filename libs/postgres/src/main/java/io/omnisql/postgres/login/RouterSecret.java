@@ -1,7 +1,7 @@
 package io.omnisql.postgres.login;
 
-import io.omnisql.postgres.scram.ScramVerifier;
 import io.omnisql.base.file.TextFile;
+import io.omnisql.postgres.scram.ScramVerifier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package io.omnisql.postgres.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.omnisql.postgres.server.TestPostgres;
 import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.TestPostgres;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.SimpleTimeZone;

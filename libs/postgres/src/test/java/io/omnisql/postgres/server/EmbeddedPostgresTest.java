@@ -156,10 +156,9 @@ class EmbeddedPostgresTest {
             try (PostgresSession session = postgres.session()) {
                 session.execute("CHECKPOINT");
                 ControlFile control = postgres.server().files().control();
-                assertThat(control.systemId() + " " + control.checkpoint() + " "
-                                + control.checkpointTimeline())
-                        .isEqualTo(
-                                session.single("SELECT concat_ws(' ', system_identifier, checkpoint_lsn - '0/0'::pg_lsn, timeline_id)"
+                assertThat(control.systemId() + " " + control.checkpoint() + " " + control.checkpointTimeline())
+                        .isEqualTo(session.single(
+                                "SELECT concat_ws(' ', system_identifier, checkpoint_lsn - '0/0'::pg_lsn, timeline_id)"
                                         + " FROM pg_control_system(), pg_control_checkpoint()"));
                 assertThat(control.isInProduction()).isTrue();
             }

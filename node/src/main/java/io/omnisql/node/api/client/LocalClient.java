@@ -1,15 +1,15 @@
 package io.omnisql.node.api.client;
 
+import io.omnisql.node.session.LocalSession;
+import io.omnisql.node.session.PgServer;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.protocol.ErrorFields;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.node.session.LocalSession;
-import io.omnisql.node.session.PgServer;
-import io.omnisql.node.session.wire.Link;
-import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.HashMap;

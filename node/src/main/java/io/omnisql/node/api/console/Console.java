@@ -1,5 +1,6 @@
 package io.omnisql.node.api.console;
 
+import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Statement;
 import io.omnisql.node.api.http.ClientPool;
@@ -9,10 +10,9 @@ import io.omnisql.node.api.http.RequestRefused;
 import io.omnisql.node.api.http.ResultMemory;
 import io.omnisql.node.api.http.SqlService;
 import io.omnisql.node.api.shards.ShardReport;
-import io.omnisql.base.concurrent.Blocking;
-import io.omnisql.postgres.server.Names;
-import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.admission.ClientNetwork;
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.server.Names;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.time.Duration;

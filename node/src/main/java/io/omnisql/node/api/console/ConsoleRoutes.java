@@ -1,6 +1,7 @@
 package io.omnisql.node.api.console;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.api.admin.NodeFacts;
 import io.omnisql.node.api.admin.NodeView;
 import io.omnisql.node.api.console.Console.Check;
@@ -10,7 +11,6 @@ import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
-import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.session.login.HttpConnections;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.vertx.core.Context;

@@ -2,8 +2,8 @@ package io.omnisql.node.api.http;
 
 import io.omnisql.node.api.client.Answer;
 import io.omnisql.node.api.client.LocalClient;
-import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.node.session.PgServer;
+import io.omnisql.postgres.client.PostgresError;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,12 +1,12 @@
 package io.omnisql.node.api.http;
 
 import io.omnisql.base.concurrent.Blocking;
-import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.admission.ClientNetwork;
+import io.omnisql.postgres.admission.PasswordAttempts;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.scram.ScramVerifier;
-import io.omnisql.postgres.admission.ClientNetwork;
-import io.omnisql.postgres.admission.PasswordAttempts;
+import io.omnisql.postgres.server.Names;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.node.session.login.HttpConnections;
+import io.omnisql.postgres.admission.ClientNetwork;
+import io.omnisql.postgres.protocol.SqlState;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.core.http.HttpServerRequest;
 import jakarta.inject.Inject;

@@ -1,9 +1,9 @@
 package io.omnisql.node.api.http;
 
 import io.omnisql.node.api.client.Statement;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.sql.Classifier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.omnisql.node.api.roles;
 
 import io.omnisql.node.api.client.Statement;
 import io.omnisql.node.cluster.membership.DatabaseRequest.Extension;
-import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.server.Names;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

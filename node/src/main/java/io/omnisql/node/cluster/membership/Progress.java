@@ -1,7 +1,7 @@
 package io.omnisql.node.cluster.membership;
 
-import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.omnisql.node.cluster.membership;
 
-import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

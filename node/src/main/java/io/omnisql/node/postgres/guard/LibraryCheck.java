@@ -1,8 +1,8 @@
 package io.omnisql.node.postgres.guard;
 
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.jdbc.JdbcSession;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package io.omnisql.node.postgres.guard;
 
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.jdbc.Queries;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import org.jboss.logging.Logger;
 

@@ -1,8 +1,8 @@
 package io.omnisql.node.postgres.guard;
 
+import io.omnisql.postgres.jdbc.JdbcSession;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PostgresServer;
-import io.omnisql.postgres.jdbc.JdbcSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

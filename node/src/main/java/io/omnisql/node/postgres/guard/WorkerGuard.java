@@ -1,9 +1,9 @@
 package io.omnisql.node.postgres.guard;
 
 import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.postgres.jdbc.JdbcSession;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.WorkerRestarts;
-import io.omnisql.postgres.jdbc.JdbcSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;

@@ -1,10 +1,10 @@
 package io.omnisql.node.replication.damage;
 
+import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.Superuser;
-import io.omnisql.postgres.client.PostgresError;
-import io.omnisql.postgres.client.PostgresSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

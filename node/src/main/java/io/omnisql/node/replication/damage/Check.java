@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.postgres.server.ControlFile;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.postgres.server.ControlFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.damage;
 
+import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;

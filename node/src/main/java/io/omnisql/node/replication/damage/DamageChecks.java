@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.postgres.server.PostgresServer;
 import java.time.Duration;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.base.file.DurableFile;
+import io.omnisql.node.cluster.membership.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.postgres.server.DataFolder;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;

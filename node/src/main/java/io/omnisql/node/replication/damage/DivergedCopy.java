@@ -1,12 +1,12 @@
 package io.omnisql.node.replication.damage;
 
-import io.omnisql.postgres.server.ControlFile;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalCursor;
 import io.omnisql.node.replication.wal.InvalidWal;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.node.replication.wal.RecordListener;
 import io.omnisql.node.replication.wal.WalParser;
+import io.omnisql.postgres.server.ControlFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

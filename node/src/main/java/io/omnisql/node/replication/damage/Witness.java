@@ -1,9 +1,9 @@
 package io.omnisql.node.replication.damage;
 
 import io.omnisql.base.concurrent.Blocking;
-import io.omnisql.postgres.server.PostgresServer;
-import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.node.replication.primary.RunningPrimary;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
-import io.omnisql.postgres.server.CrashReport;
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.postgres.guard.ReplayGuard;
 import io.omnisql.node.postgres.guard.TemporaryFileGuard;
 import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.decided.WalProgress;
+import io.omnisql.postgres.server.CrashReport;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import org.jboss.logging.Logger;

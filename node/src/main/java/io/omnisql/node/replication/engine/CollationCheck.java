@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Periodic;
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.jdbc.JdbcSession;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Periodic;
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.postgres.guard.LibraryCheck;
 import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.standby.WalSource;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

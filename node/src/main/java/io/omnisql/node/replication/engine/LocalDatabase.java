@@ -1,11 +1,7 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.base.concurrent.Blocking;
-import io.omnisql.postgres.server.ControlFile;
-import io.omnisql.postgres.server.PostgresServer;
-import io.omnisql.postgres.server.PrimaryTuning;
-import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
@@ -22,6 +18,10 @@ import io.omnisql.node.replication.wal.WalEnd;
 import io.omnisql.node.replication.wal.WalFiles;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.ControlFile;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.server.PrimaryTuning;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;

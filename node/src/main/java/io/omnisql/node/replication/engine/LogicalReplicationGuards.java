@@ -2,12 +2,12 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.postgres.guard.SlotGuard;
 import io.omnisql.node.postgres.guard.SubscriptionGuard;
 import io.omnisql.node.postgres.guard.WorkerGuard;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.primary.RunningPrimary;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

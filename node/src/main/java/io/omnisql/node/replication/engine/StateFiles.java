@@ -1,11 +1,11 @@
 package io.omnisql.node.replication.engine;
 
-import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.base.file.DurableFile;
-import io.omnisql.postgres.server.DataFolder;
+import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.role.Copy;
 import io.omnisql.omnipaxos.SnapshotMark;
+import io.omnisql.postgres.server.DataFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

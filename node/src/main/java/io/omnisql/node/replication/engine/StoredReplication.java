@@ -1,7 +1,6 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.log.replica.DurableLog;
-import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.role.Copy;
@@ -10,6 +9,7 @@ import io.omnisql.node.replication.wal.WalFiles;
 import io.omnisql.omnipaxos.DurableState;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.SnapshotMark;
+import io.omnisql.postgres.server.DataFolder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

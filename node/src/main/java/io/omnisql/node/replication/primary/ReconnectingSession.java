@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,14 +1,14 @@
 package io.omnisql.node.replication.primary;
 
 import io.omnisql.base.concurrent.Periodic;
-import io.omnisql.postgres.server.PostgresServer;
-import io.omnisql.postgres.server.PrimaryTuning;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.server.PrimaryTuning;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.primary;
 
+import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.PrimaryTuning;
-import io.omnisql.postgres.client.PostgresSession;
 import java.io.IOException;
 import java.time.Duration;
 import org.jboss.logging.Logger;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.postgres.jdbc.Queries;
 import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.postgres.jdbc.Queries;
 import java.io.IOException;
 import java.time.Duration;
 import org.jboss.logging.Logger;

@@ -1,11 +1,11 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.node.replication.decided.LogEntry;
+import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.client.ReplicationConnection;
-import io.omnisql.node.replication.decided.LogEntry;
-import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,16 +1,16 @@
 package io.omnisql.node.replication.reads;
 
-import io.omnisql.postgres.login.ReadLevel;
-import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.log.replica.AppliedIndex;
 import io.omnisql.node.log.replica.ReplicaLoop;
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Output.ReadOutcome;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlState;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;

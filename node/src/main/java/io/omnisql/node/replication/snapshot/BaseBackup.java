@@ -1,8 +1,8 @@
 package io.omnisql.node.replication.snapshot;
 
-import io.omnisql.postgres.server.PostgresServer;
-import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.snapshot;
 
-import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.replication.snapshot.SnapshotCodec.ReadAnswer;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.omnisql.node.replication.snapshot;
 
-import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.omnisql.node.replication.snapshot;
 
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.replication.damage.Verification;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.SnapshotMark;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.postgres.server.DataFolder;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;

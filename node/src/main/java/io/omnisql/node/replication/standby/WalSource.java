@@ -1,14 +1,14 @@
 package io.omnisql.node.replication.standby;
 
 import io.omnisql.base.concurrent.Idleness;
-import io.omnisql.postgres.server.DataFolder;
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalCursor;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.node.replication.wal.WalEnd;
+import io.omnisql.postgres.server.DataFolder;
+import io.omnisql.postgres.server.PostgresServer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package io.omnisql.node.runtime.recovery;
 
+import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.membership.ReaderId;
-import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;

@@ -1,8 +1,8 @@
 package io.omnisql.node.runtime.settings;
 
 import io.omnisql.node.backup.BackupConfig;
-import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.node.restore.RestoreConfig;
+import io.omnisql.postgres.login.ReadLevel;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithConverter;
 import io.smallrye.config.WithDefault;

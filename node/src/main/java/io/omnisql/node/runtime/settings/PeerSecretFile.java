@@ -1,7 +1,7 @@
 package io.omnisql.node.runtime.settings;
 
-import io.omnisql.node.cluster.transport.ClusterSecret;
 import io.omnisql.base.file.TextFile;
+import io.omnisql.node.cluster.transport.ClusterSecret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.routing.Site;
+import io.omnisql.node.session.wire.Stages;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.sql.StoredCode;
 import io.omnisql.postgres.sql.StoredCode.Definition;
-import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

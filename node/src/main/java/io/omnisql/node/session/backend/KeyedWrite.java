@@ -1,6 +1,8 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.postgres.server.Names;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.routing.Message;
+import io.omnisql.node.session.routing.Request;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -8,9 +10,7 @@ import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.routing.Message;
-import io.omnisql.node.session.routing.Request;
+import io.omnisql.postgres.server.Names;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

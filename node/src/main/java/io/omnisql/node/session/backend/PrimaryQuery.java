@@ -1,13 +1,13 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.base.concurrent.Blocking;
-import io.omnisql.postgres.server.Names;
-import io.omnisql.postgres.server.Superuser;
+import io.omnisql.node.session.routing.Site;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
-import io.omnisql.node.session.routing.Site;
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.server.Superuser;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -1,6 +1,5 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.session.leader.Control;
@@ -8,6 +7,7 @@ import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Sockets;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

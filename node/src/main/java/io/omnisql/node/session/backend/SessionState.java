@@ -1,20 +1,20 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.postgres.protocol.SqlError;
-import io.omnisql.postgres.protocol.SqlFailure;
-import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.Router;
 import io.omnisql.node.session.routing.Site;
+import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Pin;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.postgres.sql.StoredCode;
-import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

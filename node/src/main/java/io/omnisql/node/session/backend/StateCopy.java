@@ -1,7 +1,7 @@
 package io.omnisql.node.session.backend;
 
-import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.node.session.routing.Prepared;
+import io.omnisql.postgres.protocol.FrontendMessage;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

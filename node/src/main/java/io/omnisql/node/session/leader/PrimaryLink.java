@@ -1,17 +1,17 @@
 package io.omnisql.node.session.leader;
 
+import io.omnisql.node.replication.FailureCauses;
+import io.omnisql.node.replication.Primary;
+import io.omnisql.node.replication.reads.ReadGrant;
+import io.omnisql.node.replication.reads.ReadRequest;
+import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.Stages;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.node.replication.FailureCauses;
-import io.omnisql.node.replication.Primary;
-import io.omnisql.node.replication.reads.ReadGrant;
-import io.omnisql.postgres.login.ReadLevel;
-import io.omnisql.node.replication.reads.ReadRequest;
-import io.omnisql.node.session.wire.Link;
-import io.omnisql.node.session.wire.Stages;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,11 +1,11 @@
 package io.omnisql.node.session.leader;
 
-import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.node.replication.ClientSessions;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Sockets;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -1,8 +1,8 @@
 package io.omnisql.node.session.leader;
 
+import io.omnisql.node.session.wire.Link;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
-import io.omnisql.node.session.wire.Link;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

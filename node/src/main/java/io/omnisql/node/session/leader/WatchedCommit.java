@@ -1,10 +1,10 @@
 package io.omnisql.node.session.leader;
 
+import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.Outbox;
-import io.omnisql.node.replication.WatchedWrite;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,13 +1,13 @@
 package io.omnisql.node.session.login;
 
-import io.omnisql.postgres.admission.ClientNetwork;
-import io.omnisql.postgres.admission.UnauthenticatedConnections;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.util.concurrent.EventExecutor;
+import io.omnisql.postgres.admission.ClientNetwork;
+import io.omnisql.postgres.admission.UnauthenticatedConnections;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.quarkus.vertx.http.runtime.filters.Filters;

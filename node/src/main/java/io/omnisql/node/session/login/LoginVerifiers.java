@@ -1,12 +1,12 @@
 package io.omnisql.node.session.login;
 
-import io.omnisql.postgres.client.PostgresError;
-import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.scram.ScramVerifier;
 import io.omnisql.node.replication.Replication;
-import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.node.session.backend.PrimaryQuery;
+import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.scram.ScramVerifier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

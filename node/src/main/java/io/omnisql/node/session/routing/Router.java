@@ -1,13 +1,13 @@
 package io.omnisql.node.session.routing;
 
+import io.omnisql.node.session.routing.Route.Delivery;
+import io.omnisql.node.session.routing.Route.Freshness;
 import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.login.ReadLevel;
-import io.omnisql.node.session.routing.Route.Delivery;
-import io.omnisql.node.session.routing.Route.Freshness;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;

@@ -1,16 +1,16 @@
 package io.omnisql.node.session.stream;
 
-import io.omnisql.postgres.server.Names;
-import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.node.session.backend.Server;
+import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.wire.Link;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket;
-import io.omnisql.node.session.backend.Server;
-import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.wire.Link;
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.server.PostgresServer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

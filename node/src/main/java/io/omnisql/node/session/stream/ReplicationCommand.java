@@ -1,8 +1,8 @@
 package io.omnisql.node.session.stream;
 
-import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.server.PostgresServer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

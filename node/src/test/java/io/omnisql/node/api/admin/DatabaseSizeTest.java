@@ -2,8 +2,8 @@ package io.omnisql.node.api.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.postgres.server.TestPostgres;
 import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.TestPostgres;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

@@ -3,10 +3,10 @@ package io.omnisql.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.postgres.server.Names;
-import io.omnisql.postgres.scram.ScramVerifier;
 import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.admission.PasswordAttempts;
+import io.omnisql.postgres.scram.ScramVerifier;
+import io.omnisql.postgres.server.Names;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;

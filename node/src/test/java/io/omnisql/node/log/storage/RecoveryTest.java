@@ -1,6 +1,5 @@
 package io.omnisql.node.log.storage;
 
-import org.junit.jupiter.api.Tag;
 import static io.omnisql.node.log.storage.Batches.CONFIGURATION;
 import static io.omnisql.node.log.storage.Batches.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

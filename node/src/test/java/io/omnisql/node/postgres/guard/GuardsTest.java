@@ -3,9 +3,9 @@ package io.omnisql.node.postgres.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.TestPostgres;
-import io.omnisql.postgres.client.PostgresSession;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

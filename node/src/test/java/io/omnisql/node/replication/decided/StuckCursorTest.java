@@ -2,12 +2,12 @@ package io.omnisql.node.replication.decided;
 
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.omnisql.postgres.server.PostgresServer;
-import io.omnisql.postgres.server.TestPostgres;
-import io.omnisql.postgres.client.PostgresSession;
-import io.omnisql.postgres.client.ReplicationConnection;
 import io.omnisql.node.replication.standby.WalSource;
 import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.client.ReplicationConnection;
+import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.server.TestPostgres;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;

@@ -1,15 +1,9 @@
 package io.omnisql.node.replication.primary;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.postgres.server.Names;
-import io.omnisql.postgres.server.PrimaryTuning;
-import io.omnisql.postgres.server.TestPostgres;
-import io.omnisql.postgres.client.PostgresError;
-import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogEntry;
@@ -21,6 +15,11 @@ import io.omnisql.node.replication.standby.WalSource;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.server.PrimaryTuning;
+import io.omnisql.postgres.server.TestPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -37,6 +36,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real primary, and a log whose decisions the test controls. */

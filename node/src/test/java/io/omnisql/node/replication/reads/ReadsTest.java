@@ -1,6 +1,5 @@
 package io.omnisql.node.replication.reads;
 
-import io.omnisql.postgres.login.ReadLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +19,7 @@ import io.omnisql.omnipaxos.OmniPaxos;
 import io.omnisql.omnipaxos.Output;
 import io.omnisql.omnipaxos.Settings;
 import io.omnisql.omnipaxos.Status;
+import io.omnisql.postgres.login.ReadLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

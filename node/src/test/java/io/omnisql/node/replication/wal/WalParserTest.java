@@ -3,9 +3,9 @@ package io.omnisql.node.replication.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.postgres.server.TestPostgres;
-import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.node.replication.simulation.WalWriter;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.TestPostgres;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

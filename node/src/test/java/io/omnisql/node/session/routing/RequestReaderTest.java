@@ -1,16 +1,16 @@
 package io.omnisql.node.session.routing;
 
-import io.omnisql.postgres.login.ClientSettings;
 import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.ProtocolViolation;
-import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;

@@ -1,13 +1,13 @@
 package io.omnisql.node.session.routing;
 
-import io.omnisql.postgres.login.ClientSettings;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.postgres.protocol.FrontendMessage;
-import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.node.session.routing.Router.ClusterView;
 import io.omnisql.node.session.routing.Router.SessionView;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.sql.Dialect;
 import java.time.Duration;
 import java.util.List;
