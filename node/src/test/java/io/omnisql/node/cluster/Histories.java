@@ -32,6 +32,9 @@ import org.awaitility.Awaitility;
 final class Histories {
     private static final int PROGRESS = 10;
 
+    /** Covers a round of the soak test on a busy machine. */
+    private static final Duration RUN_MAX = Duration.ofHours(1);
+
     private final TestCluster cluster;
     private final long seed;
     private final List<ConsistencyRun> runs = new ArrayList<>();
@@ -93,6 +96,6 @@ final class Histories {
                 retry,
                 Duration.ofSeconds(30));
         Path output = Files.createTempDirectory(Files.createDirectories(Path.of("target", "histories")), "run-");
-        return new ConsistencySettings(session, 3, Duration.ofMinutes(10), 40, 50_000, seed, TIMEOUT, output);
+        return new ConsistencySettings(session, 3, RUN_MAX, 40, 150_000, seed, TIMEOUT, output);
     }
 }
