@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Mutation tests: each mutant changes the source of the core in one place, and the simulation must detect it. Mutants
- * with an F repeat known faults of other implementations, see docs/consensus.md.
+ * with an F repeat known faults of other implementations, see src/test/known-faults.md.
  */
 @Tag("long")
 class MutantsTest {
