@@ -7,14 +7,20 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Runs the shipped entrypoint of the PostgreSQL container without a container, with the embedded binaries. */
 public final class TestSidecar implements AutoCloseable {
-    private static final Path ENTRYPOINT = Path.of("..", "..", "images", "postgres", "omnisql-postgres")
-            .toAbsolutePath()
-            .normalize();
+    /** Tests run in the folders of their modules, which differ in depth. */
+    private static final Path ENTRYPOINT = Stream.iterate(
+                    Path.of("").toAbsolutePath(), Objects::nonNull, Path::getParent)
+            .map(folder -> folder.resolve("images/postgres/omnisql-postgres"))
+            .filter(Files::exists)
+            .findFirst()
+            .orElseThrow();
+
     private static final long END_SECONDS_MAX = 60;
 
     private final Path folder;
