@@ -23,7 +23,7 @@ public final class Fuzzer {
 
     /** Jazzer reads every class on the class path at its start, so it gets only the libraries that the parsers need. */
     private static final Pattern NEEDED = Pattern.compile(
-            "classes|omnipaxos|jazzer|vertx-core|netty-(buffer|common)|junit-(jupiter-api|platform-commons)|opentest4j|scram|prep");
+            "classes|omnisql-|jazzer|vertx-core|netty-(buffer|common)|junit-(jupiter-api|platform-commons)|opentest4j|scram|prep");
 
     private Fuzzer() {}
 
@@ -54,6 +54,9 @@ public final class Fuzzer {
                 "--custom_hook_includes=io.omnisql.**",
                 "-seed=" + Long.getLong("seed", 1).intValue(),
                 "-timeout=60",
+                // The heap limits the memory. libFuzzer would look at the peak of the process, which Linux starts at
+                // that of its parent.
+                "-rss_limit_mb=0",
                 "-verbosity=0",
                 "-print_final_stats=1",
                 seconds == 0 ? "-runs=" + SHORT_RUN_INPUTS : "-max_total_time=" + seconds,
