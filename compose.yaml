@@ -1,5 +1,5 @@
 # Three nodes, each with its own PostgreSQL, and Prometheus and Grafana on one machine. The images are the same as on Kubernetes.
-#   images/build.sh && docker compose up -d
+#   docker compose up -d                   builds the images that are missing, and with --build all
 #   docker compose exec postgres-1 psql service=node-1
 # Ports, on the loopback address only: SQL 15451-15453, HTTP 18091-18093, management (health, metrics) 18191-18193, Prometheus 19090, Grafana 13000.
 # The admin API needs the token in /var/lib/omnisql/data/admin-header of each node.
@@ -24,6 +24,11 @@ x-environment: &environment
   OMNISQL_PEER_HOST: 0.0.0.0
   OMNISQL_PEER_SECRET_FILE: /etc/omnisql-peers/secret
   OMNISQL_BOOTSTRAP_PASSWORD_FILE: /etc/omnisql-secrets/password
+
+# Only one of the services that share an image builds it.
+x-build: &build
+  context: .
+  args: {FROM_SOURCE: "yes", BUILDER: "${OMNISQL_BUILDER:-debian:trixie-slim}"}
 
 x-node: &node
   <<: *restrictions
@@ -58,6 +63,7 @@ services:
     <<: *restrictions
     restart: "no"
     image: ${OMNISQL_PREFIX:-localhost/omnisql}/postgres:${OMNISQL_TAG:-dev}
+    build: images/postgres
     # A new volume belongs to root. The user of the nodes only reads it.
     user: "0:10001"
     network_mode: none
@@ -76,6 +82,7 @@ services:
 
   node-1:
     <<: *node
+    build: {<<: *build, dockerfile: images/node/Dockerfile}
     environment: {<<: *environment, OMNISQL_NODE_ID: "1", OMNISQL_NODE_LOCATION: compose-1}
     ports: ["127.0.0.1:15451:5432", "127.0.0.1:18091:8080", "127.0.0.1:18191:9000"]
     volumes: ["data-1:/var/lib/omnisql", "run-1:/run/omnisql", "secrets:/etc/omnisql-secrets:ro", "peers:/etc/omnisql-peers:ro"]
@@ -107,6 +114,12 @@ services:
     network_mode: service:node-3
     depends_on: [node-3]
     volumes: ["data-3:/var/lib/omnisql", "run-3:/run/omnisql", "secrets:/etc/omnisql-secrets:ro"]
+
+  # Not a part of this cluster: `docker compose --profile kubernetes build` builds all three images for Kubernetes.
+  operator:
+    profiles: [kubernetes]
+    image: ${OMNISQL_PREFIX:-localhost/omnisql}/operator:${OMNISQL_TAG:-dev}
+    build: {<<: *build, dockerfile: images/operator/Dockerfile}
 
   prometheus:
     image: prom/prometheus:v3.5.0

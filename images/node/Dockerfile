@@ -1,4 +1,12 @@
 # One node of OmniSQL. The context is made by images/build.sh: runtime/ (a Java runtime of the modules that are needed), app/, native/ and training/.
+# With FROM_SOURCE the context is the checkout, and the first stage runs that script. BUILDER may add a company's authorities or Maven settings.
+ARG BUILDER=debian:trixie-slim
+FROM $BUILDER AS context
+ARG FROM_SOURCE=""
+RUN [ -z "$FROM_SOURCE" ] || { apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless maven binutils; }
+COPY . /context
+RUN [ -z "$FROM_SOURCE" ] || { /context/images/build.sh --contexts /built node && rm -r /context ~/.m2 && mv /built/node /context; }
+
 FROM debian:trixie-slim AS base
 RUN groupadd --gid 10001 omnisql \
     && useradd --uid 10001 --gid 10001 --no-create-home --home-dir /tmp --shell /usr/sbin/nologin omnisql \
@@ -11,10 +19,10 @@ RUN apt-get update \
     && apt-get -o APT::Sandbox::User=root download postgresql-client-17 \
     && dpkg-deb --fsys-tarfile postgresql-client-17_*.deb | tar -x -C / ./usr/lib/postgresql/17/bin/psql \
     && rm -rf /tmp/*.deb /usr/share/doc/* /usr/share/man/* /usr/share/locale/* /var/lib/apt/lists/* /var/cache/apt/* /var/log/apt /var/log/dpkg.log
-COPY psql omnisql-router /usr/local/bin/
-COPY runtime /opt/java
-COPY native /usr/java/packages/lib
-COPY app /opt/omnisql
+COPY --from=context /context/psql /context/omnisql-router /usr/local/bin/
+COPY --from=context /context/runtime /opt/java
+COPY --from=context /context/native /usr/java/packages/lib
+COPY --from=context /context/app /opt/omnisql
 ENV JAVA_HOME=/opt/java \
     LANG=C.UTF-8 \
     OMNISQL_NODE_DATA_FOLDER=/var/lib/omnisql/data \
@@ -28,7 +36,7 @@ ENV JAVA_HOME=/opt/java \
 USER 10001:10001
 
 FROM base AS training
-COPY training /opt/training
+COPY --from=context /context/training /opt/training
 RUN /opt/training/train
 
 FROM base

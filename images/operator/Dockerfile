@@ -1,11 +1,19 @@
 # The operator. The context is made by images/build.sh: runtime/ (a Java runtime of the modules that are needed) and app/.
+# With FROM_SOURCE the context is the checkout, and the first stage runs that script. BUILDER may add a company's authorities or Maven settings.
+ARG BUILDER=debian:trixie-slim
+FROM $BUILDER AS context
+ARG FROM_SOURCE=""
+RUN [ -z "$FROM_SOURCE" ] || { apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless maven binutils; }
+COPY . /context
+RUN [ -z "$FROM_SOURCE" ] || { /context/images/build.sh --contexts /built operator && rm -r /context ~/.m2 && mv /built/operator /context; }
+
 FROM debian:trixie-slim
 RUN groupadd --gid 10001 omnisql \
     && useradd --uid 10001 --gid 10001 --no-create-home --home-dir /tmp --shell /usr/sbin/nologin omnisql
-COPY runtime /opt/java
+COPY --from=context /context/runtime /opt/java
 # Stops the build if the runtime needs another processor, or libraries that this system lacks.
 RUN ["/opt/java/bin/java", "-XX:-UsePerfData", "-version"]
-COPY app /opt/omnisql-operator
+COPY --from=context /context/app /opt/omnisql-operator
 # malloc keeps memory for each of its arenas, of which there are eight for each processor of the machine otherwise.
 ENV JAVA_HOME=/opt/java \
     MALLOC_ARENA_MAX=2
