@@ -38,6 +38,7 @@ final class PrimaryLink implements Link {
     private final Link postgres;
     private final boolean isRelayed;
     private final StallWatch stall;
+    private final BackendEnd backendEnd = new BackendEnd();
     private final Frames requests = new Frames();
     private final Frames answers = new Frames();
     private final Outbox toPostgres = new Outbox();
@@ -53,23 +54,17 @@ final class PrimaryLink implements Link {
 
     private int processId;
 
-    /** The backend has warned that its server stops. One that has crashed itself cannot. */
-    private boolean hasWarned;
-
-    /** The backend has ended during the term, without any message. */
-    private boolean hasVanished;
-
+    private State state = State.OPEN;
     private boolean isInTransaction;
     private boolean isPaused;
-    private boolean isTerminated;
-    private boolean isEndAnnounced;
-    private boolean isPostgresGone;
     private boolean isWithinAnswer;
 
-    /** The link is lost, and only reads the answer of a write that may commit. */
-    private boolean isClosing;
-
-    private boolean isClosed;
+    private enum State {
+        OPEN,
+        /** The link is lost, and only reads the answer of a write that may commit. */
+        CLOSING,
+        CLOSED
+    }
 
     private static final class Running {
         private final long startNanos = System.nanoTime();
@@ -105,7 +100,7 @@ final class PrimaryLink implements Link {
 
     @Override
     public boolean isFull() {
-        return !isClosed && (!admission.isComplete() || postgres.isFull());
+        return state != State.CLOSED && (!admission.isComplete() || postgres.isFull());
     }
 
     @Override
@@ -116,8 +111,8 @@ final class PrimaryLink implements Link {
 
     @Override
     public void close() {
-        if (!isClosed) {
-            isClosed = true;
+        if (state != State.CLOSED) {
+            state = State.CLOSED;
             listener = null;
             stall.close();
             postgres.close();
@@ -133,13 +128,13 @@ final class PrimaryLink implements Link {
 
     private void forward() {
         boolean hasCopyData = false;
-        while (!isClosed && admission.isComplete() && mayTakeNext() && requests.next()) {
+        while (state != State.CLOSED && admission.isComplete() && mayTakeNext() && requests.next()) {
             if (requests.type() == Control.TYPE) {
                 start((Control.Start) Control.decode(requests));
                 continue;
             }
             hasCopyData |= requests.type() == 'd';
-            isEndAnnounced |= requests.type() == 'X';
+            backendEnd.request(requests);
             if (running != null) {
                 running.hasReachedPostgres = true;
             }
@@ -209,21 +204,12 @@ final class PrimaryLink implements Link {
         });
     }
 
-    private void observe(Frames frame) {
+    private void takeAnswer(Frames frame) {
+        backendEnd.answer(frame);
         if (frame.type() == 'K') {
             processId = frame.bytes().getInt(Frames.HEADER_BYTES);
-        } else if (frame.type() == 'N' && frame.isFirst()) {
-            hasWarned |= BackendMessage.field(frame.bytes(), 'R').equals("quickdie");
         }
-    }
-
-    private void takeAnswer(Frames frame) {
-        if (BackendMessage.isFatal(frame)) {
-            // PostgreSQL sends the same error when it stops. Then the barrier fails, and the client stays connected.
-            isTerminated = BackendMessage.sqlState(frame.bytes()).equals(SqlState.ADMIN_SHUTDOWN);
-            isEndAnnounced = true;
-            frame.passTo(toClient);
-        } else if (running == null || running.status != 0) {
+        if (BackendMessage.isFatal(frame) || running == null || running.status != 0) {
             frame.passTo(toClient);
         } else if (running.watched != null ? running.watched.answer(frame) : frame.type() == 'Z') {
             running.status = frame.firstByte();
@@ -234,22 +220,23 @@ final class PrimaryLink implements Link {
 
     /** Lets the answers leave that have been read so far, at once or after a barrier. */
     private void release() {
-        if (isClosing) {
+        if (state == State.CLOSING) {
             lose(false);
             return;
         }
-        if (isClosed || !barrier.isComplete()) {
+        if (state == State.CLOSED || !barrier.isComplete()) {
             return;
         }
         char status = running == null ? 0 : running.status;
         if (toClient.size() == 0 && status == 0) {
-            if (isPostgresGone) {
+            if (backendEnd.isGone()) {
                 lose(false);
             }
             return;
         }
         boolean isCut = !answers.isLast();
-        boolean needsBarrier = isTerminated || (running != null && running.needsBarrier);
+        // If the termination comes from a stop of PostgreSQL, the barrier fails, and the client stays connected.
+        boolean needsBarrier = backendEnd.isTerminated() || (running != null && running.needsBarrier);
         if (!needsBarrier && primary.mayAnswer()) {
             deliver(toClient, status, isCut);
             return;
@@ -295,13 +282,13 @@ final class PrimaryLink implements Link {
     }
 
     private void lose(boolean isStalled) {
-        if (isClosed) {
+        if (state == State.CLOSED) {
             return;
         }
         WatchedCommit watched = running == null ? null : running.watched;
         boolean isSuspected = mayHaveCrashedServer();
-        if (watched != null && watched.awaitsAnswer() && !isSuspected && !isStalled && !isPostgresGone) {
-            isClosing = true; // The session closes the link if that takes long.
+        if (watched != null && watched.awaitsAnswer() && !isSuspected && !isStalled && !backendEnd.isGone()) {
+            state = State.CLOSING; // The session closes the link if that takes long.
             postgres.setPaused(false);
             return;
         }
@@ -325,7 +312,7 @@ final class PrimaryLink implements Link {
             return false;
         }
         Duration runningTime = Duration.ofNanos(System.nanoTime() - running.startNanos);
-        return causes.crashReport().suspects(processId, runningTime, hasVanished);
+        return causes.crashReport().suspects(processId, runningTime, backendEnd.hasVanished());
     }
 
     private final class FromPostgres implements Listener {
@@ -333,10 +320,9 @@ final class PrimaryLink implements Link {
         public void received(Buffer bytes) {
             answers.add(bytes);
             while (answers.next()) {
-                observe(answers);
                 takeAnswer(BackendErrors.explained(answers, processId, causes));
             }
-            if (hasWarned && mayHaveCrashedServer()) {
+            if (backendEnd.hasWarned() && mayHaveCrashedServer()) {
                 lose(false); // The warning would make the client's node repeat the request.
             }
             toPostgres.flush(postgres::write);
@@ -352,12 +338,7 @@ final class PrimaryLink implements Link {
 
         @Override
         public void closed() {
-            isPostgresGone = true;
-            hasVanished = !isEndAnnounced && !hasWarned && tenure.isCurrent();
-            // A backend that is terminated during its commit sends no error, and a failed write to the socket can
-            // discard one.
-            if (!isEndAnnounced && answers.isLast()) {
-                isTerminated = true;
+            if (backendEnd.closed(tenure.isCurrent(), answers.isLast())) {
                 toClient.add(BackendMessage.fatal(BACKEND_ENDED));
             }
             release();
