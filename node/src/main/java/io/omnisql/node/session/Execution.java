@@ -82,7 +82,7 @@ final class Execution {
         this.transaction = transaction;
         this.effects = new Effects(isInBlock(), request.executed());
         this.recovery = new Recovery(session, effects);
-        this.preparation = new Preparation(session, this, request, recovery);
+        this.preparation = new Preparation(session, request, recovery);
     }
 
     // ---- before the request runs
@@ -109,7 +109,8 @@ final class Execution {
         } else if (!state.statements().hasRoom() && request.definesStatement()) {
             refuse(Errors.TOO_MANY_STATEMENTS);
         } else {
-            preparation.start(transaction instanceof Transaction.Block open ? open.target() : null);
+            Target block = transaction instanceof Transaction.Block open ? open.target() : null;
+            var _ = preparation.start(block).onSuccess(this::prepared);
         }
     }
 
@@ -120,14 +121,20 @@ final class Execution {
                         && (firstKind() == Kind.COMMIT || request.mentioned().isEmpty()));
     }
 
-    /** The cluster could not serve the request in time. */
-    void unavailable(ClientSettings settings, SqlError error) {
-        reportRead(settings, ReadPlace.REFUSED);
-        giveUp(error);
+    private void prepared(Preparation.Result result) {
+        switch (result) {
+            case Preparation.Ready(Route.Run run, Target target) -> run(run, target);
+            case Preparation.Retry() -> dispatch();
+            case Preparation.Refused(SqlError error) -> giveUp(error);
+            case Preparation.Unavailable(ClientSettings settings, SqlError error) -> {
+                reportRead(settings, ReadPlace.REFUSED);
+                giveUp(error);
+            }
+            case Preparation.Fatal(SqlError error) -> session.end(error);
+        }
     }
 
-    /** The target is ready for the request. */
-    void run(Route.Run run, Target target) {
+    private void run(Route.Run run, Target target) {
         recovery.attemptBegins();
         if (isCancelled || target.loss() != null) {
             dispatch();
@@ -423,7 +430,7 @@ final class Execution {
     }
 
     /** Ends the request between two attempts. */
-    void giveUp(SqlError error) {
+    private void giveUp(SqlError error) {
         refuse(recovery.errorFor(error));
     }
 

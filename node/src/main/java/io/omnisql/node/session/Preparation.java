@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a target for each attempt at one request. It waits for a server and for the read level, opens the target, and gives it the
- * session's state. It ends with a call of {@link Execution#run}, {@link Execution#giveUp} or {@link Execution#dispatch}. Event loop only.
+ * session's state. Event loop only.
  */
 final class Preparation {
     /** A server gets this long for the node's own statements, however short the session's timeout is. */
@@ -40,6 +40,24 @@ final class Preparation {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
     private static final Future<ReadGrant> GRANTED = Future.succeededFuture(new ReadGrant.Local(0));
+
+    /** How the preparation of an attempt has ended. */
+    sealed interface Result {}
+
+    /** The target is ready for the request. */
+    record Ready(Route.Run run, Target target) implements Result {}
+
+    /** The servers or the session have changed, so the request needs a new route. */
+    record Retry() implements Result {}
+
+    /** The request must not run. */
+    record Refused(SqlError error) implements Result {}
+
+    /** The cluster could not serve the request in time. */
+    record Unavailable(ClientSettings settings, SqlError error) implements Result {}
+
+    /** The session cannot continue. */
+    record Fatal(SqlError error) implements Result {}
 
     private enum Wait {
         NONE,
@@ -52,13 +70,13 @@ final class Preparation {
     private final Session session;
     private final SessionState state;
     private final Replication replication;
-    private final Execution execution;
     private final Request request;
     private final Recovery recovery;
 
     /** The sites whose servers have just failed the request. */
     private final Set<Site> unreachable = EnumSet.noneOf(Site.class);
 
+    private Promise<Result> attempt = Promise.promise();
     private Wait wait = Wait.NONE;
 
     /** Counts the waits that have ended, so that the future of an earlier one has no effect. */
@@ -67,22 +85,27 @@ final class Preparation {
     private boolean needsPrimary;
     private long sinceNanos = System.nanoTime();
 
-    Preparation(Session session, Execution execution, Request request, Recovery recovery) {
+    Preparation(Session session, Request request, Recovery recovery) {
         this.session = session;
         this.state = session.state();
         this.replication = session.shared().replication();
-        this.execution = execution;
         this.request = request;
         this.recovery = recovery;
     }
 
-    /** @param block the target of the open transaction block */
-    void start(@Nullable Target block) {
+    /**
+     * Prepares an attempt. The future never fails, and does not complete after {@link #stop}.
+     *
+     * @param block the target of the open transaction block
+     */
+    Future<Result> start(@Nullable Target block) {
+        attempt = Promise.promise();
         switch (route(request, block == null ? null : block.site())) {
-            case Route.Refuse(SqlError error) -> execution.giveUp(error);
+            case Route.Refuse(SqlError error) -> attempt.complete(new Refused(error));
             case Route.Wait(ClientSettings settings) -> awaitServer(settings);
             case Route.Run run -> awaitReadLevel(run, block);
         }
+        return attempt.future();
     }
 
     /** Ends the current wait without a result. */
@@ -162,23 +185,23 @@ final class Preparation {
         SqlError refusal = replication.unavailability().orElse(null);
         if (refusal != null || System.nanoTime() - deadlineNanos(settings) >= 0) {
             SqlError timeout = replication.isReadReplica() ? Errors.NO_POSTGRES : Errors.NO_LEADER;
-            execution.unavailable(settings, refusal == null ? timeout : refusal);
+            attempt.complete(new Unavailable(settings, refusal == null ? timeout : refusal));
             return;
         }
         unreachable.removeIf(site -> site == Site.LEADER || !needsPrimary);
         Promise<Void> over = Promise.promise();
         long _ = Stages.schedule(session.loop(), RETRY_INTERVAL, over::complete);
-        await(Wait.SERVER, over.future(), ignored -> execution.dispatch());
+        await(Wait.SERVER, over.future(), ignored -> attempt.complete(new Retry()));
     }
 
     private void awaitReadLevel(Route.Run run, @Nullable Target block) {
         await(Wait.READ_LEVEL, freshness(run, request), grant -> {
             if (grant.result() instanceof ReadGrant.Refused(SqlError error)) {
-                execution.unavailable(run.settings(), error);
+                attempt.complete(new Unavailable(run.settings(), error));
             } else if (grant.failed()) {
                 awaitServer(run.settings());
             } else if (block != null) {
-                execution.run(run, block);
+                attempt.complete(new Ready(run, block));
             } else {
                 open(run);
             }
@@ -192,9 +215,9 @@ final class Preparation {
                 if (opened.succeeded()) {
                     open(run);
                 } else if (Targets.isDatabaseReplaced(opened.cause()) && isLastResort(run)) {
-                    session.end(Targets.DATABASE_REPLACED);
+                    attempt.complete(new Fatal(Targets.DATABASE_REPLACED));
                 } else if (opened.cause() instanceof SqlFailure refused && isLastResort(run)) {
-                    execution.giveUp(refused.error());
+                    attempt.complete(new Refused(refused.error()));
                 } else {
                     avoid(run.site());
                 }
@@ -203,7 +226,7 @@ final class Preparation {
             copyState(run, target);
         } else {
             target.lose(Loss.UNEXPLAINED);
-            execution.dispatch();
+            attempt.complete(new Retry());
         }
     }
 
@@ -211,9 +234,9 @@ final class Preparation {
         if (state.isMoveUnprepared(target)) {
             await(Wait.CALL, state.prepareMove(target), prepared -> {
                 if (state.isStateLost()) {
-                    session.end(Errors.SETTINGS_LOST);
+                    attempt.complete(new Fatal(Errors.SETTINGS_LOST));
                 } else {
-                    execution.dispatch();
+                    attempt.complete(new Retry());
                 }
             });
             return;
@@ -225,7 +248,7 @@ final class Preparation {
             if (copied.succeeded()) {
                 checkRepetition(run, target);
             } else if (copied.cause() instanceof SqlFailure && isLastResort(run)) {
-                session.end(Errors.SETTINGS_LOST);
+                attempt.complete(new Fatal(Errors.SETTINGS_LOST));
             } else {
                 avoid(run.site());
             }
@@ -240,11 +263,11 @@ final class Preparation {
         }
         await(Wait.CALL, Routines.isAnyVolatile(target, request.executed(), callLimit(run)), found -> {
             if (target.loss() != null) {
-                execution.dispatch();
+                attempt.complete(new Retry());
             } else if (found.succeeded() && !found.result()) {
                 checkCode(run, target);
             } else {
-                execution.giveUp(Errors.UNKNOWN_OUTCOME);
+                attempt.complete(new Refused(Errors.UNKNOWN_OUTCOME));
             }
         });
     }
@@ -252,23 +275,23 @@ final class Preparation {
     /** A standby must not get state that the node cannot copy. It would also grant an advisory lock, which excludes nobody there. */
     private void checkCode(Route.Run run, Target target) {
         if (run.site() == Site.LEADER) {
-            execution.run(run, target);
+            attempt.complete(new Ready(run, target));
             return;
         }
         Future<?> code = run.freshness() == Freshness.ANY ? Future.succeededFuture() : state.readCode(target);
         await(Wait.CALL, code, read -> {
             SqlError refusal = isLastResort(run) ? refusalAtStandby(request) : null;
             if (Targets.isDatabaseReplaced(read.cause())) {
-                session.end(Targets.DATABASE_REPLACED);
+                attempt.complete(new Fatal(Targets.DATABASE_REPLACED));
             } else if (target.loss() != null) {
-                execution.dispatch();
+                attempt.complete(new Retry());
             } else if (refusal != null) {
-                execution.giveUp(refusal);
+                attempt.complete(new Refused(refusal));
             } else if (isLastResort(run) || (read.succeeded() && suitsStandby())) {
-                execution.run(run, target);
+                attempt.complete(new Ready(run, target));
             } else {
                 requirePrimary();
-                execution.dispatch();
+                attempt.complete(new Retry());
             }
         });
     }
@@ -285,7 +308,7 @@ final class Preparation {
 
     private void avoid(Site site) {
         unreachable.add(site);
-        execution.dispatch();
+        attempt.complete(new Retry());
     }
 
     private Future<ReadGrant> applied(long index, ClientSettings settings) {
