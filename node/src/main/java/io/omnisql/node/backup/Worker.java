@@ -42,7 +42,8 @@ final class Worker implements AutoCloseable {
             throw Refusal.unavailable("busy", "an earlier job is ending");
         }
         Replicator node = parts.replicator();
-        if ((node.standby() == null && node.primary() == null) || node.problem().isPresent()) {
+        if ((node.standby() == null && node.primary() == null)
+                || node.report().problem().isPresent()) {
             throw Refusal.unavailable("starting", "its PostgreSQL is not ready");
         }
         if (task.verified() == null && node.damage().mark().isSet()) {
@@ -118,7 +119,7 @@ final class Worker implements AutoCloseable {
         private Task.Copy copy(Archive archive) throws IOException {
             report("checkpoint", 0, 0);
             long deadline = System.nanoTime() + REPLAY_MAX.toNanos();
-            while (parts.replicator().appliedPosition() < task.position()) {
+            while (parts.replicator().report().appliedPosition() < task.position()) {
                 if (System.nanoTime() - deadline > 0 || thread.isInterrupted()) {
                     throw new IOException("The standby has not replayed the checkpoint in time");
                 }

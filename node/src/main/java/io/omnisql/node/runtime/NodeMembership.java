@@ -262,7 +262,7 @@ record NodeMembership(
             return Reply.conflict("no_member", "this node is no member, but " + view.state(), current);
         }
         return withComponents(running -> {
-            if (!running.replicator().canLead()) {
+            if (!running.replicator().report().canLead()) {
                 return Reply.conflict(
                         "no_usable_data",
                         "this node's PostgreSQL has no usable data: nothing was changed; choose another member",

@@ -32,16 +32,16 @@ public record NodeFacts(
 
     /** Whether PostgreSQL accepts sessions and nothing keeps the node from doing its job. */
     boolean isPostgresReady() {
-        return PostgresReadiness.isServing(replicator.activity())
-                && replicator.problem().isEmpty();
+        return PostgresReadiness.isServing(replicator.report().activity())
+                && replicator.report().problem().isEmpty();
     }
 
     /** Whether decided WAL reaches PostgreSQL. */
     ApplierState applierState() {
-        if (replicator.problem().isPresent()) {
+        if (replicator.report().problem().isPresent()) {
             return ApplierState.RETRYING;
         }
-        return switch (replicator.activity()) {
+        return switch (replicator.report().activity()) {
             case STARTING -> ApplierState.STARTING;
             case STANDBY, PROMOTING, PRIMARY -> ApplierState.RUNNING;
             case REJOINING -> ApplierState.STOPPED;

@@ -56,8 +56,8 @@ public class NodeHealth {
         boolean draining = view.isDraining();
         NodeFacts facts = watched.facts();
         Status status = facts.status();
-        Activity activity = facts.replicator().activity();
-        Optional<String> problem = facts.replicator().problem();
+        Activity activity = facts.replicator().report().activity();
+        Optional<String> problem = facts.replicator().report().problem();
         boolean postgres = watched.postgres().isReady(activity, System.nanoTime()) && problem.isEmpty();
         boolean reader = facts.replicator().isReadReplica();
         boolean caughtUp = reader

@@ -134,7 +134,7 @@ final class NodeMetrics {
 
     private void replication() {
         for (Activity activity : Activity.values()) {
-            Supplier<Number> isCurrent = () -> number(replicator.activity() == activity);
+            Supplier<Number> isCurrent = () -> number(replicator.report().activity() == activity);
             String name = StatusReport.text(activity);
             gauge(
                     "omnisql.postgres.activity",
@@ -154,14 +154,14 @@ final class NodeMetrics {
         flag(
                 "omnisql.problem",
                 "1 while this node cannot do its job; its status says why",
-                () -> replicator.problem().isPresent());
-        flag("omnisql.can.lead", "1 when this node's data allow it to run the primary", replicator::canLead);
-        gauge("omnisql.timeline", "Last timeline of the decided WAL", replicator::timeline);
-        gauge("omnisql.wal.decided.bytes", "End of the decided WAL", replicator::decidedPosition);
+                () -> replicator.report().problem().isPresent());
+        flag("omnisql.can.lead", "1 when this node's data allow it to run the primary", replicator.report()::canLead);
+        gauge("omnisql.timeline", "Last timeline of the decided WAL", replicator.report()::timeline);
+        gauge("omnisql.wal.decided.bytes", "End of the decided WAL", replicator.report()::decidedPosition);
         gauge(
                 "omnisql.wal.applied.bytes",
                 "Position up to which PostgreSQL has applied the decided WAL",
-                replicator::appliedPosition);
+                replicator.report()::appliedPosition);
         gauge(
                 "omnisql.applied.index",
                 "Entries whose WAL this node's PostgreSQL has applied",
@@ -169,11 +169,11 @@ final class NodeMetrics {
         gauge(
                 "omnisql.durable.applied.index",
                 "Applied entries whose effect survives power loss",
-                replicator::durableAppliedIndex);
+                replicator.report()::durableAppliedIndex);
         flag(
                 "omnisql.diverged.data.kept",
                 "1 while data that a snapshot has replaced are still on disk",
-                replicator::hasKeptData);
+                replicator.report()::hasKeptData);
     }
 
     private void requests() {
@@ -181,7 +181,7 @@ final class NodeMetrics {
         gauge(
                 "omnisql.writes.waiting",
                 "Writes of this node's clients that wait for their result",
-                replicator::writesWaiting);
+                replicator.report()::writesWaiting);
         gauge("omnisql.reads.waiting", "Reads that wait until they may be executed", replicator.reads()::waiting);
         counter(
                 "omnisql.staleness.checks",

@@ -10,7 +10,7 @@ import io.omnisql.node.api.admin.NodeStatus.ReplicationStatus;
 import io.omnisql.node.api.admin.NodeStatus.SnapshotStatus;
 import io.omnisql.node.api.admin.NodeStatus.VersionStatus;
 import io.omnisql.node.api.admin.NodeStatus.WaitingStatus;
-import io.omnisql.node.replication.engine.Replicator;
+import io.omnisql.node.replication.engine.ReplicationReport;
 import io.omnisql.node.replication.snapshot.Snapshots;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
@@ -58,7 +58,7 @@ final class StatusReport {
                         facts.watch().answer().version()),
                 Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime())
                         .toSeconds(),
-                replication(facts.replicator()));
+                replication(facts.replicator().report()));
     }
 
     /** The name of a state in status, readiness and metrics. */
@@ -98,7 +98,7 @@ final class StatusReport {
                 .toList();
     }
 
-    private static ReplicationStatus replication(Replicator state) {
+    private static ReplicationStatus replication(ReplicationReport state) {
         return new ReplicationStatus(
                 text(state.activity()),
                 state.canLead(),
@@ -117,7 +117,7 @@ final class StatusReport {
         return new PostgresStatus(
                 facts.isPostgresReady(),
                 text(facts.applierState()),
-                facts.replicator().durableAppliedIndex(),
+                facts.replicator().report().durableAppliedIndex(),
                 null,
                 0,
                 facts.sqlServer().isOpen(),
@@ -126,7 +126,7 @@ final class StatusReport {
 
     private static WaitingStatus waiting(NodeFacts facts) {
         return new WaitingStatus(
-                facts.replicator().writesWaiting(),
+                facts.replicator().report().writesWaiting(),
                 facts.replicator().reads().waiting(),
                 facts.loop().queuedInputs(),
                 facts.loop().refusedInputs());

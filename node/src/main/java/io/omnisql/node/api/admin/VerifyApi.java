@@ -32,7 +32,7 @@ public class VerifyApi {
     }
 
     private static Reply start(Replicator node) {
-        if (!PostgresReadiness.isServing(node.activity())
+        if (!PostgresReadiness.isServing(node.report().activity())
                 && !node.damage().mark().isSet()) {
             return Reply.unavailable("starting", "this node's PostgreSQL is neither a primary nor a standby now");
         }

@@ -50,8 +50,8 @@ record OwnNode(
                 leader(),
                 members(),
                 links(),
-                replicator.activity(),
-                replicator.problem().orElse(null),
+                replicator.report().activity(),
+                replicator.report().problem().orElse(null),
                 view.isDraining());
     }
 
@@ -68,15 +68,18 @@ record OwnNode(
                 view.version(),
                 Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime())
                         .toSeconds(),
-                NodeReport.text(replicator.activity()),
-                replicator.problem().orElse(null),
+                NodeReport.text(replicator.report().activity()),
+                replicator.report().problem().orElse(null),
                 view.isDraining(),
                 facts.progress().isCaughtUp(),
                 links(),
                 status.decidedIndex(),
                 replicator.appliedIndex(),
                 facts.progress().lagEntries(),
-                Math.max(0, replicator.decidedPosition() - replicator.appliedPosition()),
+                Math.max(
+                        0,
+                        replicator.report().decidedPosition()
+                                - replicator.report().appliedPosition()),
                 facts.sqlServer().sessions(),
                 history);
     }

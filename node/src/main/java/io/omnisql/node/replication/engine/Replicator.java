@@ -38,12 +38,10 @@ import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Output.ReadOutcome;
 import io.omnisql.omnipaxos.Status;
 import io.omnisql.postgres.jdbc.Queries;
-import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.server.PostgresServer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -56,8 +54,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
@@ -90,19 +86,16 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final Snapshots snapshots;
     private final LocalDatabase database;
     private final RoleMachine machine;
-    private final HealthCheck health;
-    private final LogicalReplicationGuards guards;
-    private final ClientGuards clientGuards;
-    private final CollationCheck collations;
-    private final DamageChecks damage;
+    private final BackgroundChecks checks;
+    private final ReplicationReport report;
     private final Leadership leadership;
     private final Reads reads;
-    private final NetClient rewindClient;
+    private final VisibleReads visibleReads;
+    private final RewindSource rewinds;
     private final Thread thread =
             Thread.ofPlatform().name("replication").daemon().unstarted(this::run);
     private final Idleness idleness = new Idleness();
     private final Periodic periodic = new Periodic();
-    private final Periodic healthChecks = new Periodic();
     private volatile @Nullable ClientSessions sessions;
 
     private volatile boolean isClosed;
@@ -145,15 +138,12 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                 new SecureRandom(),
                 step -> LOG.infof("Replication step: step=%s", step.text()),
                 System.nanoTime());
-        this.health = new HealthCheck(parts.server, database, progress, machine::activity);
-        this.guards = new LogicalReplicationGuards(parts.server, database);
-        this.clientGuards = new ClientGuards(parts.server, database, progress);
-        this.collations = new CollationCheck(parts.server, database);
-        this.damage = new DamageChecks(
-                new NodeUnderCheck(parts, log, database), parts.server, database.damage(), parts.peers, parts.checks);
-        this.leadership = new Leadership(parts, log, database, machine, reports, collations);
+        this.checks = new BackgroundChecks(parts, log, database, machine);
+        this.report = new ReplicationReport(parts, machine, database, progress, writes, checks);
+        this.leadership = new Leadership(parts, log, database, machine, reports, checks.collations());
         this.reads = new Reads(parts.replica, appliedIndex, parts.peers, parts.askedMembers, WAITERS_MAX);
-        this.rewindClient = parts.loop.owner().createNetClient();
+        this.visibleReads = new VisibleReads(reads, appliedIndex, database);
+        this.rewinds = new RewindSource(parts.loop.owner(), database, checks.damage());
         stored.replay(progress);
         appliedIndex.advance(progress.applied().index());
     }
@@ -171,16 +161,12 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                         () -> log.progress().decided().point().end(),
                         parts.server().files()::writeBack));
         reads.start(periodic);
-        health.start(healthChecks, this::catalogVersion);
-        collations.start(healthChecks);
-        damage.start(healthChecks);
-        guards.start(healthChecks, idleness);
-        clientGuards.start(healthChecks);
+        checks.start(this::catalogVersion, idleness);
         thread.start();
     }
 
     private void tick() {
-        boolean isHealthy = problem().isEmpty();
+        boolean isHealthy = report.problem().isEmpty();
         if (!isHealthy || (primary() == null && standby() == null)) {
             idleness.end();
         }
@@ -198,7 +184,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         try {
             while (!isClosed) {
                 machine.step(System::nanoTime);
-                boolean isChanging = activity() == Activity.PROMOTING || activity() == Activity.STARTING;
+                boolean isChanging = report.activity() == Activity.PROMOTING || report.activity() == Activity.STARTING;
                 Duration pause = isChanging ? BUSY_PAUSE : Timers.atMost(idleness.isIdle() ? IDLE_PAUSE : PAUSE);
                 LockSupport.parkNanos(pause.toNanos());
             }
@@ -331,14 +317,14 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         public void offerChanged() {
             changed();
             if (database.standby() != null) {
-                health.checkLibraries(CATALOG_CHANGING); // Before the node becomes ready.
+                checks.standbyOpened();
             }
         }
 
         @Override
         public void streamStarted() {
             releaseDecided();
-            guards.streamStarted();
+            checks.streamStarted();
         }
 
         @Override
@@ -362,42 +348,32 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             case READ_INDEX -> reads.answerReadReplica();
             case STANDBY_REPORT -> {
                 reports.received(from, StandbyReports.Report.decode(payload), System.nanoTime());
-                yield CompletableFuture.completedFuture(collations.answer());
+                yield CompletableFuture.completedFuture(checks.collations().answer());
             }
             case HAND_OVER, PROGRESS ->
                 CompletableFuture.failedFuture(new IllegalArgumentException("Not a request of replication: " + kind));
         };
     }
 
-    /** Takes a connection of a peer's pg_rewind. It waits until this node has checked its copy. Runs on an event loop. */
+    /** Takes a connection of a peer's pg_rewind. Runs on an event loop. */
     public void acceptRewind(NetSocket peer) {
-        Primary source = primary();
-        if (source == null || damage.mark().isSet()) {
-            var _ = peer.close();
-            return;
-        }
-        peer.pause();
-        Future.fromCompletionStage(
-                        damage.verify(DamageChecks.Purpose.REWIND).isIntact(),
-                        parts.loop.owner().getOrCreateContext())
-                .onSuccess(isIntact ->
-                        RewindTunnel.serve(peer, isIntact && source.equals(primary()) ? source : null, rewindClient));
+        rewinds.accept(peer);
     }
 
     /** Before the first term the data are new, and no other copy exists. */
     private Optional<Verification> verifyForSnapshot() {
         LogPoint point = progress.decided().point();
         boolean isNew = point.term() == null && point.timelines().size() == 1;
-        return isNew ? Optional.empty() : Optional.of(damage.verify(DamageChecks.Purpose.SNAPSHOT));
+        return isNew ? Optional.empty() : Optional.of(damage().verify(DamageChecks.Purpose.SNAPSHOT));
     }
 
     /** The checks of this node's copy. */
     public DamageChecks damage() {
-        return damage;
+        return checks.damage();
     }
 
     private LogPoint snapshotPoint() throws IOException {
-        damage.mark().requireIntact();
+        damage().mark().requireIntact();
         if (!database.canServeSnapshot()) {
             throw new IOException("This node has no PostgreSQL that could provide a snapshot");
         }
@@ -425,7 +401,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     /** Whether this node has data that follow the log. */
     public boolean hasUsableData() {
-        return timeline() > 0 && canLead();
+        return report.timeline() > 0 && report.canLead();
     }
 
     /** The read path, which must learn of this node's removal from the cluster. */
@@ -495,33 +471,9 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         return parts.peers.openSession(peer);
     }
 
-    /** Only a read that must be as recent as other nodes waits for the visibility: the primary's own clients see their commits. */
     @Override
     public CompletionStage<ReadGrant> awaitRead(ReadRequest request) {
-        CompletionStage<ReadGrant> applied = reads.await(request);
-        if (request.level() != ReadLevel.LINEARIZABLE
-                && request.notBefore() == 0
-                && request.maxStaleness().isZero()) {
-            return applied;
-        }
-        return applied.thenCompose(grant -> {
-            RunningPrimary primary = database.running();
-            return primary == null || grant instanceof ReadGrant.Refused
-                    ? CompletableFuture.completedFuture(grant)
-                    : visible(primary, request);
-        });
-    }
-
-    private CompletionStage<ReadGrant> visible(RunningPrimary primary, ReadRequest request) {
-        long index = appliedIndex.get();
-        return primary.awaitVisible()
-                .toCompletableFuture()
-                .orTimeout(request.deadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS)
-                // When the term has ended, the next run of PostgreSQL shows these commits before it admits anybody.
-                .handle((visible, failure) -> failure instanceof TimeoutException
-                        ? new ReadGrant.Refused(
-                                SqlError.of("57P03", "this node's PostgreSQL did not show the decided commits in time"))
-                        : new ReadGrant.Local(index));
+        return visibleReads.await(request);
     }
 
     @Override
@@ -546,69 +498,25 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     @Override
     public FailureCauses failureCauses() {
-        return clientGuards;
+        return checks.failureCauses();
     }
 
-    // ---- what status, readiness and metrics report
+    // ---- state and shutdown
 
     /** Lasts while the log and the role of PostgreSQL do not change. */
     public Idleness idleness() {
         return idleness;
     }
 
-    /** What this node's PostgreSQL does now. */
-    public Activity activity() {
-        Activity activity = machine.activity();
-        return activity == Activity.STARTING && isForwarding() ? Activity.STANDBY : activity;
-    }
-
-    /** Why this node cannot do its job, for example a full disk or a standby that has stopped replaying; empty if it can. */
-    public Optional<String> problem() {
-        return damage.mark()
-                .problem()
-                .or(() -> health.problem(database.isForwarding() ? null : machine.failure()))
-                .or(collations::problem);
-    }
-
-    /** Whether this node's data allow it to run the primary. */
-    public boolean canLead() {
-        return machine.canLead();
-    }
-
-    /** The last timeline of the decided WAL; 0 in a new cluster. */
-    public int timeline() {
-        return progress.decided().point().timeline();
-    }
-
-    /** The end of the decided WAL, in bytes. */
-    public long decidedPosition() {
-        return progress.decided().point().end();
-    }
-
-    /** The position, in bytes, up to which this node's PostgreSQL has the decided WAL applied. */
-    public long appliedPosition() {
-        return progress.applied().point().end();
-    }
-
-    /** Number of log entries that this node's PostgreSQL no longer needs after a power failure. */
-    public long durableAppliedIndex() {
-        return progress.applied().index();
-    }
-
-    /** Number of watched writes that wait for their result. */
-    public int writesWaiting() {
-        return writes.size();
-    }
-
-    /** Whether data that a snapshot has replaced are still on disk. */
-    public boolean hasKeptData() {
-        return parts.server.files().hasReplaced();
+    /** The role, health and progress of this node's PostgreSQL. */
+    public ReplicationReport report() {
+        return report;
     }
 
     /** Stops PostgreSQL cleanly. The protocol should still run, so that the last WAL of a primary is decided. */
     @Override
     public void close() {
-        healthChecks.close();
+        checks.close();
         isClosed = true;
         wake();
         snapshots.close();
@@ -622,7 +530,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         }
         periodic.close();
         writes.giveUp();
-        var _ = rewindClient.close();
+        rewinds.close();
     }
 
     private void endRejoin() throws InterruptedException {

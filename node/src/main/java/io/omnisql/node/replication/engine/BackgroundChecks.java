@@ -1,0 +1,73 @@
+package io.omnisql.node.replication.engine;
+
+import io.omnisql.base.concurrent.Idleness;
+import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.node.replication.FailureCauses;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.damage.DamageChecks;
+import io.omnisql.node.replication.role.RoleMachine;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Creates and runs the checks of this node's PostgreSQL: its health, its files, and what clients do to it. */
+final class BackgroundChecks implements AutoCloseable {
+    private final Periodic periodic = new Periodic();
+    private final HealthCheck health;
+    private final LogicalReplicationGuards guards;
+    private final ClientGuards clientGuards;
+    private final CollationCheck collations;
+    private final DamageChecks damage;
+
+    BackgroundChecks(Replicator.Parts parts, NodeLog log, LocalDatabase database, RoleMachine machine) {
+        this.health = new HealthCheck(parts.server(), database, log.progress(), machine::activity);
+        this.guards = new LogicalReplicationGuards(parts.server(), database);
+        this.clientGuards = new ClientGuards(parts.server(), database, log.progress());
+        this.collations = new CollationCheck(parts.server(), database);
+        this.damage = new DamageChecks(
+                new NodeUnderCheck(parts, log, database),
+                parts.server(),
+                database.damage(),
+                parts.peers(),
+                parts.checks());
+    }
+
+    void start(LongSupplier catalogVersion, Idleness idleness) {
+        health.start(periodic, catalogVersion);
+        collations.start(periodic);
+        damage.start(periodic);
+        guards.start(periodic, idleness);
+        clientGuards.start(periodic);
+    }
+
+    /** The most serious problem that the checks or the last step of the role have found. */
+    Optional<String> problem(@Nullable String roleFailure) {
+        return damage.mark().problem().or(() -> health.problem(roleFailure)).or(collations::problem);
+    }
+
+    /** Runs before the node becomes ready. */
+    void standbyOpened() {
+        health.checkLibraries(Replication.CATALOG_CHANGING);
+    }
+
+    void streamStarted() {
+        guards.streamStarted();
+    }
+
+    CollationCheck collations() {
+        return collations;
+    }
+
+    DamageChecks damage() {
+        return damage;
+    }
+
+    FailureCauses failureCauses() {
+        return clientGuards;
+    }
+
+    @Override
+    public void close() {
+        periodic.close();
+    }
+}
