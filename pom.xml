@@ -17,6 +17,7 @@
 
   <modules>
     <module>libs/base</module>
+    <module>libs/admin</module>
     <module>libs/omnipaxos</module>
     <module>libs/postgres</module>
     <module>libs/backup</module>
@@ -139,6 +140,11 @@
       <dependency>
         <groupId>io.omnisql</groupId>
         <artifactId>omnisql-base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.omnisql</groupId>
+        <artifactId>omnisql-admin</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>io.omnisql</groupId>
+      <artifactId>omnisql-admin</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.omnisql</groupId>
       <artifactId>omnisql-base</artifactId>
     </dependency>
     <dependency>

@@ -39,6 +39,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.omnisql</groupId>
+      <artifactId>omnisql-admin</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.quarkiverse.operatorsdk</groupId>
       <artifactId>quarkus-operator-sdk</artifactId>
     </dependency>

@@ -21,7 +21,7 @@ prepare_program() {
     java=("$JAVA_HOME/bin/java")
     if [ "$1" = node ]; then
       jar=$programs_root/node/target/quarkus-app/quarkus-run.jar
-      build_if_outdated node "the node" pom.xml console/bundle.xml {libs/{base,omnipaxos,postgres,backup},console,node}/{pom.xml,src/main}
+      build_if_outdated node "the node" pom.xml console/bundle.xml {libs/{base,admin,omnipaxos,postgres,backup},console,node}/{pom.xml,src/main}
     elif [ "$1" = router ]; then
       jar=$programs_root/router/target/omnisql-router.jar
       build_if_outdated router "the router" pom.xml {libs/{base,postgres},router}/{pom.xml,src/main}
@@ -29,7 +29,7 @@ prepare_program() {
       jar=$programs_root/router/target/omnisql-router.jar:$programs_root/node/target/quarkus-app/quarkus-run.jar
     else
       jar=$programs_root/cli/target/omnisql-cli.jar
-      build_if_outdated cli "the command line" pom.xml {libs/base,cli}/{pom.xml,src/main}
+      build_if_outdated cli "the command line" pom.xml {libs/{base,admin},cli}/{pom.xml,src/main}
     fi
   fi
   # Java would take the home folder from /etc/passwd, where that of a service account may not exist.

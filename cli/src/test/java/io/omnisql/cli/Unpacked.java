@@ -3,7 +3,7 @@ package io.omnisql.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.cli.system.Json;
+import io.omnisql.admin.client.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

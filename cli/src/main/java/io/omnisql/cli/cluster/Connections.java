@@ -1,12 +1,11 @@
 package io.omnisql.cli.cluster;
 
-import io.omnisql.cli.admin.AdminClient;
-import io.omnisql.cli.admin.HttpClients;
+import io.omnisql.admin.client.AdminClient;
+import io.omnisql.admin.client.Transport;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.TextFiles;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +17,7 @@ public final class Connections {
     private final Map<String, String> environment;
     private final @Nullable Path givenToken;
     private final @Nullable Path givenAuthorities;
-    private final Map<Optional<Path>, HttpClient> clients = new ConcurrentHashMap<>();
+    private final Map<Optional<Path>, Transport> clients = new ConcurrentHashMap<>();
 
     /** The files are null unless the user has named them. */
     public Connections(Map<String, String> environment, @Nullable Path tokenFile, @Nullable Path authorities) {
@@ -30,7 +29,7 @@ public final class Connections {
     /** The node with this management address. */
     Node remote(String url) {
         URI address = address(url);
-        return new RemoteNode(address.getAuthority(), new AdminClient(http(null), address, () -> token(givenToken)));
+        return new RemoteNode(address.getAuthority(), AdminClients.of(http(null), address, () -> token(givenToken)));
     }
 
     static URI address(String url) {
@@ -47,17 +46,17 @@ public final class Connections {
     }
 
     AdminClient to(URI address, Path tokenFile, @Nullable Path authorities) {
-        return new AdminClient(http(authorities), address, () -> token(givenToken == null ? tokenFile : givenToken));
+        return AdminClients.of(http(authorities), address, () -> token(givenToken == null ? tokenFile : givenToken));
     }
 
     Map<String, String> environment() {
         return environment;
     }
 
-    private HttpClient http(@Nullable Path authorities) {
+    private Transport http(@Nullable Path authorities) {
         return clients.computeIfAbsent(
                 Optional.ofNullable(givenAuthorities == null ? authorities : givenAuthorities),
-                file -> HttpClients.trusting(file.map(TextFiles::read).orElse(null)));
+                file -> AdminClients.trusting(file.map(TextFiles::read).orElse(null)));
     }
 
     private static String token(@Nullable Path file) {

@@ -3,9 +3,9 @@ package io.omnisql.cli.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.admin.client.Json;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
-import io.omnisql.cli.system.Json;
 import io.omnisql.cli.system.Program;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -1,6 +1,6 @@
 package io.omnisql.cli.cluster;
 
-import io.omnisql.cli.admin.AdminClient;
+import io.omnisql.admin.client.AdminClient;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.Program;

@@ -3,15 +3,14 @@ package io.omnisql.cli.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.cli.admin.AdminClient;
-import io.omnisql.cli.admin.HttpClients;
+import io.omnisql.admin.client.AdminClient;
+import io.omnisql.admin.client.Transport;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -51,8 +50,8 @@ final class Pod implements Node {
                     resource.at("/spec/containers").findValuesAsText("scheme").contains("HTTPS");
             // The nodes' certificate has the name localhost.
             URI address = URI.create((isEncrypted ? "https" : "http") + "://localhost:" + forward());
-            HttpClient http = HttpClients.trusting(isEncrypted ? cluster.authorities() : null);
-            admin = new AdminClient(http, address, cluster::token);
+            Transport http = AdminClients.trusting(isEncrypted ? cluster.authorities() : null);
+            admin = AdminClients.of(http, address, cluster::token);
         }
         return admin;
     }

@@ -1,6 +1,7 @@
 package io.omnisql.cli.cluster;
 
-import io.omnisql.cli.admin.Membership;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.MembershipView;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import java.util.Comparator;
@@ -19,7 +20,7 @@ public record Survey(Cluster cluster, List<Answer> answers) {
     }
 
     /** A node that answers. */
-    public record Reached(Node node, Membership membership) implements Answer {}
+    public record Reached(Node node, MembershipView membership) implements Answer {}
 
     /** A node that does not answer, or refuses to. */
     public record Missed(Node node, Failure failure) implements Answer {}
@@ -87,6 +88,15 @@ public record Survey(Cluster cluster, List<Answer> answers) {
                 .orElseThrow(this::noAnswer);
     }
 
+    /** The configuration of the {@link #best} node. Fails if that belongs to no cluster. */
+    public ClusterMembership configuration() {
+        MembershipView known = best().membership();
+        if (known.configuration() == null) {
+            throw new Failure(ExitCode.FAILED, "The node at " + known.address() + " belongs to no cluster yet");
+        }
+        return known.configuration();
+    }
+
     /** The name of a member for messages: its id, and the name of its node if that answers. */
     public String describe(long memberId) {
         return "member " + memberId
@@ -107,7 +117,7 @@ public record Survey(Cluster cluster, List<Answer> answers) {
         }
     }
 
-    private static long configurationId(Membership membership) {
+    private static long configurationId(MembershipView membership) {
         return membership.configuration() == null
                 ? 0
                 : membership.configuration().id();

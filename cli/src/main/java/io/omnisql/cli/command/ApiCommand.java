@@ -1,10 +1,10 @@
 package io.omnisql.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.cli.admin.AdminClient;
+import io.omnisql.admin.client.AdminClient;
+import io.omnisql.admin.client.Json;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
-import io.omnisql.cli.system.Json;
 import io.omnisql.cli.system.TextFiles;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

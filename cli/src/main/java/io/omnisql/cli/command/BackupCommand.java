@@ -1,7 +1,7 @@
 package io.omnisql.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.cli.admin.AdminClient;
+import io.omnisql.admin.client.AdminClient;
 import io.omnisql.cli.output.Progress;
 import io.omnisql.cli.output.Table;
 import io.omnisql.cli.report.BackupList;

@@ -1,10 +1,9 @@
 package io.omnisql.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.admin.DrainState;
 import io.omnisql.cli.cluster.Node;
 import io.omnisql.cli.output.Progress;
 import java.time.Duration;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,11 +33,10 @@ final class DrainCommand implements Runnable {
     public void run() {
         Node node = invocation.namedNode(chosen);
         if (cancels) {
-            invocation.print(
-                    node.admin().post("drain", Map.of("drain", false)), node.name() + " accepts clients again.");
+            invocation.print(node.admin().drain(false), node.name() + " accepts clients again.");
             return;
         }
-        JsonNode answer = drain(node);
+        DrainState answer = drain(node);
         invocation.print(
                 answer,
                 node.admin().membership().leads()
@@ -47,12 +45,12 @@ final class DrainCommand implements Runnable {
                         : node.name() + " is drained and can be stopped.");
     }
 
-    private JsonNode drain(Node node) {
+    private DrainState drain(Node node) {
         try (Progress progress = invocation.progress(WAIT_MAX)) {
             progress.show("Draining " + node.name());
             while (true) {
-                JsonNode answer = node.admin().post("drain", Map.of("drain", true));
-                long sessions = answer.path("sessions").asLong();
+                DrainState answer = node.admin().drain(true);
+                long sessions = answer.sessions();
                 if (sessions == 0) {
                     return answer;
                 }

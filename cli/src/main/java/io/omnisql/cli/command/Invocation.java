@@ -1,6 +1,7 @@
 package io.omnisql.cli.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.omnisql.admin.client.Json;
 import io.omnisql.cli.cluster.Cluster;
 import io.omnisql.cli.cluster.Node;
 import io.omnisql.cli.cluster.Survey;
@@ -9,7 +10,6 @@ import io.omnisql.cli.output.Terminal;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.Installation;
-import io.omnisql.cli.system.Json;
 import io.omnisql.cli.system.Program;
 import java.time.Duration;
 import java.util.List;

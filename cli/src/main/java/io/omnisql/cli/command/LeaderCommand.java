@@ -1,12 +1,10 @@
 package io.omnisql.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.admin.client.Json;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.report.ClusterReport;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
-import io.omnisql.cli.system.Json;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -42,10 +40,8 @@ final class LeaderCommand implements Runnable {
                     @Nullable
                     String member) {
         Survey survey = invocation.survey();
-        Map<String, Long> request =
-                member == null ? Map.of() : Map.of("memberId", Survey.memberId(invocation.cluster(), member));
-        JsonNode answer = survey.best().node().admin().post("leadership", request);
-        print(survey, answer.path("leader").asLong());
+        Long memberId = member == null ? null : Long.valueOf(Survey.memberId(invocation.cluster(), member));
+        print(survey, survey.best().node().admin().handOver(memberId));
     }
 
     private void print(Survey survey, long leader) {

@@ -1,17 +1,18 @@
 package io.omnisql.cli.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.cli.admin.AdminClient;
-import io.omnisql.cli.admin.Membership;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.JoinRequest;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.MembershipView;
+import io.omnisql.admin.ReconfigureRequest;
+import io.omnisql.admin.client.AdminClient;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.output.Progress;
 import io.omnisql.cli.report.MemberList;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
-import io.omnisql.cli.system.Json;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,8 @@ final class MembersCommand implements Runnable {
     @Override
     public void run() {
         Survey survey = invocation.survey();
-        Membership known = survey.best().membership();
-        MemberList members = MemberList.of(survey, known, known.currentConfiguration());
+        MembershipView known = survey.best().membership();
+        MemberList members = MemberList.of(survey, known, survey.configuration());
         invocation.print(members, members.text());
     }
 
@@ -64,8 +65,8 @@ final class MembersCommand implements Runnable {
                     "Name the new node with --config or --url. For the local cluster use: omnisql demo add-node N");
         }
         AdminClient admin = invocation.node(null).admin();
-        admin.post("join", Map.of("clusterUid", clusterUid, "memberId", memberId, "members", members));
-        Membership own = admin.membership();
+        admin.join(new JoinRequest(clusterUid, memberId, members));
+        MembershipView own = admin.membership();
         try (Progress progress = invocation.progress(CATCH_UP_MAX)) {
             while (!own.caughtUp()) {
                 progress.waitFor("The node copies the database and the log; it has applied %d entries"
@@ -95,10 +96,10 @@ final class MembersCommand implements Runnable {
                     String replaced) {
         invocation.cluster().checkMembersAreUnmanaged();
         Survey survey = invocation.survey();
-        List<Membership.Member> members = replaced == null
-                ? survey.best().membership().currentConfiguration().members()
+        List<Member> members = replaced == null
+                ? survey.configuration().members()
                 : without(survey, Survey.memberId(invocation.cluster(), replaced));
-        var added = new Membership.Member(memberId, incarnation.toString(), address, 0);
+        Member added = member(memberId, incarnation, address);
         reconfigure(survey, Stream.concat(members.stream(), Stream.of(added)).toList());
     }
 
@@ -115,16 +116,24 @@ final class MembersCommand implements Runnable {
         invocation.cluster().checkMembersAreUnmanaged();
         Survey survey = invocation.survey();
         long memberId = Survey.memberId(invocation.cluster(), member);
-        List<Membership.Member> rest = without(survey, memberId);
+        List<Member> rest = without(survey, memberId);
         if (!isConfirmed) {
             invocation.terminal().confirm("This removes " + survey.describe(memberId) + " for good.");
         }
         reconfigure(survey, rest);
     }
 
-    private static List<Membership.Member> without(Survey survey, long memberId) {
-        Membership.Configuration current = survey.best().membership().currentConfiguration();
-        if (!current.has(memberId)) {
+    private static Member member(long memberId, UUID incarnation, String address) {
+        try {
+            return new Member(memberId, incarnation, address, 0);
+        } catch (IllegalArgumentException wrong) {
+            throw new Failure(ExitCode.FAILED, "bad_request", "Cannot add the member: " + wrong.getMessage());
+        }
+    }
+
+    private static List<Member> without(Survey survey, long memberId) {
+        ClusterMembership current = survey.configuration();
+        if (current.member(memberId).isEmpty()) {
             throw new Failure(ExitCode.USAGE, "No member has the id " + memberId);
         }
         return current.members().stream()
@@ -132,22 +141,19 @@ final class MembersCommand implements Runnable {
                 .toList();
     }
 
-    private void reconfigure(Survey survey, List<Membership.Member> members) {
-        Membership known = survey.best().membership();
-        var request =
-                Map.of("expectedConfigurationId", known.currentConfiguration().id(), "members", members);
-        JsonNode answer = postWhenCaughtUp(survey.best().node().admin(), request);
-        var configuration = Json.convert(answer.path("configuration"), Membership.Configuration.class);
+    private void reconfigure(Survey survey, List<Member> members) {
+        var request = ReconfigureRequest.withMajorities(survey.configuration().id(), members);
+        ClusterMembership configuration = postWhenCaughtUp(survey.best().node().admin(), request);
         Survey after = invocation.survey();
         MemberList list = MemberList.of(after, after.best().membership(), configuration);
         invocation.print(list, list.text());
     }
 
-    private JsonNode postWhenCaughtUp(AdminClient admin, Object request) {
+    private ClusterMembership postWhenCaughtUp(AdminClient admin, ReconfigureRequest request) {
         try (Progress progress = invocation.progress(CHANGE_MAX)) {
             while (true) {
                 try {
-                    return admin.post("reconfigure", request);
+                    return admin.reconfigure(request);
                 } catch (Failure refused) {
                     if (!refused.code().equals("learner_not_ready")) {
                         throw refused;

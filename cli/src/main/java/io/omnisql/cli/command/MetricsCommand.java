@@ -1,6 +1,6 @@
 package io.omnisql.cli.command;
 
-import io.omnisql.cli.admin.Metrics;
+import io.omnisql.admin.Metrics;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

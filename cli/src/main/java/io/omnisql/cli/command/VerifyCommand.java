@@ -2,13 +2,13 @@ package io.omnisql.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.omnisql.cli.admin.AdminClient;
+import io.omnisql.admin.client.AdminClient;
+import io.omnisql.admin.client.Json;
 import io.omnisql.cli.cluster.Node;
 import io.omnisql.cli.output.Progress;
 import io.omnisql.cli.output.Table;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
-import io.omnisql.cli.system.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,14 @@
 package io.omnisql.cli.report;
 
-import io.omnisql.cli.admin.Membership;
-import io.omnisql.cli.admin.Metrics;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.MembershipView;
+import io.omnisql.admin.Metrics;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.output.Table;
 import io.omnisql.cli.system.ExitCode;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterReport(
         Health health,
-        @Nullable String clusterUid,
+        @Nullable UUID clusterUid,
         @Nullable Long leader,
         List<Long> members,
         List<Long> disconnected,
@@ -37,13 +39,11 @@ public record ClusterReport(
 
     /** Asks the nodes that have answered the survey for their details. Fails if none has. */
     public static ClusterReport of(Survey survey) {
-        Membership known = survey.best().membership();
+        MembershipView known = survey.best().membership();
         List<NodeReport> nodes = survey.answers().stream().map(NodeReport::of).toList();
         List<Long> members = known.configuration() == null
                 ? List.of()
-                : known.configuration().members().stream()
-                        .map(Membership.Member::memberId)
-                        .toList();
+                : known.configuration().members().stream().map(Member::memberId).toList();
         Metrics metrics = survey.best().node().admin().metrics();
         // A node without a quorum may still remember a leader.
         Long leader = Objects.equals(metrics.gauge("omnisql_happy"), 0L) ? null : known.leader();
@@ -104,7 +104,7 @@ public record ClusterReport(
                 .formatted(
                         description,
                         summary(),
-                        Objects.requireNonNullElse(clusterUid, "-"),
+                        Objects.toString(clusterUid, "-"),
                         members,
                         table,
                         problems().isEmpty() ? "" : "\n\n" + String.join("\n", problems()));

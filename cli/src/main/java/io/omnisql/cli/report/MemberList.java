@@ -1,10 +1,12 @@
 package io.omnisql.cli.report;
 
-import io.omnisql.cli.admin.Membership;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.MembershipView;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.output.Table;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader its member id; null if none is known
  */
 public record MemberList(
-        @Nullable String clusterUid,
+        @Nullable UUID clusterUid,
         @Nullable Long leader,
         long configurationId,
         long nextMemberId,
@@ -26,10 +28,10 @@ public record MemberList(
      *
      * @param node the name of its node; null if that was not asked, or does not answer
      */
-    public record Entry(long memberId, @Nullable String node, String address, int priority, String incarnation) {}
+    public record Entry(long memberId, @Nullable String node, String address, int priority, UUID incarnation) {}
 
     /** The members of this configuration, with the uid and the leader that one node knows. */
-    public static MemberList of(Survey survey, Membership known, Membership.Configuration configuration) {
+    public static MemberList of(Survey survey, MembershipView known, ClusterMembership configuration) {
         List<Entry> members = configuration.members().stream()
                 .map(member -> new Entry(
                         member.memberId(),

@@ -1,8 +1,8 @@
 package io.omnisql.cli.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.cli.admin.Membership;
-import io.omnisql.cli.admin.Metrics;
+import io.omnisql.admin.MembershipView;
+import io.omnisql.admin.Metrics;
 import io.omnisql.cli.cluster.Node;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.system.Failure;
@@ -33,7 +33,7 @@ public record NodeReport(
     static NodeReport of(Survey.Answer answer) {
         try {
             return switch (answer) {
-                case Survey.Reached(Node node, Membership membership) -> of(node, membership);
+                case Survey.Reached(Node node, MembershipView membership) -> of(node, membership);
                 case Survey.Missed(Node node, Failure failure) -> unreachable(node, failure);
             };
         } catch (Failure stoppedMeanwhile) {
@@ -41,7 +41,7 @@ public record NodeReport(
         }
     }
 
-    private static NodeReport of(Node node, Membership membership) {
+    private static NodeReport of(Node node, MembershipView membership) {
         JsonNode readiness = node.admin().readiness();
         boolean isReady = readiness.path("status").asText().equals("UP");
         JsonNode facts = readiness.findPath("data");
@@ -78,11 +78,11 @@ public record NodeReport(
                 failure.getMessage());
     }
 
-    private static String role(Membership membership) {
+    private static String role(MembershipView membership) {
         if (membership.votes()) {
             return membership.leads() ? "leader" : "follower";
         }
-        return membership.reads() ? "reader" : membership.state().toLowerCase(Locale.ROOT);
+        return membership.reads() ? "reader" : membership.state().name().toLowerCase(Locale.ROOT);
     }
 
     /** The most specific cause among the facts of the readiness check. */

@@ -2,13 +2,13 @@ package io.omnisql.cli.report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.omnisql.admin.client.Json;
 import io.omnisql.cli.cluster.Cluster;
 import io.omnisql.cli.cluster.Node;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.output.Progress;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.Installation;
-import io.omnisql.cli.system.Json;
 import io.omnisql.cli.system.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.omnisql.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.admin.client.Json;
 import io.omnisql.cli.output.Terminal;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Installation;
-import io.omnisql.cli.system.Json;
 import io.omnisql.cli.system.Program;
 import java.io.IOException;
 import java.io.InputStream;

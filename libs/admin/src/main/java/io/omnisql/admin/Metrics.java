@@ -1,4 +1,4 @@
-package io.omnisql.cli.admin;
+package io.omnisql.admin;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

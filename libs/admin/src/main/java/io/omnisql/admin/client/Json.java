@@ -1,0 +1,93 @@
+package io.omnisql.admin.client;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes JSON. Reading does not load Jackson's data binding, which would delay the start of a command. */
+public final class Json {
+    private static final JsonFactory PARSERS = new JsonFactory();
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    /** Loaded by the first write. */
+    private static final class Binding {
+        static final ObjectMapper MAPPER = JsonMapper.builder()
+                .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+                .build();
+    }
+
+    private Json() {}
+
+    /** A new, empty object. */
+    public static ObjectNode object() {
+        return NODES.objectNode();
+    }
+
+    /** Parses a text; empty if it is not exactly one JSON value, or has more than 1,000 levels. */
+    public static Optional<JsonNode> parse(String text) {
+        try (JsonParser parser = PARSERS.createParser(text)) {
+            JsonNode value = value(parser, parser.nextToken());
+            return parser.nextToken() == null ? Optional.of(value) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The indented text of a record, collection or tree. */
+    public static String text(Object value) {
+        return Binding.MAPPER.valueToTree(value).toPrettyString();
+    }
+
+    /** The same without white space. */
+    public static String compactText(Object value) {
+        return Binding.MAPPER.valueToTree(value).toString();
+    }
+
+    private static JsonNode value(JsonParser parser, @Nullable JsonToken first) throws IOException {
+        return switch (Objects.requireNonNullElse(first, JsonToken.NOT_AVAILABLE)) {
+            case START_OBJECT -> fields(parser);
+            case START_ARRAY -> elements(parser);
+            case VALUE_STRING -> NODES.textNode(parser.getText());
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser);
+            case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());
+            case VALUE_NULL -> NODES.nullNode();
+            default -> throw new IOException("a value is missing");
+        };
+    }
+
+    private static JsonNode fields(JsonParser parser) throws IOException {
+        ObjectNode object = object();
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            object.set(name, value(parser, parser.nextToken()));
+        }
+        return object;
+    }
+
+    private static JsonNode elements(JsonParser parser) throws IOException {
+        ArrayNode array = NODES.arrayNode();
+        for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
+            array.add(value(parser, token));
+        }
+        return array;
+    }
+
+    private static JsonNode number(JsonParser parser) throws IOException {
+        return switch (parser.getNumberType()) {
+            case INT -> NODES.numberNode(parser.getIntValue());
+            case LONG -> NODES.numberNode(parser.getLongValue());
+            case BIG_INTEGER -> NODES.numberNode(parser.getBigIntegerValue());
+            case FLOAT, DOUBLE, BIG_DECIMAL -> NODES.numberNode(parser.getDoubleValue());
+        };
+    }
+}
