@@ -18,6 +18,7 @@
   <modules>
     <module>libs/base</module>
     <module>libs/admin</module>
+    <module>libs/certificates</module>
     <module>libs/omnipaxos</module>
     <module>libs/postgres</module>
     <module>libs/backup</module>
@@ -140,6 +141,11 @@
       <dependency>
         <groupId>io.omnisql</groupId>
         <artifactId>omnisql-base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.omnisql</groupId>
+        <artifactId>omnisql-certificates</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

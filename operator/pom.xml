@@ -55,8 +55,8 @@
       <artifactId>quarkus-smallrye-health</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
+      <groupId>io.omnisql</groupId>
+      <artifactId>omnisql-certificates</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

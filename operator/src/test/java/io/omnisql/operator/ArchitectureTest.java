@@ -1,5 +1,7 @@
 package io.omnisql.operator;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -8,6 +10,7 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.omnisql.certificates.Lifetime;
 
 /** Checks the dependencies between packages that docs/operator.md allows. */
 @AnalyzeClasses(packages = "io.omnisql.operator", importOptions = DoNotIncludeTests.class)
@@ -19,8 +22,9 @@ class ArchitectureTest {
             .that()
             .resideInAPackage(ROOT + "plan..")
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(ROOT + "plan..", ROOT + "api..", "java..", "org.jspecify..", "com.google.errorprone..")
+            .onlyDependOnClassesThat(resideInAnyPackage(
+                            ROOT + "plan..", ROOT + "api..", "java..", "org.jspecify..", "com.google.errorprone..")
+                    .or(equivalentTo(Lifetime.class)))
             .because("the next step depends only on its input values")
             .allowEmptyShould(true);
 

@@ -1,5 +1,7 @@
 package io.omnisql.operator.plan;
 
+import io.omnisql.certificates.Lifetime;
+
 /**
  * The properties of a certificate authority that the planner uses.
  *

@@ -1,5 +1,6 @@
 package io.omnisql.operator.plan;
 
+import io.omnisql.certificates.Lifetime;
 import java.util.List;
 
 /**

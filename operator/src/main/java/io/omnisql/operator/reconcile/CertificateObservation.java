@@ -1,6 +1,6 @@
 package io.omnisql.operator.reconcile;
 
-import io.omnisql.operator.certificate.KeyedCertificate;
+import io.omnisql.certificates.KeyedCertificate;
 import io.omnisql.operator.plan.CertificateStatus;
 import io.omnisql.operator.plan.CertificateStep;
 import io.omnisql.operator.plan.CertificatesView;

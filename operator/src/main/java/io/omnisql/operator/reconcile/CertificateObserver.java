@@ -2,9 +2,8 @@ package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.omnisql.operator.certificate.CertificateReader;
-import io.omnisql.operator.certificate.InvalidCertificateException;
-import io.omnisql.operator.certificate.KeyedCertificate;
+import io.omnisql.certificates.InvalidCertificateException;
+import io.omnisql.certificates.KeyedCertificate;
 import io.omnisql.operator.dependent.CertificateSecret;
 import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.plan.CertificatePlan;
@@ -44,7 +43,7 @@ final class CertificateObserver {
 
     private CertificateObservation issued(CertificateHolder holder, Names names) {
         var authority = authority(holder, names);
-        var view = authority == null ? null : CertificateReader.view(authority.certificate());
+        var view = authority == null ? null : CertificateViews.of(authority.certificate());
         return observation(
                 new CertificateSource.Issued(view, holder.certified()), current(holder, names), authority, null);
     }

@@ -1,12 +1,11 @@
 package io.omnisql.operator.reconcile;
 
-import io.omnisql.operator.certificate.CertificateIssuer;
-import io.omnisql.operator.certificate.CertificateReader;
-import io.omnisql.operator.certificate.KeyedCertificate;
-import io.omnisql.operator.certificate.Pem;
+import io.omnisql.certificates.CertificateIssuer;
+import io.omnisql.certificates.KeyedCertificate;
+import io.omnisql.certificates.Lifetime;
+import io.omnisql.certificates.Pem;
 import io.omnisql.operator.dependent.TlsMaterial;
 import io.omnisql.operator.plan.CertificateStep;
-import io.omnisql.operator.plan.Lifetime;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +56,7 @@ public final class CertificateWork {
         }
         var known = observation.authority();
         boolean isGood = known != null
-                && !CertificateReader.view(known.certificate()).lifetime().isDue(now);
+                && !CertificateViews.of(known.certificate()).lifetime().isDue(now);
         var authority = known != null && isGood ? known : authority(holder, now);
         var certificate = certificate(holder, authority, now);
         return material(authority, new CurrentCertificate(certificate, List.of(authority.certificate()), now, now));
@@ -108,7 +107,7 @@ public final class CertificateWork {
 
     private static CurrentCertificate distrusting(CurrentCertificate current, CertificateStep.Distrust distrust) {
         var kept = current.authorities().stream()
-                .filter(authority -> !distrust.authorities().contains(CertificateReader.view(authority)))
+                .filter(authority -> !distrust.authorities().contains(CertificateViews.of(authority)))
                 .toList();
         return new CurrentCertificate(current.certificate(), kept, current.trustedSince(), current.certificateSince());
     }

@@ -1,9 +1,9 @@
 package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.Secret;
+import io.omnisql.certificates.InvalidCertificateException;
+import io.omnisql.certificates.Pem;
 import io.omnisql.operator.api.Condition;
-import io.omnisql.operator.certificate.InvalidCertificateException;
-import io.omnisql.operator.certificate.Pem;
 import io.omnisql.operator.dependent.CertificateSecret;
 import io.omnisql.operator.plan.CertificateStatus;
 import java.util.Optional;

@@ -1,10 +1,9 @@
 package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.Secret;
-import io.omnisql.operator.certificate.CertificateReader;
-import io.omnisql.operator.certificate.InvalidCertificateException;
-import io.omnisql.operator.certificate.KeyedCertificate;
-import io.omnisql.operator.certificate.Pem;
+import io.omnisql.certificates.InvalidCertificateException;
+import io.omnisql.certificates.KeyedCertificate;
+import io.omnisql.certificates.Pem;
 import io.omnisql.operator.dependent.CertificateSecret;
 import io.omnisql.operator.plan.CertificatesView;
 import java.security.cert.X509Certificate;
@@ -52,8 +51,8 @@ record CurrentCertificate(
     /** Converts the certificates for the planner. */
     CertificatesView.Current view() {
         return new CertificatesView.Current(
-                CertificateReader.view(certificate.chain(), authorities),
-                authorities.stream().map(CertificateReader::view).toList(),
+                CertificateViews.of(certificate.chain(), authorities),
+                authorities.stream().map(CertificateViews::of).toList(),
                 trustedSince,
                 certificateSince);
     }

@@ -1,8 +1,8 @@
 package io.omnisql.operator.reconcile;
 
-import io.omnisql.operator.certificate.CertificateReader;
-import io.omnisql.operator.certificate.InvalidCertificateException;
-import io.omnisql.operator.certificate.Pem;
+import io.omnisql.certificates.CertificateReader;
+import io.omnisql.certificates.InvalidCertificateException;
+import io.omnisql.certificates.Pem;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;

@@ -1,10 +1,10 @@
 package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.Secret;
-import io.omnisql.operator.certificate.CertificateReader;
-import io.omnisql.operator.certificate.InvalidCertificateException;
-import io.omnisql.operator.certificate.KeyedCertificate;
-import io.omnisql.operator.certificate.Pem;
+import io.omnisql.certificates.CertificateReader;
+import io.omnisql.certificates.InvalidCertificateException;
+import io.omnisql.certificates.KeyedCertificate;
+import io.omnisql.certificates.Pem;
 import io.omnisql.operator.dependent.CertificateSecret;
 import io.omnisql.operator.plan.CertificateSource;
 import java.security.cert.CertificateParsingException;
@@ -63,7 +63,7 @@ record ProvidedCertificate(KeyedCertificate certificate, List<X509Certificate> a
     /** Converts the certificate for the planner. */
     CertificateSource.Provided source() {
         return new CertificateSource.Provided(
-                CertificateReader.view(certificate.chain(), authorities),
-                authorities.stream().map(CertificateReader::view).toList());
+                CertificateViews.of(certificate.chain(), authorities),
+                authorities.stream().map(CertificateViews::of).toList());
     }
 }

@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.omnisql.operator.certificate.KeyedCertificate;
+import io.omnisql.certificates.KeyedCertificate;
 import io.omnisql.operator.plan.Configuration;
 import io.omnisql.operator.plan.Member;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.omnisql.operator.apiserver;
 
-import io.omnisql.operator.certificate.KeyedCertificate;
+import io.omnisql.certificates.KeyedCertificate;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.Principal;

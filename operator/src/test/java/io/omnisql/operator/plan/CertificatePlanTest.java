@@ -2,6 +2,7 @@ package io.omnisql.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.certificates.Lifetime;
 import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.plan.CertificateSource.Disabled;
 import io.omnisql.operator.plan.CertificateSource.Issued;

@@ -3,12 +3,12 @@ package io.omnisql.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Secret;
+import io.omnisql.certificates.CertificateReader;
+import io.omnisql.certificates.InvalidCertificateException;
+import io.omnisql.certificates.KeyedCertificate;
+import io.omnisql.certificates.Pem;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.SampleCluster;
-import io.omnisql.operator.certificate.CertificateReader;
-import io.omnisql.operator.certificate.InvalidCertificateException;
-import io.omnisql.operator.certificate.KeyedCertificate;
-import io.omnisql.operator.certificate.Pem;
 import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.dependent.TlsMaterial;
 import io.omnisql.operator.plan.AuthorityView;
@@ -52,7 +52,7 @@ class CertificateRotationTest {
         var keyed = before == null ? null : before.authority();
         var authority = keyed == null ? null : parse(keyed);
         var current = before == null ? null : current(before);
-        AuthorityView known = authority == null ? null : CertificateReader.view(authority.certificate());
+        AuthorityView known = authority == null ? null : CertificateViews.of(authority.certificate());
         var view = new CertificatesView(
                 new CertificateSource.Issued(known, Names.of(cluster).certified()),
                 current == null ? null : current.view(),
@@ -113,7 +113,7 @@ class CertificateRotationTest {
 
     /** Checks that a node with one Secret accepts the certificate of a node with the other. */
     private static void assertTrusts(CurrentCertificate verifier, CurrentCertificate served) {
-        assertThat(CertificateReader.view(served.certificate().chain(), verifier.authorities())
+        assertThat(CertificateViews.of(served.certificate().chain(), verifier.authorities())
                         .authority())
                 .isNotEmpty();
     }

@@ -2,9 +2,9 @@ package io.omnisql.operator.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.operator.certificate.CertificateIssuer;
-import io.omnisql.operator.certificate.Pem;
-import io.omnisql.operator.plan.Lifetime;
+import io.omnisql.certificates.CertificateIssuer;
+import io.omnisql.certificates.Lifetime;
+import io.omnisql.certificates.Pem;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
-import io.omnisql.operator.certificate.CertificateIssuer;
-import io.omnisql.operator.certificate.InvalidCertificateException;
-import io.omnisql.operator.certificate.KeyedCertificate;
-import io.omnisql.operator.certificate.Pem;
-import io.omnisql.operator.plan.Lifetime;
+import io.omnisql.certificates.CertificateIssuer;
+import io.omnisql.certificates.InvalidCertificateException;
+import io.omnisql.certificates.KeyedCertificate;
+import io.omnisql.certificates.Lifetime;
+import io.omnisql.certificates.Pem;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.omnisql.operator.certificate;
+package io.omnisql.certificates;
 
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;

@@ -1,4 +1,4 @@
-package io.omnisql.operator.plan;
+package io.omnisql.certificates;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
-package io.omnisql.operator.certificate;
+package io.omnisql.certificates;
 
-import io.omnisql.operator.plan.Lifetime;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -18,6 +17,7 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Certificate;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -31,6 +31,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
 
 /** Generates key pairs and issues certificates for them. The keys are on the elliptic curve P-256, which every driver supports. */
 public final class CertificateIssuer {
@@ -62,7 +63,12 @@ public final class CertificateIssuer {
     /** Issues a certificate for nodes, which are both TLS servers and TLS clients. It expires no later than its authority. */
     public KeyedCertificate certificate(
             KeyedCertificate authority, String name, List<String> hosts, Lifetime lifetime) {
-        var pair = pair();
+        return certificate(authority, name, hosts, lifetime, pair());
+    }
+
+    /** The same for a key pair that exists already. */
+    KeyedCertificate certificate(
+            KeyedCertificate authority, String name, List<String> hosts, Lifetime lifetime, KeyPair pair) {
         Instant end = authority.certificate().getNotAfter().toInstant();
         Instant until = lifetime.until().isBefore(end) ? lifetime.until() : end;
         try {
@@ -90,9 +96,19 @@ public final class CertificateIssuer {
         }
     }
 
+    /** Whether the certificate was issued for exactly these DNS names and IP addresses. */
+    static boolean isFor(X509Certificate certificate, List<String> hosts) {
+        var extensions = Certificate.getInstance(Pem.encoded(certificate))
+                .getTBSCertificate()
+                .getExtensions();
+        return names(hosts).equals(GeneralNames.fromExtensions(extensions, Extension.subjectAlternativeName));
+    }
+
     private static GeneralNames names(List<String> hosts) {
         var names = Stream.concat(
-                hosts.stream().map(host -> new GeneralName(GeneralName.dNSName, host)),
+                hosts.stream()
+                        .map(host -> new GeneralName(
+                                IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host)),
                 // Clients that use port forwarding connect to the loopback address.
                 Stream.of(new GeneralName(GeneralName.iPAddress, LOOPBACK)));
         return GeneralNames.getInstance(new org.bouncycastle.asn1.DERSequence(names.toArray(ASN1Encodable[]::new)));

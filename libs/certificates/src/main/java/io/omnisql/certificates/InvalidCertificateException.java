@@ -1,4 +1,4 @@
-package io.omnisql.operator.certificate;
+package io.omnisql.certificates;
 
 /** A certificate, key or authority cannot be parsed or does not fit. The message says why and never contains a key. */
 public final class InvalidCertificateException extends Exception {

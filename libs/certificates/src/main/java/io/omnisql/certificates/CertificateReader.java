@@ -1,8 +1,5 @@
-package io.omnisql.operator.certificate;
+package io.omnisql.certificates;
 
-import io.omnisql.operator.plan.AuthorityView;
-import io.omnisql.operator.plan.CertificateView;
-import io.omnisql.operator.plan.Lifetime;
 import java.security.GeneralSecurityException;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.MessageDigest;
@@ -27,24 +24,8 @@ public final class CertificateReader {
 
     private CertificateReader() {}
 
-    /** Converts a certificate for the planner. The given authorities are searched for the one that issued it. */
-    public static CertificateView view(List<X509Certificate> chain, List<X509Certificate> authorities) {
-        var certificate = chain.getFirst();
-        String authority = authorities.stream()
-                .filter(candidate -> hasIssued(candidate, chain))
-                .map(CertificateReader::fingerprint)
-                .findFirst()
-                .orElse("");
-        return new CertificateView(fingerprint(certificate), authority, lifetime(certificate), names(certificate));
-    }
-
-    /** Converts an authority for the planner. */
-    public static AuthorityView view(X509Certificate authority) {
-        return new AuthorityView(fingerprint(authority), lifetime(authority));
-    }
-
     /** Whether the chain is valid up to this authority. Expiry is not checked here. */
-    private static boolean hasIssued(X509Certificate authority, List<X509Certificate> chain) {
+    public static boolean hasIssued(X509Certificate authority, List<X509Certificate> chain) {
         var certificate = chain.getFirst();
         try {
             // A chain may include its authority, which must not be a part of the validated path.
@@ -90,13 +71,15 @@ public final class CertificateReader {
         }
     }
 
-    private static Lifetime lifetime(X509Certificate certificate) {
+    /** The validity period of the certificate. */
+    public static Lifetime lifetime(X509Certificate certificate) {
         return new Lifetime(
                 certificate.getNotBefore().toInstant(),
                 certificate.getNotAfter().toInstant());
     }
 
-    private static String fingerprint(X509Certificate certificate) {
+    /** The SHA-256 digest of the certificate, in hexadecimal digits. */
+    public static String fingerprint(X509Certificate certificate) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(Pem.encoded(certificate));
             return HexFormat.of().formatHex(digest);
