@@ -1,8 +1,8 @@
 package io.omnisql.client;
 
+import io.omnisql.base.settings.SettingException;
 import io.omnisql.client.load.LoadProfile;
 import io.omnisql.client.load.LoadRun;
-import io.omnisql.client.load.ProfileException;
 import io.omnisql.client.load.ProfileFile;
 import io.omnisql.client.load.Progress;
 import io.omnisql.client.load.Start;
@@ -62,7 +62,7 @@ final class RunCommand implements Callable<Integer> {
         List<LoadProfile> profiles;
         try {
             profiles = profiles();
-        } catch (ProfileException error) {
+        } catch (SettingException error) {
             System.err.println("omnisql-client: " + error.getMessage());
             return ClientMain.WRONG_USAGE;
         }
@@ -76,18 +76,18 @@ final class RunCommand implements Callable<Integer> {
         return drawn && runs.stream().noneMatch(LoadRun::isFutile) ? ClientMain.OK : ClientMain.BROKEN;
     }
 
-    private List<LoadProfile> profiles() throws IOException, ProfileException {
+    private List<LoadProfile> profiles() {
         List<LoadProfile> profiles = new ArrayList<>();
         Set<Path> folders = new HashSet<>();
         for (Path file : files) {
             LoadProfile profile;
             try {
                 profile = adapted(ProfileFile.read(file, System.getenv()));
-            } catch (ProfileException error) {
-                throw new ProfileException(file.toString(), String.valueOf(error.getMessage()));
+            } catch (SettingException error) {
+                throw new SettingException(file.toString(), String.valueOf(error.getMessage()));
             }
             if (!folders.add(profile.output().toAbsolutePath().normalize())) {
-                throw new ProfileException(file.toString(), "output: two clients would write into " + profile.output());
+                throw new SettingException(file.toString(), "output: two clients would write into " + profile.output());
             }
             profiles.add(profile);
         }

@@ -1,19 +1,20 @@
 package io.omnisql.router;
 
+import io.omnisql.base.file.SettingsFile;
 import io.omnisql.base.file.TextFile;
+import io.omnisql.base.settings.SettingException;
+import io.omnisql.base.settings.Settings;
 import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.change.Balancer;
 import io.omnisql.router.session.SqlPort;
 import io.omnisql.router.wire.Tls;
 import java.io.IOException;
-import java.io.StringReader;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -38,9 +39,10 @@ record RouterSettings(
         Balancer balancer,
         boolean isAutomatic) {
     private static final String PREFIX = "omnisql.router.";
-    private static final Pattern GROUP = Pattern.compile("groups\\.([1-9]\\d{0,2})");
+    private static final Pattern GROUP = Pattern.compile(Pattern.quote(PREFIX) + "groups\\.([1-9]\\d{0,2})");
     private static final Pattern ADDRESS = Pattern.compile("\\[?([^\\[\\]\\s]+?)]?:(\\d{1,5})");
-    private static final int PORT_MAX = 65_535;
+    private static final long BYTES_MIN = 1_000_000;
+    private static final long BYTES_MAX = 1_000_000_000_000_000_000L;
 
     /** Where the router's PostgreSQL has its files and programs, as for a node. With a control folder it runs in another container. */
     record Postgres(
@@ -53,28 +55,24 @@ record RouterSettings(
     /** Throws {@link IllegalArgumentException} with the key's name if a setting is missing, wrong or unknown. */
     static RouterSettings read(Path file) {
         try {
-            var properties = new Properties();
-            properties.load(new StringReader(TextFile.read(file)));
-            var values = new Values(properties);
-            RouterSettings settings = of(values);
-            values.checkAllUsed();
+            Map<String, String> written = SettingsFile.parse(TextFile.read(file));
+            var values = new Settings(PREFIX, key -> SettingsFile.value(written.get(key)));
+            RouterSettings settings = of(values, groups(values, written.keySet()));
+            values.refuseUnknown(written.keySet());
             return settings;
         } catch (IOException e) {
             throw new IllegalArgumentException("a file cannot be read: " + e, e);
         }
     }
 
-    private static RouterSettings of(Values values) throws IOException {
-        Map<Integer, List<InetSocketAddress>> groups = groups(values);
+    private static RouterSettings of(Settings values, Map<Integer, List<InetSocketAddress>> groups) throws IOException {
         Optional<Path> certificate = values.path("tls.certificate-file");
         Optional<Path> authorities = values.path("groups-tls.authority-file");
         var access = new SqlPort.Access(
-                new InetSocketAddress(values.text("sql.host").orElse("127.0.0.1"), values.port("sql.port")),
-                certificate.isEmpty()
-                        ? null
-                        : Tls.ofServer(certificate.get(), Path.of(values.required("tls.key-file"))),
+                new InetSocketAddress(values.text("sql.host", "127.0.0.1"), values.port("sql.port")),
+                certificate.isEmpty() ? null : Tls.ofServer(certificate.get(), values.requiredPath("tls.key-file")),
                 values.flag("tls.required", false),
-                RouterSecret.read(Path.of(values.required("secret-file")), PREFIX + "secret-file"));
+                RouterSecret.read(values.requiredPath("secret-file"), PREFIX + "secret-file"));
         require(!access.isTlsRequired() || certificate.isPresent(), "tls.required", "it needs a certificate");
         require(!access.address().isUnresolved(), "sql.host", "unknown host");
         if (!values.flag("insecure", false)) {
@@ -88,7 +86,7 @@ record RouterSettings(
         }
         Set<Integer> retired = new TreeSet<>();
         for (String number :
-                values.text("retired-groups").map(RouterSettings::items).orElse(List.of())) {
+                values.optional("retired-groups").map(Settings::items).orElse(List.of())) {
             require(
                     number.matches("[2-9]|[1-9]\\d{1,2}"),
                     "retired-groups",
@@ -100,43 +98,40 @@ record RouterSettings(
                 retired,
                 access,
                 authorities.isEmpty() ? null : Tls.ofClient(authorities.get()),
-                new InetSocketAddress(values.text("admin.host").orElse("127.0.0.1"), values.port("admin.port")),
+                new InetSocketAddress(values.text("admin.host", "127.0.0.1"), values.port("admin.port")),
                 new Postgres(
-                        Path.of(values.required("data-folder")).toAbsolutePath().resolve("router-postgresql"),
+                        values.requiredPath("data-folder").toAbsolutePath().resolve("router-postgresql"),
                         values.path("postgres.socket-folder"),
                         values.path("postgres.programs-folder"),
                         values.path("postgres.binaries-folder"),
                         values.path("postgres.control-folder")),
                 new Balancer(
-                        values.bytes("rebalance.range-bytes-max", 4L << 30),
-                        values.bytes("rebalance.imbalance-bytes-min", 256L << 20)),
+                        values.integer("rebalance.range-bytes-max", 4L << 30, BYTES_MIN, BYTES_MAX),
+                        values.integer("rebalance.imbalance-bytes-min", 256L << 20, BYTES_MIN, BYTES_MAX)),
                 values.flag("rebalance.automatic", true));
     }
 
-    private static Map<Integer, List<InetSocketAddress>> groups(Values values) {
+    private static Map<Integer, List<InetSocketAddress>> groups(Settings values, Set<String> keys) {
         Map<Integer, List<InetSocketAddress>> groups = new TreeMap<>();
-        for (String key : List.copyOf(values.unused.keySet())) {
-            Matcher group = GROUP.matcher(key);
+        for (String written : keys) {
+            Matcher group = GROUP.matcher(written);
             if (group.matches()) {
+                String key = written.substring(PREFIX.length());
                 groups.put(
                         Integer.parseInt(group.group(1)),
-                        items(values.required(key)).stream()
+                        Settings.items(values.required(key)).stream()
                                 .map(item -> address(key, item))
                                 .toList());
             }
         }
-        require(groups.containsKey(Layout.FIRST_GROUP), "groups.1", "it is missing");
+        require(groups.containsKey(Layout.FIRST_GROUP), "groups.1", "is missing");
         return groups;
-    }
-
-    private static List<String> items(String list) {
-        return List.of(list.split("\\s*,\\s*", -1));
     }
 
     private static InetSocketAddress address(String key, String text) {
         Matcher parts = ADDRESS.matcher(text);
         require(
-                parts.matches() && Integer.parseInt(parts.group(2)) <= PORT_MAX,
+                parts.matches() && Integer.parseInt(parts.group(2)) <= Settings.PORT_MAX,
                 key,
                 "'" + text + "' is not host:port");
         return InetSocketAddress.createUnresolved(parts.group(1), Integer.parseInt(parts.group(2)));
@@ -148,61 +143,7 @@ record RouterSettings(
 
     private static void require(boolean isTrue, String key, String problem) {
         if (!isTrue) {
-            throw new IllegalArgumentException(PREFIX + key + ": " + problem);
-        }
-    }
-
-    /** The properties that have not been read yet, without their prefix. */
-    private static final class Values {
-        private final Map<String, String> unused = new TreeMap<>();
-
-        Values(Properties properties) {
-            for (String key : properties.stringPropertyNames()) {
-                if (!key.startsWith(PREFIX)) {
-                    throw new IllegalArgumentException(key + ": a router has no such setting");
-                }
-                unused.put(
-                        key.substring(PREFIX.length()),
-                        properties.getProperty(key).strip());
-            }
-        }
-
-        Optional<String> text(String key) {
-            return Optional.ofNullable(unused.remove(key)).filter(value -> !value.isEmpty());
-        }
-
-        String required(String key) {
-            return text(key).orElseThrow(() -> new IllegalArgumentException(PREFIX + key + ": it is missing"));
-        }
-
-        Optional<Path> path(String key) {
-            return text(key).map(Path::of);
-        }
-
-        boolean flag(String key, boolean otherwise) {
-            String value = text(key).orElse(Boolean.toString(otherwise));
-            require(value.equals("true") || value.equals("false"), key, "it is true or false, not '" + value + "'");
-            return value.equals("true");
-        }
-
-        int port(String key) {
-            String value = required(key);
-            require(
-                    value.matches("[1-9]\\d{0,4}") && Integer.parseInt(value) <= PORT_MAX,
-                    key,
-                    "'" + value + "' is not a port");
-            return Integer.parseInt(value);
-        }
-
-        long bytes(String key, long otherwise) {
-            String value = text(key).orElse(Long.toString(otherwise));
-            require(value.matches("\\d{7,18}"), key, "it is a number of bytes from 1000000 on, not '" + value + "'");
-            return Long.parseLong(value);
-        }
-
-        void checkAllUsed() {
-            unused.keySet()
-                    .forEach(key -> require(false, key, "a router has no such setting, or it lacks another one"));
+            throw new SettingException(PREFIX + key, problem);
         }
     }
 }

@@ -41,16 +41,16 @@ class RouterSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            groups.1=                        | groups.1: it is missing
+            groups.1=                        | groups.1: is missing
             groups.2=host                    | groups.2: 'host' is not host:port
-            groups.0=localhost:1             | groups.0: a router has no such setting
+            groups.0=localhost:1             | groups.0: no such key
             groups.2=db.example:5432         | groups: other machines could read
             sql.host=0.0.0.0                 | sql.host: other machines could read
             sql.port=70000                   | sql.port: '70000' is not a port
             tls.required=true                | tls.required: it needs a certificate
             retired-groups=1                 | retired-groups: '1' is not
-            rebalance.automatic=yes          | rebalance.automatic: it is true or false
-            rebalance.range-bytes-max=1GB    | rebalance.range-bytes-max: it is a number of bytes
+            rebalance.automatic=yes          | rebalance.automatic: 'yes' is not true or false
+            rebalance.range-bytes-max=1GB    | rebalance.range-bytes-max: '1GB' is not a whole number
             secret-file=/missing             | secret-file: /missing cannot be read
             """)
     void namesTheWrongSetting(String line, String message) throws IOException {

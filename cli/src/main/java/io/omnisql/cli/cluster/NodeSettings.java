@@ -1,16 +1,14 @@
 package io.omnisql.cli.cluster;
 
+import io.omnisql.base.file.SettingsFile;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.TextFiles;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 
 /** The settings of a node on this machine, as far as they are needed to reach it. Expressions in values are not expanded. */
 public final class NodeSettings {
@@ -25,8 +23,7 @@ public final class NodeSettings {
     private final Map<String, String> values = new HashMap<>();
 
     private NodeSettings(Map<String, String> given) {
-        given.forEach(
-                (key, value) -> values.put(variableName(key), value.strip().replace("\\$", "$")));
+        given.forEach((key, value) -> values.put(SettingsFile.variableName(key), value.replace("\\$", "$")));
     }
 
     /** Settings with keys in the form of a file or of the environment. */
@@ -36,15 +33,12 @@ public final class NodeSettings {
 
     /** The settings that a node would have with this file and this environment. */
     public static NodeSettings of(Path file, Map<String, String> environment) {
-        var properties = new Properties();
+        NodeSettings fromFile;
         try {
-            properties.load(new StringReader(TextFiles.read(file)));
-        } catch (IOException | IllegalArgumentException e) {
+            fromFile = new NodeSettings(SettingsFile.parse(TextFiles.read(file)));
+        } catch (IOException e) {
             throw new Failure(ExitCode.USAGE, file + " is not a file of settings: " + e.getMessage());
         }
-        Map<String, String> stored = new HashMap<>();
-        properties.stringPropertyNames().forEach(key -> stored.put(key, properties.getProperty(key)));
-        var fromFile = new NodeSettings(stored);
         var fromEnvironment = new NodeSettings(environment);
         boolean fileWins = fromFile.number("config_ordinal", ENVIRONMENT_ORDINAL) >= ENVIRONMENT_ORDINAL;
         return fileWins ? fromFile.over(fromEnvironment) : fromEnvironment.over(fromFile);
@@ -52,7 +46,7 @@ public final class NodeSettings {
 
     /** The value of a key such as {@code omnisql.sql.port}. */
     public Optional<String> text(String key) {
-        return Optional.ofNullable(values.get(variableName(key))).filter(value -> !value.isEmpty());
+        return SettingsFile.value(values.get(SettingsFile.variableName(key)));
     }
 
     /** The address of the node's web console. */
@@ -88,9 +82,5 @@ public final class NodeSettings {
     private NodeSettings over(NodeSettings weaker) {
         weaker.values.forEach(values::putIfAbsent);
         return this;
-    }
-
-    private static String variableName(String key) {
-        return key.replaceAll("[^A-Za-z0-9]", "_").toUpperCase(Locale.ROOT);
     }
 }

@@ -1,6 +1,9 @@
 package io.omnisql.client.load;
 
+import io.omnisql.base.file.SettingsFile;
 import io.omnisql.base.file.TextFile;
+import io.omnisql.base.settings.SettingException;
+import io.omnisql.base.settings.Settings;
 import io.omnisql.client.connection.ReadLevel;
 import io.omnisql.client.connection.SessionSettings;
 import io.omnisql.client.connection.SessionSettings.LevelBy;
@@ -8,20 +11,17 @@ import io.omnisql.client.connection.SessionSettings.Reconnect;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import io.omnisql.client.connection.Target;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
+import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Reads a load profile from a properties file. config/client-1.properties describes every key. */
 public final class ProfileFile {
@@ -33,41 +33,45 @@ public final class ProfileFile {
     private static final int PHASES_MAX = 1000;
 
     private final String fileName;
-    private final ProfileValues values;
+    private final ProfileSource source;
+    private final Settings values;
 
-    private ProfileFile(String fileName, ProfileValues values) {
+    private ProfileFile(String fileName, ProfileSource source) {
         this.fileName = fileName;
-        this.values = values;
+        this.source = source;
+        this.values = new Settings("", source::find);
     }
 
     /**
      * Reads the file.
      *
      * @param environment environment variables that override keys, as from {@link System#getenv()}
-     * @throws ProfileException if the file or a value is missing or wrong
+     * @throws SettingException if the file or a value is missing or wrong
      */
-    public static LoadProfile read(Path file, Map<String, String> environment) throws IOException, ProfileException {
-        Properties properties = new Properties();
+    public static LoadProfile read(Path file, Map<String, String> environment) {
+        Map<String, String> properties;
         try {
-            // A space after a backslash would keep it from continuing the line.
+            // No value of a profile ends with a space, so every backslash before trailing spaces continues its line.
             String text = TRAILING_SPACES.matcher(readText("profile", file)).replaceAll("");
-            properties.load(new StringReader(text));
-        } catch (IllegalArgumentException error) {
-            throw new ProfileException("profile", "not a properties file: " + error.getMessage());
+            properties = SettingsFile.parse(text);
+        } catch (IOException error) {
+            throw new SettingException("profile", "not a properties file: " + error.getMessage());
         }
         String fileName = file.getFileName().toString().replaceFirst("\\.properties$", "");
-        return new ProfileFile(fileName, new ProfileValues(properties, environment)).profile();
+        return new ProfileFile(fileName, new ProfileSource(properties, environment)).profile();
     }
 
-    private LoadProfile profile() throws ProfileException {
+    private LoadProfile profile() {
         String name = values.text("name", fileName);
         if (!NAME.matcher(name).matches()) {
-            throw ProfileValues.wrong("name", name, "letters, digits, dots, dashes and underscores");
+            throw values.wrong("name", name, "letters, digits, dots, dashes and underscores");
         }
+        String location = values.text("location", "unknown");
+        SessionSettings session = session();
         LoadProfile profile = new LoadProfile(
                 name,
-                values.text("location", "unknown"),
-                session(),
+                location,
+                session,
                 phases(),
                 values.integer("connections", 16, 1, CONNECTIONS_MAX),
                 start(),
@@ -75,13 +79,13 @@ public final class ProfileFile {
                 values.integer("value.bytes", 64, 1, VALUE_BYTES_MAX),
                 values.integer("seed", 1L, Long.MIN_VALUE, Long.MAX_VALUE),
                 values.duration("drain.timeout", Duration.ofSeconds(10)),
-                path("output", values.text("output", "results/" + name)),
-                values.effective());
-        values.refuseUnknownKeys();
+                values.path("output", "results/" + name),
+                effective(session));
+        values.refuseUnknown(source.keys());
         return profile;
     }
 
-    private SessionSettings session() throws ProfileException {
+    private SessionSettings session() {
         return new SessionSettings(
                 targets(),
                 values.choice("reconnect", Reconnect.NEXT),
@@ -93,58 +97,46 @@ public final class ProfileFile {
                 values.duration("write.retry.timeout", Duration.ofSeconds(60)));
     }
 
-    private List<Target> targets() throws ProfileException {
-        String[] addresses = listed(secretlyRequired("targets"));
-        String names = values.optional("targets.names");
-        String[] labels = names == null ? new String[0] : listed(names);
-        if (labels.length != 0 && labels.length != addresses.length) {
-            throw new ProfileException("targets.names", labels.length + " names for " + addresses.length + " targets");
+    /** Shows the targets without their passwords. */
+    private SequencedMap<String, String> effective(SessionSettings session) {
+        SequencedMap<String, String> effective = values.effective();
+        effective.put("targets", session.targets().toString());
+        return effective;
+    }
+
+    private List<Target> targets() {
+        List<String> addresses = Settings.items(values.secret("targets").orElseThrow(() -> values.missing("targets")));
+        List<String> labels =
+                values.optional("targets.names").map(Settings::items).orElse(List.of());
+        if (!labels.isEmpty() && labels.size() != addresses.size()) {
+            throw new SettingException("targets.names", labels.size() + " names for " + addresses.size() + " targets");
         }
-        String user = values.optional("user");
-        String password = password();
+        String user = values.optional("user").orElse(null);
+        String password = password().orElse(null);
         List<Target> targets = new ArrayList<>();
-        for (int i = 0; i < addresses.length; i++) {
-            Target target = target(addresses[i]).withLogin(user, password);
-            targets.add(labels.length == 0 ? target : target.named(labels[i]));
+        for (int i = 0; i < addresses.size(); i++) {
+            Target target = target(addresses.get(i)).withLogin(user, password);
+            targets.add(labels.isEmpty() ? target : target.named(labels.get(i)));
         }
-        values.effective().put("targets", targets.toString());
         return targets;
     }
 
-    private String secretlyRequired(String key) throws ProfileException {
-        String value = values.secret(key);
-        if (value == null) {
-            throw new ProfileException(key, "is missing");
-        }
-        return value;
-    }
-
-    private static Target target(String address) throws ProfileException {
+    private static Target target(String address) {
         try {
             return Target.parse(address);
         } catch (IllegalArgumentException error) {
-            throw new ProfileException("targets", String.valueOf(error.getMessage()));
+            throw new SettingException("targets", String.valueOf(error.getMessage()));
         }
     }
 
-    private @Nullable String password() throws ProfileException {
-        String password = values.secret("password");
-        String file = values.optional("password.file");
-        if (password != null || file == null) {
-            return password;
-        }
-        return readText("password.file", path("password.file", file)).strip();
+    private Optional<String> password() {
+        Optional<String> password = values.secret("password");
+        Optional<Path> file = values.path("password.file");
+        return password.or(
+                () -> file.map(path -> readText("password.file", path).strip()));
     }
 
-    private static Path path(String key, String text) throws ProfileException {
-        try {
-            return Path.of(text);
-        } catch (InvalidPathException error) {
-            throw ProfileValues.wrong(key, text, "a path in this process's locale; set LC_ALL=C.UTF-8");
-        }
-    }
-
-    private List<Phase> phases() throws ProfileException {
+    private List<Phase> phases() {
         List<Phase> phases = new ArrayList<>();
         for (int number = 1; isPhase(number) && number <= PHASES_MAX; number++) {
             String prefix = "phase." + number;
@@ -154,19 +146,19 @@ public final class ProfileFile {
                     values.number(prefix + ".read-ratio", 0, 1)));
         }
         if (phases.isEmpty()) {
-            throw new ProfileException("phase.1.duration", "is missing: a profile has at least one phase");
+            throw new SettingException("phase.1.duration", "is missing: a profile has at least one phase");
         }
         return phases;
     }
 
-    private boolean isPhase(int number) throws ProfileException {
+    private boolean isPhase(int number) {
         String prefix = "phase." + number;
         return values.has(prefix + ".duration")
                 || values.has(prefix + ".requests-per-second")
                 || values.has(prefix + ".read-ratio");
     }
 
-    private Start start() throws ProfileException {
+    private Start start() {
         String text = values.text("start", "now");
         if (text.equals("now")) {
             return new Start.AtOnce();
@@ -180,22 +172,18 @@ public final class ProfileFile {
         try {
             return new Start.At(Instant.parse(text));
         } catch (DateTimeParseException error) {
-            throw ProfileValues.wrong("start", text, "now, with-clients, or an instant such as 2026-01-31T12:00:00Z");
+            throw values.wrong("start", text, "now, with-clients, or an instant such as 2026-01-31T12:00:00Z");
         }
     }
 
-    private static String[] listed(String text) {
-        return Arrays.stream(text.split(",", -1)).map(String::strip).toArray(String[]::new);
-    }
-
     /** An error starts with {@code key}. */
-    private static String readText(String key, Path file) throws ProfileException {
+    private static String readText(String key, Path file) {
         try {
             return TextFile.read(file);
         } catch (NoSuchFileException error) {
-            throw new ProfileException(key, "there is no such file: " + file);
+            throw new SettingException(key, "there is no such file: " + file);
         } catch (IOException error) {
-            throw new ProfileException(key, file + " cannot be read: " + error);
+            throw new SettingException(key, file + " cannot be read: " + error);
         }
     }
 }

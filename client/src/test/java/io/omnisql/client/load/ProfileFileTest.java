@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.omnisql.base.settings.SettingException;
 import io.omnisql.client.connection.ReadLevel;
 import io.omnisql.client.connection.SessionSettings.Reconnect;
 import io.omnisql.client.connection.Target;
@@ -31,7 +32,7 @@ class ProfileFileTest {
     @TempDir
     private Path folder;
 
-    private LoadProfile read(String text, Map<String, String> environment) throws IOException, ProfileException {
+    private LoadProfile read(String text, Map<String, String> environment) throws IOException {
         Path file = folder.resolve("small.properties");
         Files.writeString(file, text);
         return ProfileFile.read(file, environment);
@@ -101,7 +102,7 @@ class ProfileFileTest {
     @Test
     void refusesAFileThatIsNotText() {
         assertThatThrownBy(() -> read(SMALLEST + "\0", Map.of()))
-                .isInstanceOf(ProfileException.class)
+                .isInstanceOf(SettingException.class)
                 .hasMessageContaining("small.properties is not text");
     }
 
@@ -162,7 +163,7 @@ class ProfileFileTest {
         String text = SMALLEST + key + " = " + value + "\n";
 
         assertThatThrownBy(() -> read(text, Map.of()))
-                .isInstanceOf(ProfileException.class)
+                .isInstanceOf(SettingException.class)
                 .hasMessageStartingWith(key + ": ");
     }
 

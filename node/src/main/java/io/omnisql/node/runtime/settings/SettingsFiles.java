@@ -2,6 +2,7 @@ package io.omnisql.node.runtime.settings;
 
 import static io.smallrye.config.SmallRyeConfig.SMALLRYE_CONFIG_LOCATIONS;
 
+import io.omnisql.base.file.SettingsFile;
 import io.omnisql.base.file.TextFile;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.smallrye.config.AbstractLocationConfigSourceFactory;
@@ -15,7 +16,6 @@ import io.smallrye.config.common.utils.StringUtil;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.net.URL;
 import java.util.Arrays;
 import java.util.List;
@@ -38,10 +38,6 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
 
     /** A location with a scheme, or a path in which special characters are percent-encoded already. */
     private static final Pattern URI_FORM = Pattern.compile("(file|jar|https?):.*|\\S*%\\p{XDigit}{2}\\S*");
-
-    /** Spaces after a backslash that was meant to continue the line: it follows a comma or a space, or the next line is indented. */
-    private static final Pattern AFTER_CONTINUATION =
-            Pattern.compile("(?<=[\\h,]\\\\)\\h+$|(?<=\\\\)\\h+(?=\\R\\h)", Pattern.MULTILINE);
 
     /** Hides the locations from SmallRye Config's own loader, and from Quarkus, which would parse them as URIs too. */
     public static final class Locations implements ConfigSourceInterceptor {
@@ -117,12 +113,14 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
     protected ConfigSource loadConfigSource(URL url, int ordinal) throws IOException {
         String name = url.toString();
         var values = new ConfigValueProperties(name, ordinal);
+        String text;
         try (InputStream in = url.openStream()) {
-            // The parser loses lines that end with a carriage return alone.
-            String text = TextFile.read(in, name).replaceAll("\r\n?", "\n");
-            values.load(new StringReader(AFTER_CONTINUATION.matcher(text).replaceAll("")));
-        } catch (IllegalArgumentException malformed) {
-            throw new IOException(name + ": " + malformed.getMessage() + " Write a backslash as \\\\", malformed);
+            text = TextFile.read(in, name);
+        }
+        try {
+            SettingsFile.load(text, values::load);
+        } catch (IOException malformed) {
+            throw new IOException(name + ": " + malformed.getMessage(), malformed);
         }
         values.values().forEach(SettingsFiles::warnOfSpaceInSecret);
         ConfigValue chosen = values.remove(ConfigSource.CONFIG_ORDINAL);
@@ -133,7 +131,7 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
 
     private static int ordinal(ConfigValue given) throws IOException {
         try {
-            return Integer.parseInt(Spaces.strip(given.getValue()));
+            return Integer.parseInt(SettingsFile.strip(given.getValue()));
         } catch (NumberFormatException e) {
             throw new IOException(given.getLocation() + ": " + given.getName() + " is not a number", e);
         }
@@ -141,7 +139,8 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
 
     private static void warnOfSpaceInSecret(ConfigValue setting) {
         String value = setting.getValue();
-        if (EffectiveConfig.isSecret(setting.getName()) && !Spaces.strip(value).equals(value)) {
+        if (EffectiveConfig.isSecret(setting.getName())
+                && !SettingsFile.strip(value).equals(value)) {
             LOG.warnf(
                     "A secret ends with a space, which counts as part of it: key=%s location=%s",
                     setting.getName(), setting.getLocation());

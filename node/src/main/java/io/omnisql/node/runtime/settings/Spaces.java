@@ -1,5 +1,6 @@
 package io.omnisql.node.runtime.settings;
 
+import io.omnisql.base.file.SettingsFile;
 import io.omnisql.base.file.TextFile;
 import io.smallrye.config.ConfigSourceInterceptor;
 import io.smallrye.config.ConfigSourceInterceptorContext;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 public final class Spaces implements ConfigSourceInterceptor {
     private static final long serialVersionUID = 1;
     private static final String DATA_FOLDER = "omnisql.node.data-folder";
-    private static final Pattern AROUND = Pattern.compile("^[\\h\\v]+|[\\h\\v]+\\z");
     private static final Pattern LOG_FORMAT = Pattern.compile(".*\\.(log.line.prefix|format|record.delimiter)");
 
     @Override
@@ -24,7 +24,7 @@ public final class Spaces implements ConfigSourceInterceptor {
             return setting;
         }
         String value = setting.getValue();
-        return setting.withValue(name.equals(DATA_FOLDER) ? dataFolder(value) : strip(value));
+        return setting.withValue(name.equals(DATA_FOLDER) ? dataFolder(value) : SettingsFile.strip(value));
     }
 
     private static boolean isStripped(String name) {
@@ -33,18 +33,13 @@ public final class Spaces implements ConfigSourceInterceptor {
                 && !LOG_FORMAT.matcher(name).matches();
     }
 
-    /** Also removes no-break spaces, which come with text that was copied from a web page. */
-    static String strip(String value) {
-        return AROUND.matcher(value).replaceAll("");
-    }
-
     /** Earlier releases kept the spaces and read Latin-1 as UTF-8. A node must still find the folder that it has created then. */
     private static String dataFolder(String value) {
         String misread = new String(value.getBytes(TextFile.LATIN_1), StandardCharsets.UTF_8);
-        return Stream.of(value, strip(value), misread)
+        return Stream.of(value, SettingsFile.strip(value), misread)
                 .filter(Spaces::hasFiles)
                 .findFirst()
-                .orElse(strip(value));
+                .orElse(SettingsFile.strip(value));
     }
 
     private static boolean hasFiles(String folder) {
