@@ -212,6 +212,10 @@ public final class TestNode {
         return started != null && started.isAlive();
     }
 
+    public boolean isPaused() {
+        return isPaused;
+    }
+
     /** Waits until the process ends by itself and returns its exit code. */
     public int awaitExit() {
         Process started = requireNonNull(process, "The node was never started");

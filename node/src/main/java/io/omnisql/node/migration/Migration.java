@@ -1,11 +1,11 @@
 package io.omnisql.node.migration;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import io.omnisql.base.concurrent.Periodic;
-import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.membership.DiscoveryMessage;
 import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.Json;
-import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.transport.DiscoveryService;
 import io.omnisql.postgres.server.Folders;

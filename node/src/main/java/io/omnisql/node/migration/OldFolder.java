@@ -1,7 +1,7 @@
 package io.omnisql.node.migration;
 
+import io.omnisql.admin.ClusterMembership;
 import io.omnisql.base.file.DurableFile;
-import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.replication.engine.InheritedData;

@@ -1,6 +1,7 @@
 package io.omnisql.node.migration;
 
-import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.node.cluster.membership.Configurations;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.storage.WalSettings;
@@ -35,7 +36,7 @@ record OldLog(Belonging identity, DurableState log) {
     /** The first configuration of the oldest clusters has no metadata, but the identity has its members. */
     ClusterMembership configuration() {
         Configuration stored = state().configuration();
-        return stored.metadata().isEmpty() ? identity.beginning().configuration() : ClusterMembership.of(stored);
+        return stored.metadata().isEmpty() ? identity.beginning().configuration() : Configurations.membership(stored);
     }
 
     /** The state of this node if its PostgreSQL has applied so many entries. */
@@ -53,7 +54,7 @@ record OldLog(Belonging identity, DurableState log) {
         if (stored != null) {
             return stored;
         }
-        Configuration first = identity.beginning().configuration().configuration();
+        Configuration first = Configurations.forLog(identity.beginning().configuration());
         return identity.beginning().initialMember()
                 ? ConfigurationState.initial(first)
                 : ConfigurationState.joining(identity.self(), first);

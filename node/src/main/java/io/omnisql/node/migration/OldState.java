@@ -1,6 +1,6 @@
 package io.omnisql.node.migration;
 
-import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.admin.ClusterMembership;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.omnisql.node.migration;
 
-import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.admin.ClusterMembership;
 import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.omnisql.node.migration;
 
-import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import io.omnisql.node.cluster.membership.DiscoveryMessage;
 import io.omnisql.node.cluster.membership.Json;
-import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import java.io.IOException;
 import java.util.Comparator;

@@ -1,6 +1,7 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.node.cluster.membership.Configurations;
 import io.omnisql.node.cluster.membership.DiscoveryMessage;
 import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.Json;
@@ -51,7 +52,7 @@ final class ConfigurationSwitch implements AutoCloseable {
         this.loop = loop;
         this.transport = transport;
         this.applied = applied;
-        this.current = ClusterMembership.of(first);
+        this.current = Configurations.membership(first);
     }
 
     /** The latest configuration that all components of this node have applied. */
@@ -85,7 +86,7 @@ final class ConfigurationSwitch implements AutoCloseable {
             return;
         }
         try {
-            ClusterMembership membership = ClusterMembership.of(next);
+            ClusterMembership membership = Configurations.membership(next);
             identityFile.configured(next.id());
             transport.follow(settings.directory(membership));
             current = membership;

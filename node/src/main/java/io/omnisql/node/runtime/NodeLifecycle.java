@@ -71,8 +71,16 @@ public final class NodeLifecycle implements AutoCloseable {
         } else if (unfinished.isPresent()) {
             Optional<QuorumLossRecovery.Outcome> _ = carryOut(unfinished.get());
         }
-        var admin = new NodeMembership(settings, file, this, parts.view(), componentSettings.firstRole());
-        parts.adminApi().open(admin, parts.config().admin().tokenFile(), parts.folder());
+        var node = new AdministeredNode(settings, file, this, parts.view());
+        var admin = new NodeMembership(node);
+        var catalog = new NodeCatalogAdmin(node, componentSettings.firstRole());
+        parts.adminApi()
+                .open(
+                        admin,
+                        catalog,
+                        new NodeLogAdmin(node),
+                        parts.config().admin().tokenFile(),
+                        parts.folder());
         begin();
     }
 

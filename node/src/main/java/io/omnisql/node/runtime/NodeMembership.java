@@ -1,30 +1,20 @@
 package io.omnisql.node.runtime;
 
-import io.omnisql.node.api.admin.NodeView;
-import io.omnisql.node.api.roles.CatalogChanges;
-import io.omnisql.node.cluster.membership.Change;
-import io.omnisql.node.cluster.membership.ClusterMembership;
-import io.omnisql.node.cluster.membership.DatabaseRequest;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.JoinRequest;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.MembershipView;
+import io.omnisql.admin.MembershipView.State;
+import io.omnisql.admin.ReconfigureRequest;
 import io.omnisql.node.cluster.membership.DiscoveryMessage;
 import io.omnisql.node.cluster.membership.HandOver;
-import io.omnisql.node.cluster.membership.IdentityFile;
-import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.MembershipAdmin;
-import io.omnisql.node.cluster.membership.MembershipView;
-import io.omnisql.node.cluster.membership.MembershipView.State;
 import io.omnisql.node.cluster.membership.NewMemberCheck;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.ReaderId;
 import io.omnisql.node.cluster.membership.Reconfiguration;
 import io.omnisql.node.cluster.membership.Reply;
-import io.omnisql.node.cluster.membership.RoleRequest;
-import io.omnisql.node.cluster.membership.SchemaRequest;
-import io.omnisql.node.cluster.membership.SuperuserRequest;
 import io.omnisql.node.cluster.membership.SurvivorCheck;
-import io.omnisql.node.replication.snapshot.Snapshots;
-import io.omnisql.node.runtime.settings.ClusterSettings;
-import io.omnisql.omnipaxos.NodeId;
-import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,64 +22,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
-import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the requests of the admin API in every state of the node. */
-record NodeMembership(
-        ClusterSettings settings,
-        IdentityFile identityFile,
-        NodeLifecycle lifecycle,
-        NodeView nodeView,
-        String firstRole)
-        implements MembershipAdmin {
-    private static final Logger LOG = Logger.getLogger(NodeMembership.class);
+/** Executes the requests of the admin API about members and the leader. */
+record NodeMembership(AdministeredNode node) implements MembershipAdmin {
     private static final Duration DRAIN_MAX = Duration.ofSeconds(20);
-    private static final Duration TRIM_MAX = Duration.ofSeconds(5);
-
-    /** A request that needs the running components. */
-    private interface Order {
-        Reply carryOut(NodeRuntime.Components running) throws IOException, InterruptedException;
-    }
 
     @Override
     public MembershipView view() {
-        NodeIdentity identity = identityFile.get();
-        NodeRuntime.Components running = lifecycle.components().orElse(null);
-        NodeIdentity.Beginning beginning = identity.beginning();
-        ClusterMembership first = beginning == null ? null : beginning.configuration();
-        ClusterMembership membership =
-                running == null ? first : running.configuration().current();
-        Status status = running == null ? null : running.watch().current();
-        NodeId leader = status == null ? null : status.leader();
-        boolean votes = status == null || status.role() != Status.Role.LEARNER;
-        Long self = identity.memberId();
-        return new MembershipView(
-                identity.clusterUid(),
-                self,
-                identity.incarnation(),
-                self == null || membership == null ? State.Joining : State.of(membership, self, votes),
-                settings.address(),
-                membership,
-                leader == null ? null : leader.value(),
-                status == null ? 0 : status.acceptedIndex(),
-                status == null ? 0 : status.decidedIndex(),
-                running == null ? 0 : running.replicator().appliedIndex(),
-                status == null ? 0 : status.compactedIndex(),
-                running != null && running.progress().isCaughtUp(),
-                running == null ? 0 : running.progress().lagEntries(),
-                nodeView.isDraining(),
-                identity.belongs(),
-                status != null && status.isConfigurationConfirmed(),
-                nodeView.version());
+        return node.view();
     }
 
     @Override
-    public synchronized Reply join(Join order) {
-        NodeIdentity identity = identityFile.get();
-        if (settings.isReader()) {
-            return reads("it joins by itself, through the members that omnisql.reader.members names");
+    public synchronized Reply join(JoinRequest order) {
+        NodeIdentity identity = node.identityFile().get();
+        if (node.settings().isReader()) {
+            return node.reads("it joins by itself, through the members that omnisql.reader.members names");
         }
         if (ReaderId.is(order.memberId())) {
             return Reply.badRequest("memberId: ids from " + ReaderId.FIRST + " on are those of read replicas");
@@ -104,10 +52,10 @@ record NodeMembership(
                             "this node is member " + identity.memberId() + " of cluster " + identity.clusterUid(),
                             view().configuration());
         }
-        return guarded(() -> joinNow(order, identity));
+        return AdministeredNode.guarded(() -> joinNow(order, identity));
     }
 
-    private Reply joinNow(Join order, NodeIdentity identity) throws IOException {
+    private Reply joinNow(JoinRequest order, NodeIdentity identity) throws IOException {
         ClusterMembership newest = null;
         List<String> problems = new ArrayList<>();
         for (String address : order.members()) {
@@ -123,15 +71,16 @@ record NodeMembership(
                     "memberId " + order.memberId() + " was used before: the next free one is " + newest.nextMemberId(),
                     newest);
         }
-        identityFile.join(order.clusterUid(), order.memberId(), newest);
+        node.identityFile().join(order.clusterUid(), order.memberId(), newest);
         return new Reply.Done(view());
     }
 
-    private @Nullable ClusterMembership ask(Join order, NodeIdentity identity, String address, List<String> problems) {
+    private @Nullable ClusterMembership ask(
+            JoinRequest order, NodeIdentity identity, String address, List<String> problems) {
         try {
             Member.checkAddress(address);
             DiscoveryMessage.Answer answer = new DiscoveryMessage(order.clusterUid(), 0, identity.incarnation(), null)
-                    .ask(address, lifecycle::ask);
+                    .ask(address, node.lifecycle()::ask);
             if (answer.clusterUid().equals(order.clusterUid()) && answer.configuration() != null) {
                 return answer.configuration();
             }
@@ -142,34 +91,29 @@ record NodeMembership(
         return null;
     }
 
-    /** Refuses a request that only a member can execute. */
-    private Reply reads(String hint) {
-        return Reply.conflict("read_replica", "this node is a read replica: " + hint, view().configuration());
-    }
-
     @Override
-    public Reply reconfigure(Change.Request order) {
-        return asMember(running -> reconfigure(running, order));
+    public Reply reconfigure(ReconfigureRequest order) {
+        return node.asMember(running -> reconfigure(running, order));
     }
 
-    private Reply reconfigure(NodeRuntime.Components running, Change.Request order) throws InterruptedException {
+    private Reply reconfigure(NodeRuntime.Components running, ReconfigureRequest order) throws InterruptedException {
         return new Reconfiguration(running.loop(), running.watch())
-                .order(order, new NewMemberCheck(discoveryMessage(), lifecycle::ask));
+                .order(order, new NewMemberCheck(discoveryMessage(), node.lifecycle()::ask));
     }
 
     private DiscoveryMessage discoveryMessage() {
-        NodeIdentity.Belonging own = identityFile.get().belonging();
+        NodeIdentity.Belonging own = node.identityFile().get().belonging();
         return new DiscoveryMessage(own.clusterUid(), own.self().value(), own.incarnation(), null);
     }
 
     @Override
     public Reply handOver(@Nullable Long memberId) {
-        return asMember(running -> running.handOver().order(memberId, HandOver.TIMEOUT));
+        return node.asMember(running -> running.handOver().order(memberId, HandOver.TIMEOUT));
     }
 
     @Override
     public Reply prioritise(long memberId, int priority) {
-        return asMember(running -> {
+        return node.asMember(running -> {
             ClusterMembership current = running.configuration().current();
             Optional<Member> known = current.member(memberId);
             if (known.isEmpty()) {
@@ -185,44 +129,16 @@ record NodeMembership(
                     .toList();
             return reconfigure(
                     running,
-                    new Change.Request(current.id(), members, current.prepareQuorum(), current.acceptQuorum()));
-        });
-    }
-
-    @Override
-    public Reply takeSnapshot() {
-        return withComponents(running -> {
-            try {
-                running.replicator().snapshots().take();
-                Snapshots.Progress progress = running.replicator().snapshots().progress();
-                return new Reply.Done(Map.of(
-                        "appliedIndex", running.replicator().appliedIndex(),
-                        "taking", progress.isTaking(),
-                        "bytes", progress.servedBytes()));
-            } catch (IOException refused) {
-                return Reply.unavailable("no_snapshot", String.valueOf(refused.getMessage()));
-            }
-        });
-    }
-
-    @Override
-    public Reply trim() {
-        return withComponents(running -> {
-            long goal = running.storeApplied(0);
-            boolean _ = running.loop().trim(goal);
-            var _ = running.watch().await(status -> status.compactedIndex() >= goal, TRIM_MAX);
-
-            return new Reply.Done(Map.of(
-                    "goal", goal, "trimmedIndex", running.watch().current().compactedIndex()));
+                    new ReconfigureRequest(current.id(), members, current.prepareQuorum(), current.acceptQuorum()));
         });
     }
 
     @Override
     public Reply drain(boolean drain) {
-        nodeView.drain(drain);
-        return withComponents(running -> {
+        node.nodeView().drain(drain);
+        return node.withComponents(running -> {
             if (drain) {
-                lifecycle.awaitStopDelay();
+                node.lifecycle().awaitStopDelay();
             }
             running.sqlServer().drain(drain);
             if (drain) {
@@ -241,8 +157,8 @@ record NodeMembership(
             case Joining -> new Reply.Done(view);
             case Voting -> Reply.conflict("votes", "this node is a member: reconfigure first", view.configuration());
             case Learner, Reading, Retired -> // A read replica joins again immediately.
-                guarded(() -> {
-                    lifecycle.retire();
+                AdministeredNode.guarded(() -> {
+                    node.lifecycle().retire();
                     return new Reply.Done(view());
                 });
         };
@@ -261,70 +177,18 @@ record NodeMembership(
         if (view.state() != State.Voting || current == null) {
             return Reply.conflict("no_member", "this node is no member, but " + view.state(), current);
         }
-        return withComponents(running -> {
+        return node.withComponents(running -> {
             if (!running.replicator().report().canLead()) {
                 return Reply.conflict(
                         "no_usable_data",
                         "this node's PostgreSQL has no usable data: nothing was changed; choose another member",
                         current);
             }
-            var survivorCheck = new SurvivorCheck(discoveryMessage(), lifecycle::ask);
+            var survivorCheck = new SurvivorCheck(discoveryMessage(), node.lifecycle()::ask);
             Optional<Reply> objection = survivorCheck.objection(current, view.acceptedIndex());
             return objection.isPresent()
                     ? objection.get()
-                    : new Reply.Done(lifecycle.recoverFromQuorumLoss(current.id()));
+                    : new Reply.Done(node.lifecycle().recoverFromQuorumLoss(current.id()));
         });
-    }
-
-    @Override
-    public Reply cancelWrite(long slot, boolean anyway) {
-        return withComponents(running -> Reply.conflict(
-                "not_slow",
-                "slot " + slot
-                        + " does not take a long time here, no command does; cancel a statement with pg_cancel_backend",
-                running.configuration().current()));
-    }
-
-    @Override
-    public Reply changeRole(RoleRequest wanted) {
-        return asMember(running -> new CatalogChanges(running.sqlServer(), firstRole).apply(wanted));
-    }
-
-    @Override
-    public Reply changeSchema(SchemaRequest wanted) {
-        return asMember(running -> new CatalogChanges(running.sqlServer(), firstRole).apply(wanted));
-    }
-
-    @Override
-    public Reply changeDatabase(DatabaseRequest wanted) {
-        return asMember(running -> new CatalogChanges(running.sqlServer(), firstRole).apply(wanted));
-    }
-
-    @Override
-    public Reply changeSuperuser(SuperuserRequest wanted) {
-        return asMember(running -> new CatalogChanges(running.sqlServer(), firstRole).apply(wanted));
-    }
-
-    private Reply asMember(Order order) {
-        return settings.isReader() ? reads("ask a member") : withComponents(order);
-    }
-
-    private Reply withComponents(Order order) {
-        return lifecycle
-                .components()
-                .map(running -> guarded(() -> order.carryOut(running)))
-                .orElseGet(() -> Reply.unavailable("not_running", "this node belongs to no cluster, or is starting"));
-    }
-
-    private static Reply guarded(Callable<Reply> order) {
-        try {
-            return order.call();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Reply.unavailable("stopping", "this node stops");
-        } catch (Exception e) { // The administrator must get an answer after any failure.
-            LOG.warn("A request to the admin API failed", e);
-            return Reply.unavailable("failed", String.valueOf(e.getMessage()));
-        }
     }
 }

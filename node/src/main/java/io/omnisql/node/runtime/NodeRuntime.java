@@ -8,6 +8,7 @@ import io.omnisql.node.api.admin.NodeWatch;
 import io.omnisql.node.api.http.SqlService;
 import io.omnisql.node.backup.BackupParts;
 import io.omnisql.node.backup.Backups;
+import io.omnisql.node.cluster.membership.Configurations;
 import io.omnisql.node.cluster.membership.HandOver;
 import io.omnisql.node.cluster.membership.IdentityFile;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
@@ -360,7 +361,7 @@ final class NodeRuntime implements AutoCloseable {
 
     private OmniPaxos core(DurableState recovered) {
         Settings protocol = settings.protocol(isInitialLeader(recovered) ? INITIAL_LEADER_PRIORITY : 0);
-        Configuration first = identity.beginning().configuration().configuration();
+        Configuration first = Configurations.forLog(identity.beginning().configuration());
         ConfigurationState state = identity.beginning().initialMember()
                 ? ConfigurationState.initial(first)
                 : ConfigurationState.joining(identity.self(), first);

@@ -3,22 +3,31 @@ package io.omnisql.node.cluster;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.JoinRequest;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.MembershipView;
+import io.omnisql.admin.ReconfigureRequest;
+import io.omnisql.admin.client.AdminClient;
+import io.omnisql.admin.client.AdminException;
+import io.omnisql.admin.client.Json;
+import io.omnisql.admin.client.UrlTransport;
 import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.StreamSupport;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
 import org.awaitility.Awaitility;
 
 /** Changes the members of a cluster through the admin API, like the operator. */
 public final class Administration {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(8);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(40);
     private static final String RECONFIGURE = "/admin/v1/reconfigure";
 
     private final TestCluster cluster;
@@ -27,21 +36,48 @@ public final class Administration {
         this.cluster = cluster;
     }
 
-    public JsonNode membership(int node) {
+    private AdminClient admin(int node) {
+        TestNode asked = cluster.node(node);
+        URI address = URI.create("http://127.0.0.1:" + asked.adminPort());
+        return new AdminClient(
+                        new UrlTransport(null),
+                        address,
+                        () -> asked.adminToken().replace("Bearer ", ""))
+                .within(CHANGE_TIMEOUT);
+    }
+
+    /** Fails if the node does not answer. */
+    public MembershipView membership(int node) {
+        return admin(node).membership();
+    }
+
+    /** Empty while the node does not answer. */
+    public Optional<MembershipView> observe(int node) {
         try {
-            String body = cluster.node(node).get("/admin/v1/membership");
-            return body.isEmpty() ? JSON.createObjectNode() : JSON.readTree(body);
-        } catch (JsonProcessingException e) {
-            throw new AssertionError(e);
+            return cluster.node(node).isPaused()
+                    ? Optional.empty()
+                    : Optional.of(admin(node).within(READ_TIMEOUT).membership());
+        } catch (AdminException.Unreachable | AdminException.Refused startsOrStops) {
+            return Optional.empty();
         }
     }
 
+    /** An empty text while the node does not answer. */
     public String state(int node) {
-        return membership(node).path("state").asText();
+        return observe(node).map(view -> view.state().name()).orElse("");
     }
 
+    /** Zero while the node has none or does not answer. */
     public long memberId(int node) {
-        return membership(node).path("memberId").asLong();
+        return observe(node).map(MembershipView::memberId).orElse(0L);
+    }
+
+    public UUID clusterUid(int node) {
+        return Objects.requireNonNull(membership(node).clusterUid());
+    }
+
+    public ClusterMembership configuration(int node) {
+        return Objects.requireNonNull(membership(node).configuration());
     }
 
     public void awaitState(int node, String state) {
@@ -69,27 +105,26 @@ public final class Administration {
     /** Adds a node as a learner with the next free id, and waits until it has caught up. */
     public void join(int node) {
         awaitState(node, "Joining");
-        JsonNode known = membership(anotherThan(node));
-        ObjectNode order = JSON.createObjectNode();
-        order.set("clusterUid", known.path("clusterUid"));
+        int member = anotherThan(node);
+        ClusterMembership known = configuration(member);
         long memberId = nextMemberId(known);
-        order.put("memberId", memberId);
-        ArrayNode addresses = order.putArray("members");
-        known.path("configuration").path("members").forEach(member -> addresses.add(member.path("address")));
-        accepted(cluster.node(node).order("/admin/v1/join", order.toString()));
-        accepted(cluster.node(node)
-                .order("/admin/v1/join", order.toString())); // Repeats the request, as after a lost response.
+        var request = new JoinRequest(
+                clusterUid(member),
+                memberId,
+                known.members().stream().map(Member::address).toList());
+        admin(node).join(request);
+        admin(node).join(request); // Repeats the request, as after a lost response.
         Awaitility.await("node " + node + " has caught up; its log is "
                         + cluster.node(node).logFile())
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(100))
-                .until(() -> membership(node).path("caughtUp").asBoolean()
+                .until(() -> observe(node).filter(MembershipView::caughtUp).isPresent()
                         && state(node).equals("Learner"));
         assertThat(memberId(node)).isEqualTo(memberId);
     }
 
-    private long nextMemberId(JsonNode known) {
-        long next = known.path("configuration").path("nextMemberId").asLong();
+    private long nextMemberId(ClusterMembership known) {
+        long next = known.nextMemberId();
         for (int id : cluster.ids()) {
             if (cluster.node(id).isRunning() && state(id).equals("Learner")) {
                 next = Math.max(next, memberId(id) + 1);
@@ -115,50 +150,37 @@ public final class Administration {
 
     /** Checks that the request is refused because a new member is not ready to vote. */
     public void assertRefused(int via, String order, String reason) {
-        JsonNode before = membership(via).path("configuration");
+        ClusterMembership before = configuration(via);
         HttpResponse<String> answer = cluster.node(via).order(RECONFIGURE, order);
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(409);
         assertThat(answer.body()).contains("learner_not_ready").contains(reason);
-        assertThat(membership(via).path("configuration")).isEqualTo(before);
+        assertThat(configuration(via)).isEqualTo(before);
     }
 
     /** Returns the request that makes these nodes the members. */
     public String reconfiguration(int via, List<Integer> nodes) {
-        JsonNode current = membership(via).path("configuration");
-        ObjectNode order = JSON.createObjectNode();
-        order.set("expectedConfigurationId", current.path("id"));
-        ArrayNode members = order.putArray("members");
-        for (int node : nodes) {
-            members.add(member(current, node));
-        }
-        return order.toString();
+        ClusterMembership current = configuration(via);
+        List<Member> members = nodes.stream().map(node -> member(current, node)).toList();
+        return Json.compactText(ReconfigureRequest.withMajorities(current.id(), members));
     }
 
-    private JsonNode member(JsonNode current, int node) {
-        JsonNode own = membership(node);
-        return StreamSupport.stream(current.path("members").spliterator(), false)
-                .filter(member -> member.path("memberId").equals(own.path("memberId")))
-                .findFirst()
-                .orElseGet(() -> {
-                    ObjectNode fresh = JSON.createObjectNode();
-                    fresh.set("memberId", own.path("memberId"));
-                    fresh.set("incarnation", own.path("incarnation"));
-                    fresh.set("address", own.path("address"));
-                    return fresh.put("priority", 0);
-                });
+    private Member member(ClusterMembership current, int node) {
+        MembershipView own = membership(node);
+        long memberId = Objects.requireNonNull(own.memberId());
+        return current.member(memberId).orElseGet(() -> new Member(memberId, own.incarnation(), own.address(), 0));
     }
 
     /** Transfers leadership to another member and returns its number. */
     public int handOver(int via) {
         int before = leader();
-        accepted(cluster.node(via).order("/admin/v1/leadership", "{}"));
+        admin(via).handOver(null);
         return cluster.awaitLeaderOtherThan(before).id();
     }
 
     /** Resets the identity of a removed node. */
     public void retire(int node) {
         awaitState(node, "Retired");
-        accepted(cluster.node(node).order("/admin/v1/retire", "{}"));
+        admin(node).retire();
         awaitState(node, "Joining");
     }
 

@@ -212,7 +212,7 @@ class MembershipIT {
             try (Connection connection = cluster.connect(3, "linearizable")) {
                 rows = TestCluster.query(connection, "SELECT number FROM transfer ORDER BY 1");
             }
-            String uid = administration.membership(3).path("clusterUid").asText();
+            String uid = administration.clusterUid(3).toString();
             int survivor = stopLeaderBetweenHandoverAndRejoin(cluster);
             for (TestNode lost : cluster.running()) {
                 cluster.removeNode(lost.id());
@@ -227,8 +227,7 @@ class MembershipIT {
             cluster.node(survivor).start();
             cluster.awaitReady();
 
-            assertThat(administration.membership(survivor).path("clusterUid").asText())
-                    .isNotEqualTo(uid);
+            assertThat(administration.clusterUid(survivor).toString()).isNotEqualTo(uid);
             try (Connection connection = cluster.connect(survivor, "linearizable")) {
                 assertThat(TestCluster.query(connection, "SELECT number FROM transfer ORDER BY 1"))
                         .isEqualTo(rows);
@@ -266,7 +265,7 @@ class MembershipIT {
             try (Connection connection = cluster.connect(3, "linearizable")) {
                 rows = TestCluster.query(connection, "SELECT number FROM transfer ORDER BY 1");
             }
-            String uid = administration.membership(3).path("clusterUid").asText();
+            String uid = administration.clusterUid(3).toString();
             assertThat(recover(cluster, uid).body()).contains("quorum_answers");
             cluster.removeNode(1);
             cluster.removeNode(2);
@@ -277,7 +276,7 @@ class MembershipIT {
             Administration.accepted(recover(cluster, uid));
             cluster.awaitReady();
 
-            assertThat(administration.membership(3).path("clusterUid").asText()).isNotEqualTo(uid);
+            assertThat(administration.clusterUid(3).toString()).isNotEqualTo(uid);
             assertThat(recover(cluster, uid).body()).contains("other_cluster");
             try (Connection connection = cluster.connect(3, "linearizable")) {
                 assertThat(TestCluster.query(connection, "SELECT number FROM transfer ORDER BY 1"))

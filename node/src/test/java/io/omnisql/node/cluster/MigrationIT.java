@@ -5,7 +5,7 @@ import static io.omnisql.node.cluster.Upgrades.awaitProblem;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.admin.ClusterMembership;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -29,7 +29,7 @@ class MigrationIT {
         try (TestCluster cluster = Upgrades.startOld(Release.ROW_CHANGES, folder, 3);
                 var data = new OldData(cluster)) {
             data.storeSchema(Release.ROW_CHANGES);
-            JsonNode members = new Administration(cluster).membership(1).path("configuration");
+            ClusterMembership members = new Administration(cluster).configuration(1);
             TestNode behind = cluster.followers().getFirst();
             behind.kill();
             data.store("INSERT INTO item (name) SELECT 'late' WHERE now() > '2000-01-01'");
@@ -55,8 +55,7 @@ class MigrationIT {
 
             cluster.useProgram(null);
             cluster.startAll();
-            assertThat(new Administration(cluster).membership(1).path("configuration"))
-                    .isEqualTo(members);
+            assertThat(new Administration(cluster).configuration(1)).isEqualTo(members);
             assertOldReleaseRefuses(cluster, behind);
             data.assertKept();
         }

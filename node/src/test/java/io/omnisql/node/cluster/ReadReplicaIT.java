@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.admin.MembershipView;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
@@ -112,10 +113,10 @@ class ReadReplicaIT {
         cluster.addReader(READER);
         awaitReady();
 
-        JsonNode view = administration.membership(READER);
-        assertThat(view.path("state").asText()).isEqualTo("Reading");
-        assertThat(view.path("memberId").asLong()).isGreaterThanOrEqualTo(FIRST_READER_ID);
-        assertThat(view.path("caughtUp").asBoolean()).isTrue();
+        MembershipView view = administration.membership(READER);
+        assertThat(view.state()).isEqualTo(MembershipView.State.Reading);
+        assertThat(view.memberId()).isGreaterThanOrEqualTo(FIRST_READER_ID);
+        assertThat(view.caughtUp()).isTrue();
         assertThat(cluster.node(READER).status("role")).isEqualTo("reader");
         assertThat(cluster.node(READER).get("/q/metrics"))
                 .contains("omnisql_reader 1.0")
@@ -342,7 +343,7 @@ class ReadReplicaIT {
     @Test
     @Order(10)
     void followsTheNewClusterAfterALostQuorum() throws IOException, SQLException {
-        JsonNode before = administration.membership(READER);
+        UUID before = administration.clusterUid(READER);
         cluster.removeNode(5);
         try (Connection member = cluster.connect(1, "leader");
                 Statement statement = member.createStatement();
@@ -354,7 +355,7 @@ class ReadReplicaIT {
                     .containsExactly("t");
         }
         assertThat(isReady()).isTrue();
-        String typed = "{\"clusterUid\":\"" + before.path("clusterUid").asText() + "\"}";
+        String typed = "{\"clusterUid\":\"" + before + "\"}";
         assertThat(cluster.node(READER)
                         .order("/admin/v1/recover-from-quorum-loss", typed)
                         .body())
@@ -365,12 +366,10 @@ class ReadReplicaIT {
         Awaitility.await("the reader belongs to the new cluster; its log is "
                         + cluster.node(READER).logFile())
                 .atMost(TIMEOUT)
-                .until(() ->
-                        administration.membership(READER).path("state").asText().equals("Reading")
-                                && !administration
-                                        .membership(READER)
-                                        .path("clusterUid")
-                                        .equals(before.path("clusterUid")));
+                .until(() -> administration
+                        .observe(READER)
+                        .filter(view -> view.reads() && !before.equals(view.clusterUid()))
+                        .isPresent());
         awaitReady();
         try (Connection connection = cluster.connect(1, "leader")) {
             insert(connection);

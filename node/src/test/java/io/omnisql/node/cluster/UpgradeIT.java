@@ -5,7 +5,7 @@ import static io.omnisql.node.cluster.Upgrades.awaitProblem;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.admin.ClusterMembership;
 import io.omnisql.postgres.server.TestSidecar;
 import io.omnisql.testkit.Folders;
 import io.omnisql.testkit.TestCluster;
@@ -136,7 +136,7 @@ class UpgradeIT {
             admin.reconfigure(2, List.of(2, 3, 4));
             cluster.removeNode(1);
             data.store("INSERT INTO note (text) VALUES ('in the second configuration')");
-            JsonNode members = admin.membership(4).path("configuration");
+            ClusterMembership members = admin.configuration(4);
             awaitApplied(cluster.running());
             cluster.running().forEach(TestNode::stop);
 
@@ -149,8 +149,7 @@ class UpgradeIT {
             cluster.startAll();
 
             assertThat(List.of(2, 3, 4, 5))
-                    .allSatisfy(id -> assertThat(admin.membership(id).path("configuration"))
-                            .isEqualTo(members));
+                    .allSatisfy(id -> assertThat(admin.configuration(id)).isEqualTo(members));
             assertThat(admin.voting()).containsExactly(2, 3, 4);
             assertThat(admin.state(5)).isEqualTo("Reading");
             data.assertKept();

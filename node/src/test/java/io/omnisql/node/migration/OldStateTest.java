@@ -2,8 +2,9 @@ package io.omnisql.node.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.cluster.membership.ClusterMembership;
-import io.omnisql.node.cluster.membership.Member;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
+import io.omnisql.node.cluster.membership.Configurations;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.ConfigurationState;
@@ -34,7 +35,7 @@ class OldStateTest {
         var identity = new NodeIdentity.Belonging(
                 new UUID(0, 0), new NodeId(self), new UUID(0, self), new NodeIdentity.Beginning(true, FIRST));
         var round = new Ballot(members.id(), 1, 0, 2);
-        var state = ConfigurationState.initial(members.configuration());
+        var state = ConfigurationState.initial(Configurations.forLog(members));
         return new OldLog(identity, new DurableState(state, round, round, 0, 0, 0, List.of(entries)));
     }
 
@@ -85,7 +86,7 @@ class OldStateTest {
     @Test
     void nodesOfAConfigurationThatMayHaveEndedProveNothing() {
         ClusterMembership next = members(2, 2);
-        var stopSign = new Entry.StopSign(next.configuration());
+        var stopSign = new Entry.StopSign(Configurations.forLog(next));
 
         assertThat(source(node(1, 1, stopSign), node(3, 0))).isEmpty();
         assertThat(source(node(1, 0), log(3, next, stopSign).with(1, null))).isEmpty();

@@ -2,20 +2,26 @@ package io.omnisql.node.api.admin;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import io.omnisql.admin.CancelWriteRequest;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.DatabaseRequest;
+import io.omnisql.admin.DrainRequest;
+import io.omnisql.admin.JoinRequest;
+import io.omnisql.admin.LeadershipRequest;
+import io.omnisql.admin.PriorityRequest;
+import io.omnisql.admin.ReconfigureRequest;
+import io.omnisql.admin.RecoveryRequest;
+import io.omnisql.admin.Refusal;
+import io.omnisql.admin.RoleRequest;
+import io.omnisql.admin.SchemaRequest;
+import io.omnisql.admin.SuperuserRequest;
 import io.omnisql.node.api.http.JsonProblem;
-import io.omnisql.node.cluster.membership.Change;
-import io.omnisql.node.cluster.membership.ClusterMembership;
-import io.omnisql.node.cluster.membership.DatabaseRequest;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.membership.MembershipAdmin;
 import io.omnisql.node.cluster.membership.Reply;
-import io.omnisql.node.cluster.membership.RoleRequest;
-import io.omnisql.node.cluster.membership.SchemaRequest;
-import io.omnisql.node.cluster.membership.SuperuserRequest;
 import io.omnisql.node.session.login.HttpConnections;
 import io.quarkus.vertx.http.ManagementInterface;
 import io.vertx.core.Context;
@@ -32,7 +38,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jboss.logging.Logger;
@@ -50,7 +55,7 @@ public class AdminRoutes {
     private final HttpConnections connections;
     private volatile @Nullable Open open; // Null until the node begins to start.
 
-    private record Open(MembershipAdmin membership, AdminToken token) {}
+    private record Open(MembershipAdmin membership, CatalogAdmin catalog, LogAdmin log, AdminToken token) {}
 
     @Inject
     AdminRoutes(HttpConnections connections) {
@@ -58,17 +63,19 @@ public class AdminRoutes {
     }
 
     /** Accepts requests with the token in {@code tokenFile} from now on. Without that file, it generates one in the data folder. */
-    public void open(MembershipAdmin membership, Optional<Path> tokenFile, Path dataFolder) throws IOException {
+    public void open(
+            MembershipAdmin membership, CatalogAdmin catalog, LogAdmin log, Optional<Path> tokenFile, Path dataFolder)
+            throws IOException {
         AdminToken token = tokenFile.isPresent()
                 ? new AdminToken(tokenFile.get())
                 : AdminToken.generated(dataFolder.resolve(GENERATED_TOKEN_FILE));
-        open = new Open(membership, token);
+        open = new Open(membership, catalog, log, token);
     }
 
     /** An operation of the admin API. Its arguments are in the body. */
     @FunctionalInterface
     private interface Order {
-        Reply carryOut(MembershipAdmin membership, byte[] body) throws IOException;
+        Reply carryOut(Open admin, byte[] body) throws IOException;
     }
 
     /** An operation of another part of the node. It runs on a virtual thread, after the token was checked. */
@@ -78,62 +85,49 @@ public class AdminRoutes {
         Reply carryOut(Map<String, String> pathParameters, byte[] body) throws IOException;
     }
 
-    /** The member that should become the leader; null for the most suitable one. */
-    record LeadershipBody(@Nullable Long memberId) {}
-
-    /** A member's priority. */
-    record PriorityBody(Long memberId, Integer priority) {}
-
-    /** Whether clients should use other nodes. */
-    record DrainBody(Boolean drain) {}
-
-    /** The cluster that lost its quorum. */
-    record RecoveryBody(UUID clusterUid) {}
-
-    /** The slot of a write to cancel. No write holds up the log, so the answer is always that it is not slow. */
-    record CancelWriteBody(Long slot, @Nullable Boolean anyway) {}
-
-    /** An error in a response. */
-    record ErrorBody(String code, String message) {}
-
-    /** The response to a request that failed. */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
-    record RefusalBody(@Nullable ClusterMembership configuration, ErrorBody error) {}
-
     void register(@Observes ManagementInterface management) {
         Router router = management.router();
-        route(router, HttpMethod.GET, "membership", (admin, body) -> new Reply.Done(admin.view()));
-        route(router, HttpMethod.POST, "retire", (admin, body) -> admin.retire());
-        route(router, HttpMethod.POST, "snapshot", (admin, body) -> admin.takeSnapshot());
-        route(router, HttpMethod.POST, "trim", (admin, body) -> admin.trim());
-        post(router, "join", MembershipAdmin.Join.class, MembershipAdmin::join);
-        post(router, "reconfigure", Change.Request.class, MembershipAdmin::reconfigure);
-        post(router, "roles", RoleRequest.class, MembershipAdmin::changeRole);
-        post(router, "schemas", SchemaRequest.class, MembershipAdmin::changeSchema);
-        post(router, "databases", DatabaseRequest.class, MembershipAdmin::changeDatabase);
-        post(router, "superuser", SuperuserRequest.class, MembershipAdmin::changeSuperuser);
-        post(router, "leadership", LeadershipBody.class, (admin, body) -> admin.handOver(body.memberId));
-        post(router, "drain", DrainBody.class, (admin, body) -> admin.drain(requireNonNull(body.drain, "drain")));
+        route(router, HttpMethod.GET, "membership", (admin, body) -> new Reply.Done(admin.membership.view()));
+        route(router, HttpMethod.POST, "retire", (admin, body) -> admin.membership.retire());
+        route(router, HttpMethod.POST, "snapshot", (admin, body) -> admin.log.takeSnapshot());
+        route(router, HttpMethod.POST, "trim", (admin, body) -> admin.log.trim());
+        post(router, "join", JoinRequest.class, (admin, body) -> admin.membership.join(body));
+        post(router, "reconfigure", ReconfigureRequest.class, (admin, body) -> admin.membership.reconfigure(body));
+        post(router, "roles", RoleRequest.class, (admin, body) -> admin.catalog.changeRole(body));
+        post(router, "schemas", SchemaRequest.class, (admin, body) -> admin.catalog.changeSchema(body));
+        post(router, "databases", DatabaseRequest.class, (admin, body) -> admin.catalog.changeDatabase(body));
+        post(router, "superuser", SuperuserRequest.class, (admin, body) -> admin.catalog.changeSuperuser(body));
+        post(
+                router,
+                "leadership",
+                LeadershipRequest.class,
+                (admin, body) -> admin.membership.handOver(body.memberId()));
+        post(
+                router,
+                "drain",
+                DrainRequest.class,
+                (admin, body) -> admin.membership.drain(requireNonNull(body.drain(), "drain")));
         post(
                 router,
                 "priorities",
-                PriorityBody.class,
-                (admin, body) -> admin.prioritise(
-                        requireNonNull(body.memberId, "memberId"), requireNonNull(body.priority, "priority")));
+                PriorityRequest.class,
+                (admin, body) -> admin.membership.prioritise(
+                        requireNonNull(body.memberId(), "memberId"), requireNonNull(body.priority(), "priority")));
         post(
                 router,
                 "recover-from-quorum-loss",
-                RecoveryBody.class,
-                (admin, body) -> admin.recoverFromQuorumLoss(requireNonNull(body.clusterUid, "clusterUid")));
-        post(router, "cancel-write", CancelWriteBody.class, AdminRoutes::cancelWrite);
-        post(router, "give-up", CancelWriteBody.class, AdminRoutes::cancelWrite); // Its former name.
+                RecoveryRequest.class,
+                (admin, body) ->
+                        admin.membership.recoverFromQuorumLoss(requireNonNull(body.clusterUid(), "clusterUid")));
+        post(router, "cancel-write", CancelWriteRequest.class, AdminRoutes::cancelWrite);
+        post(router, "give-up", CancelWriteRequest.class, AdminRoutes::cancelWrite); // Its former name.
     }
 
-    private static Reply cancelWrite(MembershipAdmin admin, CancelWriteBody body) {
-        return admin.cancelWrite(requireNonNull(body.slot, "slot"), Boolean.TRUE.equals(body.anyway));
+    private static Reply cancelWrite(Open admin, CancelWriteRequest body) {
+        return admin.log.cancelWrite(requireNonNull(body.slot(), "slot"), Boolean.TRUE.equals(body.anyway()));
     }
 
-    private <T> void post(Router router, String path, Class<T> bodyType, BiFunction<MembershipAdmin, T, Reply> order) {
+    private <T> void post(Router router, String path, Class<T> bodyType, BiFunction<Open, T, Reply> order) {
         route(router, HttpMethod.POST, path, (admin, body) -> order.apply(admin, Json.read(body, bodyType)));
     }
 
@@ -175,7 +169,7 @@ public class AdminRoutes {
         }
         connections.authenticated(call.request());
         try {
-            return order.carryOut(api.membership, body);
+            return order.carryOut(api, body);
         } catch (ValueInstantiationException refused) { // Thrown by the record's constructor, with a clear message.
             return incomplete(Objects.requireNonNullElse(refused.getCause(), refused));
         } catch (UnrecognizedPropertyException unknown) {
@@ -207,7 +201,7 @@ public class AdminRoutes {
         switch (reply) {
             case Reply.Done(Object body) -> send(call, 200, body);
             case Reply.Refused(Reply.Reason reason, String code, String message, @Nullable ClusterMembership current) ->
-                send(call, status(reason), new RefusalBody(current, new ErrorBody(code, message)));
+                send(call, status(reason), new Refusal(current, new Refusal.Cause(code, message)));
         }
     }
 

@@ -2,7 +2,7 @@ package io.omnisql.node.api.console;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonRawValue;
-import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.admin.ClusterMembership;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.omnipaxos.NodeId;

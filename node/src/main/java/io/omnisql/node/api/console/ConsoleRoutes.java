@@ -1,13 +1,13 @@
 package io.omnisql.node.api.console;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.omnisql.admin.ClusterMembership;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.api.admin.NodeFacts;
 import io.omnisql.node.api.admin.NodeView;
 import io.omnisql.node.api.console.Console.Check;
 import io.omnisql.node.api.http.RequestRefused;
 import io.omnisql.node.api.http.SqlService;
-import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;

@@ -1,9 +1,9 @@
 package io.omnisql.node.api.console;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import io.omnisql.node.api.admin.NodeFacts;
 import io.omnisql.node.api.admin.NodeView;
-import io.omnisql.node.cluster.membership.ClusterMembership;
-import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.cluster.transport.PeerTransport;
 import io.omnisql.node.replication.engine.Replicator;

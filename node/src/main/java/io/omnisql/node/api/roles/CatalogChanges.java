@@ -1,10 +1,10 @@
 package io.omnisql.node.api.roles;
 
-import io.omnisql.node.cluster.membership.DatabaseRequest;
+import io.omnisql.admin.DatabaseRequest;
+import io.omnisql.admin.RoleRequest;
+import io.omnisql.admin.SchemaRequest;
+import io.omnisql.admin.SuperuserRequest;
 import io.omnisql.node.cluster.membership.Reply;
-import io.omnisql.node.cluster.membership.RoleRequest;
-import io.omnisql.node.cluster.membership.SchemaRequest;
-import io.omnisql.node.cluster.membership.SuperuserRequest;
 import io.omnisql.node.session.PgServer;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.protocol.SqlError;

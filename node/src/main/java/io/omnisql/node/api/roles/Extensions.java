@@ -1,7 +1,7 @@
 package io.omnisql.node.api.roles;
 
+import io.omnisql.admin.DatabaseRequest.Extension;
 import io.omnisql.node.api.client.Statement;
-import io.omnisql.node.cluster.membership.DatabaseRequest.Extension;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.server.Names;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.omnisql.node.api.roles;
 
 import static io.omnisql.postgres.server.Names.quoted;
 
-import io.omnisql.node.cluster.membership.DatabaseRequest;
-import io.omnisql.node.cluster.membership.SchemaRequest;
+import io.omnisql.admin.DatabaseRequest;
+import io.omnisql.admin.SchemaRequest;
 import io.omnisql.postgres.client.PostgresError;
 import java.util.ArrayList;
 import java.util.List;

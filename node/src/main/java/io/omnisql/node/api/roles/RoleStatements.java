@@ -2,9 +2,9 @@ package io.omnisql.node.api.roles;
 
 import static io.omnisql.postgres.server.Names.quoted;
 
+import io.omnisql.admin.RoleRequest;
+import io.omnisql.admin.SuperuserRequest;
 import io.omnisql.node.api.roles.StoredRole.Grantor;
-import io.omnisql.node.cluster.membership.RoleRequest;
-import io.omnisql.node.cluster.membership.SuperuserRequest;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.scram.ScramVerifier;

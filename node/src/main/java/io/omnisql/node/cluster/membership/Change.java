@@ -1,9 +1,9 @@
 package io.omnisql.node.cluster.membership;
 
-import java.util.List;
-import java.util.Objects;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.ReconfigureRequest;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The result of comparing a requested membership with the configuration in force. Pure. */
 public sealed interface Change {
@@ -22,19 +22,8 @@ public sealed interface Change {
     /** The request is invalid in any case. */
     record Refused(String reason) implements Change {}
 
-    /** All members of the configuration that should follow the expected one. Null quorums are majorities. Any member accepts it. */
-    record Request(
-            long expectedConfigurationId,
-            List<Member> members,
-            @Nullable Integer prepareQuorum,
-            @Nullable Integer acceptQuorum) {
-        public Request {
-            members = List.copyOf(Objects.requireNonNull(members, "members"));
-        }
-    }
-
     /** Compares the request with {@code current} and returns the next step. */
-    static Change of(ClusterMembership current, Request asked) {
+    static Change of(ClusterMembership current, ReconfigureRequest asked) {
         if (asked.members().isEmpty()) {
             return new Refused("members: a configuration needs at least one");
         }
@@ -52,7 +41,7 @@ public sealed interface Change {
         for (Member member : asked.members()) {
             nextMemberId = Math.max(nextMemberId, member.memberId() + 1);
         }
-        ClusterMembership next = ClusterMembership.of(
+        ClusterMembership next = Configurations.withQuorums(
                 expected + 1, nextMemberId, asked.members(), asked.prepareQuorum(), asked.acceptQuorum());
         if (current.id() == expected + 1 && current.hasContentsOf(next)) {
             return new Done(current);
@@ -76,7 +65,7 @@ public sealed interface Change {
             }
         }
         try {
-            next.configuration();
+            Configurations.forLog(next);
         } catch (IllegalArgumentException impossible) {
             return new Refused(String.valueOf(impossible.getMessage()));
         }

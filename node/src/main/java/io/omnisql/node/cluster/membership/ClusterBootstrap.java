@@ -1,5 +1,7 @@
 package io.omnisql.node.cluster.membership;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import io.omnisql.omnipaxos.Configuration;
 import java.io.IOException;
 import java.time.Duration;
@@ -55,14 +57,14 @@ public final class ClusterBootstrap {
         ClusterMembership membership(Map<Long, UUID> incarnations) {
             List<Member> initial = new ArrayList<>();
             incarnations.forEach((id, incarnation) -> initial.add(new Member(id, incarnation, address(id), 0)));
-            return ClusterMembership.of(1, members.lastKey() + 1, initial, prepareQuorum, acceptQuorum);
+            return Configurations.withQuorums(1, members.lastKey() + 1, initial, prepareQuorum, acceptQuorum);
         }
 
         /** Throws {@link IllegalArgumentException} if members and quorums form no valid configuration. */
         public void check() {
             Map<Long, UUID> incarnations = new TreeMap<>();
             members.keySet().forEach(id -> incarnations.put(id, UUID.randomUUID()));
-            Configuration _ = membership(incarnations).configuration();
+            Configuration _ = Configurations.forLog(membership(incarnations));
         }
 
         String address(long member) {

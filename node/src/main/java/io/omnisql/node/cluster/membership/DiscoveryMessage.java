@@ -2,6 +2,7 @@ package io.omnisql.node.cluster.membership;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.omnisql.admin.ClusterMembership;
 import java.io.IOException;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

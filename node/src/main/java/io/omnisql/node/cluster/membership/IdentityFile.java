@@ -3,6 +3,7 @@ package io.omnisql.node.cluster.membership;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.omnisql.admin.ClusterMembership;
 import io.omnisql.base.file.DurableFile;
 import io.omnisql.postgres.server.Folders;
 import java.io.IOException;

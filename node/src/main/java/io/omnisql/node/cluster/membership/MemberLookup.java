@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster.membership;
 
+import io.omnisql.admin.ClusterMembership;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

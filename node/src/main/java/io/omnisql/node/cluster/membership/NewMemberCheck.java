@@ -1,5 +1,7 @@
 package io.omnisql.node.cluster.membership;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;

@@ -2,6 +2,7 @@ package io.omnisql.node.cluster.membership;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.omnisql.admin.ClusterMembership;
 import io.omnisql.omnipaxos.NodeId;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

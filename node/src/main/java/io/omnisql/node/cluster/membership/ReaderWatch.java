@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster.membership;
 
+import io.omnisql.admin.ClusterMembership;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.omnisql.node.cluster.membership;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.ReconfigureRequest;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.omnipaxos.ProposeResult;
 import java.security.SecureRandom;
@@ -32,13 +34,14 @@ public final class Reconfiguration {
     }
 
     /** Returns when this node has seen the decision, after a refusal, or after 20 seconds. Checks new members once, at first. */
-    public Reply order(Change.Request asked, NewMemberCheck newMemberCheck) throws InterruptedException {
+    public Reply order(ReconfigureRequest asked, NewMemberCheck newMemberCheck) throws InterruptedException {
         boolean isChecked = false;
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         String problem = "it was not proposed";
         while (System.nanoTime() - deadline < 0) {
 
-            ClusterMembership inForce = ClusterMembership.of(watch.current().configuration());
+            ClusterMembership inForce =
+                    Configurations.membership(watch.current().configuration());
             switch (Change.of(inForce, asked)) {
                 case Change.Done(ClusterMembership current) -> {
                     return new Reply.Done(Map.of("configuration", current));
@@ -79,7 +82,7 @@ public final class Reconfiguration {
         LOG.infof("Proposing a configuration: id=%d members=%s", next.id(), next.members());
         ProposeResult result;
         try {
-            result = loop.reconfigure(ids.nextLong(), next.configuration())
+            result = loop.reconfigure(ids.nextLong(), Configurations.forLog(next))
                     .get(ATTEMPT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
             return "the replica is too busy";

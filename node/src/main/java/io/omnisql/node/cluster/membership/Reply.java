@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster.membership;
 
+import io.omnisql.admin.ClusterMembership;
 import org.jspecify.annotations.Nullable;
 
 /** The result of an administrative request. */

@@ -1,9 +1,10 @@
 package io.omnisql.node.runtime.recovery;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import io.omnisql.base.concurrent.Blocking;
-import io.omnisql.node.cluster.membership.ClusterMembership;
+import io.omnisql.node.cluster.membership.Configurations;
 import io.omnisql.node.cluster.membership.IdentityFile;
-import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.node.cluster.membership.ReaderId;
@@ -124,10 +125,10 @@ public record QuorumLossRecovery(ClusterSettings settings, Path folder) {
                         "this node's PostgreSQL has no usable data: nothing was changed; choose another member");
             }
             RecoveryOrder order = orders.apply(before.configuration());
-            ClusterMembership next = alone(identity, ClusterMembership.of(before.configuration()), order);
+            ClusterMembership next = alone(identity, Configurations.membership(before.configuration()), order);
             file.becomeOtherCluster(order.nextClusterUid());
             if (before.configuration().id() < next.id()) { // Otherwise an earlier attempt has written this.
-                log.append(TOKEN, writes(found, next.configuration()));
+                log.append(TOKEN, writes(found, Configurations.forLog(next)));
                 Blocking.await(disk.written, DISK_MAX, "The log could not be written");
             }
             file.configured(next.id());

@@ -1,9 +1,9 @@
 package io.omnisql.node.runtime.settings;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import io.omnisql.node.cluster.membership.ClusterBootstrap;
-import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.membership.ClusterUid;
-import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.node.cluster.membership.ReaderId;
 import io.omnisql.node.cluster.transport.PeerDirectory;

@@ -4,17 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.DatabaseRequest;
+import io.omnisql.admin.JoinRequest;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.MembershipView;
+import io.omnisql.admin.ReconfigureRequest;
+import io.omnisql.admin.RoleRequest;
+import io.omnisql.admin.SchemaRequest;
+import io.omnisql.admin.SuperuserRequest;
 import io.omnisql.node.api.http.StartingNodeProfile;
-import io.omnisql.node.cluster.membership.Change;
-import io.omnisql.node.cluster.membership.ClusterMembership;
-import io.omnisql.node.cluster.membership.DatabaseRequest;
-import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.cluster.membership.MembershipAdmin;
-import io.omnisql.node.cluster.membership.MembershipView;
 import io.omnisql.node.cluster.membership.Reply;
-import io.omnisql.node.cluster.membership.RoleRequest;
-import io.omnisql.node.cluster.membership.SchemaRequest;
-import io.omnisql.node.cluster.membership.SuperuserRequest;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -85,7 +86,7 @@ class AdminApiTest {
 
     /** Opens the API with a generated token, which requests without explicit headers use. */
     private void open() throws IOException {
-        api.open(requests, Optional.empty(), folder);
+        api.open(requests, requests, requests, Optional.empty(), folder);
         generated = Files.readString(folder.resolve("admin-header")).strip().split(": ", 2);
     }
 
@@ -108,12 +109,12 @@ class AdminApiTest {
         open();
 
         post("join", "{\"clusterUid\":\"" + UID + "\",\"memberId\":4,\"members\":[\"a.example:7000\"]}");
-        assertThat(requests.last).isEqualTo(new MembershipAdmin.Join(UID, 4, List.of("a.example:7000")));
+        assertThat(requests.last).isEqualTo(new JoinRequest(UID, 4, List.of("a.example:7000")));
         post(
                 "reconfigure",
                 "{\"expectedConfigurationId\":2,\"members\":[{\"memberId\":4,\"incarnation\":\"" + new UUID(3, 4)
                         + "\",\"address\":\"a.example:7000\"}],\"prepareQuorum\":1}");
-        assertThat(requests.last).isEqualTo(new Change.Request(2, CONFIGURATION.members(), 1, null));
+        assertThat(requests.last).isEqualTo(new ReconfigureRequest(2, CONFIGURATION.members(), 1, null));
         post("leadership", "{\"memberId\":2}");
         assertThat(requests.last).isEqualTo("transfer 2");
         post("leadership", "");
@@ -210,7 +211,7 @@ class AdminApiTest {
     void requiresTheCurrentToken() throws IOException, InterruptedException {
         Path token = folder.resolve("token");
         Files.writeString(token, "first\n");
-        api.open(requests, Optional.of(token), folder);
+        api.open(requests, requests, requests, Optional.of(token), folder);
 
         assertThat(get("membership").statusCode()).isEqualTo(401);
         assertThat(get("membership", "Authorization", "Bearer firs").statusCode())
@@ -230,7 +231,7 @@ class AdminApiTest {
     @Test
     void tokenFileMayComeFromAnyEditor() throws IOException, InterruptedException {
         Path token = folder.resolve("token");
-        api.open(requests, Optional.of(token), folder);
+        api.open(requests, requests, requests, Optional.of(token), folder);
 
         for (Charset encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
             Files.writeString(token, "\uFEFFAuthorization: Bearer first \r\n", encoding);
@@ -259,7 +260,7 @@ class AdminApiTest {
     }
 
     /** Records the requests. */
-    private static final class RecordedRequests implements MembershipAdmin {
+    private static final class RecordedRequests implements MembershipAdmin, CatalogAdmin, LogAdmin {
         private volatile Object last = "none";
         private volatile Reply reply = new Reply.Done(Map.of());
 
@@ -291,12 +292,12 @@ class AdminApiTest {
         }
 
         @Override
-        public Reply join(Join order) {
+        public Reply join(JoinRequest order) {
             return record(order);
         }
 
         @Override
-        public Reply reconfigure(Change.Request order) {
+        public Reply reconfigure(ReconfigureRequest order) {
             return record(order);
         }
 

@@ -2,6 +2,9 @@ package io.omnisql.node.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.ReconfigureRequest;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -9,8 +12,8 @@ import org.junit.jupiter.api.Test;
 class ChangeTest {
     private static final ClusterMembership CURRENT = Memberships.of(3, 6, 1, 2, 5);
 
-    private static Change.Request request(long expected, Member... members) {
-        return new Change.Request(expected, List.of(members), null, null);
+    private static ReconfigureRequest request(long expected, Member... members) {
+        return new ReconfigureRequest(expected, List.of(members), null, null);
     }
 
     private static String refusal(Change change) {
@@ -60,7 +63,7 @@ class ChangeTest {
 
     @Test
     void repeatedRequestSucceeds() {
-        Change.Request request = request(3, Memberships.member(1), Memberships.member(2), Memberships.member(6));
+        ReconfigureRequest request = request(3, Memberships.member(1), Memberships.member(2), Memberships.member(6));
         ClusterMembership afterwards = Memberships.of(4, 7, 1, 2, 6);
 
         assertThat(Change.of(afterwards, request)).isEqualTo(new Change.Done(afterwards));
@@ -76,7 +79,7 @@ class ChangeTest {
 
     @Test
     void refusesInvalidQuorumsAndNoMembers() {
-        var disjoint = new Change.Request(3, Memberships.members(1, 2, 5), 1, 1);
+        var disjoint = new ReconfigureRequest(3, Memberships.members(1, 2, 5), 1, 1);
 
         assertThat(refusal(Change.of(CURRENT, disjoint))).contains("Quorum sizes");
         assertThat(refusal(Change.of(CURRENT, request(3)))).contains("at least one");

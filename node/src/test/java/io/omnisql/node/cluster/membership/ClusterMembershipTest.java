@@ -3,7 +3,9 @@ package io.omnisql.node.cluster.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.cluster.membership.MembershipView.State;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.MembershipView.State;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
@@ -27,7 +29,7 @@ class ClusterMembershipTest {
                 2,
                 2);
 
-        assertThat(ClusterMembership.of(membership.configuration())).isEqualTo(membership);
+        assertThat(Configurations.membership(Configurations.forLog(membership))).isEqualTo(membership);
     }
 
     @Test
@@ -40,7 +42,7 @@ class ClusterMembershipTest {
         }
 
         Configuration configuration =
-                ClusterMembership.of(1_000_000, 9_000_001, members, null, null).configuration();
+                Configurations.forLog(Configurations.withQuorums(1_000_000, 9_000_001, members, null, null));
 
         assertThat(configuration.metadata().length()).isLessThan(Configuration.METADATA_CHARS_MAX);
     }
@@ -49,31 +51,35 @@ class ClusterMembershipTest {
     void refusesAConfigurationWithoutMetadata() {
         Configuration older = Configuration.ofMajorities(1, List.of(new NodeId(1), new NodeId(3)));
 
-        assertThatThrownBy(() -> ClusterMembership.of(older)).hasMessageContaining("does not know");
+        assertThatThrownBy(() -> Configurations.membership(older)).hasMessageContaining("does not know");
     }
 
     @Test
     void refusesDuplicateAddressesAndUnknownMetadata() {
         Member twin = new Member(4, UUID.randomUUID(), Memberships.member(1).address(), 0);
-        assertThatThrownBy(() -> ClusterMembership.of(2, 5, List.of(Memberships.member(1), twin), null, null)
-                        .configuration())
+        assertThatThrownBy(() -> Configurations.forLog(
+                        Configurations.withQuorums(2, 5, List.of(Memberships.member(1), twin), null, null)))
                 .hasMessageContaining("there twice");
 
-        Configuration one = Memberships.of(1, 2, 1).configuration();
+        Configuration one = Configurations.forLog(Memberships.of(1, 2, 1));
         var later = new Configuration(1, one.replicas(), one.quorum(), "2 whatever");
-        assertThatThrownBy(() -> ClusterMembership.of(later)).hasMessageContaining("does not know");
+        assertThatThrownBy(() -> Configurations.membership(later)).hasMessageContaining("does not know");
     }
 
     @Test
     void derivesTheStateOfAMember() {
         ClusterMembership membership = Memberships.of(4, 7, 1, 2, 5);
 
-        assertThat(State.of(membership, 5, true)).isEqualTo(State.Voting);
-        assertThat(State.of(membership, 5, false)).as("it lost its promises").isEqualTo(State.Learner);
-        assertThat(State.of(membership, 3, false)).as("removed").isEqualTo(State.Retired);
-        assertThat(State.of(membership, 6, false)).as("passed over").isEqualTo(State.Retired);
-        assertThat(State.of(membership, 7, false)).isEqualTo(State.Learner);
-        assertThat(State.of(membership, ReaderId.FIRST, false)).isEqualTo(State.Reading);
+        assertThat(Configurations.stateOf(membership, 5, true)).isEqualTo(State.Voting);
+        assertThat(Configurations.stateOf(membership, 5, false))
+                .as("it lost its promises")
+                .isEqualTo(State.Learner);
+        assertThat(Configurations.stateOf(membership, 3, false)).as("removed").isEqualTo(State.Retired);
+        assertThat(Configurations.stateOf(membership, 6, false))
+                .as("passed over")
+                .isEqualTo(State.Retired);
+        assertThat(Configurations.stateOf(membership, 7, false)).isEqualTo(State.Learner);
+        assertThat(Configurations.stateOf(membership, ReaderId.FIRST, false)).isEqualTo(State.Reading);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.omnisql.node.cluster.membership;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
@@ -21,6 +23,6 @@ final class Memberships {
     }
 
     static ClusterMembership of(long id, long nextMemberId, long... memberIds) {
-        return ClusterMembership.of(id, nextMemberId, members(memberIds), null, null);
+        return Configurations.withQuorums(id, nextMemberId, members(memberIds), null, null);
     }
 }

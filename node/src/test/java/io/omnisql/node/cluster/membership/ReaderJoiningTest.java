@@ -2,6 +2,7 @@ package io.omnisql.node.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.admin.ClusterMembership;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.omnisql.node.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import io.omnisql.node.cluster.membership.NodeIdentity.Belonging;
 import io.omnisql.omnipaxos.NodeId;
 import java.util.List;

@@ -3,11 +3,12 @@ package io.omnisql.node.runtime.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import io.omnisql.node.cluster.membership.ClusterBootstrap;
-import io.omnisql.node.cluster.membership.ClusterMembership;
 import io.omnisql.node.cluster.membership.ClusterUid;
+import io.omnisql.node.cluster.membership.Configurations;
 import io.omnisql.node.cluster.membership.IdentityFile;
-import io.omnisql.node.cluster.membership.Member;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.storage.WalSettings;
 import io.omnisql.node.log.storage.WriteAheadLog;
@@ -47,7 +48,7 @@ class QuorumLossRecoveryTest {
     private static final ClusterSettings SETTINGS =
             new ClusterSettings(Optional.of(PLAN), "b:1", new TreeMap<>(), List.of(), Optional.of("test"));
     private static final List<Entry> ENTRIES =
-            List.of(command(1), command(2), new Entry.StopSign(next().configuration()));
+            List.of(command(1), command(2), new Entry.StopSign(Configurations.forLog(next())));
 
     @TempDir
     Path folder;
@@ -92,7 +93,7 @@ class QuorumLossRecoveryTest {
     }
 
     private void makeSurvivor() throws Exception {
-        ConfigurationState first = ConfigurationState.initial(first().configuration());
+        ConfigurationState first = ConfigurationState.initial(Configurations.forLog(first()));
         IdentityFile.open(folder).join(CLUSTER, 2, first());
         Ballot ballot = new Ballot(1, 4, 0, 3);
         write(List.of(
@@ -140,7 +141,7 @@ class QuorumLossRecoveryTest {
         })) {
             var core = new OmniPaxos(
                     new NodeId(2),
-                    ConfigurationState.initial(first().configuration()),
+                    ConfigurationState.initial(Configurations.forLog(first())),
                     Settings.defaults(),
                     log.recovered());
             assertThat(isOnlyLeader(core)).isTrue();

@@ -1,5 +1,6 @@
-package io.omnisql.node.cluster.membership;
+package io.omnisql.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The wanted state of a schema. Names have no quotes. Null means that it is present, that the first role owns it, and that it is in the
  * cluster's first database.
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record SchemaRequest(
         String name,
         @Nullable Boolean present,

@@ -1,37 +1,29 @@
 package io.omnisql.node.cluster.membership;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.MembershipView.State;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Quorum;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configuration with its members' addresses, incarnations and priorities. The log stores these in the configuration's metadata, one
- * line per member in ascending order of ids.
- *
- * @param id of the configuration
- * @param nextMemberId the lowest id that was never used; all higher ones are unused too
- * @param members in ascending order of ids
+ * Converts between a {@link ClusterMembership} and a configuration of the log. The log stores addresses, incarnations and priorities in
+ * the configuration's metadata, one line per member in ascending order of ids.
  */
-public record ClusterMembership(long id, long nextMemberId, List<Member> members, int prepareQuorum, int acceptQuorum) {
+public final class Configurations {
     private static final String FORMAT = "1";
     private static final int LINE_PARTS = 3;
 
-    public ClusterMembership {
-        members = members.stream()
-                .sorted(Comparator.comparingLong(Member::memberId))
-                .toList();
-    }
+    private Configurations() {}
 
     /** Reads the members from a configuration of the log. Throws {@link IllegalArgumentException} if its metadata have another format. */
-    public static ClusterMembership of(Configuration configuration) {
+    public static ClusterMembership membership(Configuration configuration) {
         List<NodeId> replicas = configuration.replicas();
         String[] lines = configuration.metadata().split("\n", -1);
         String[] head = lines[0].split(" ", -1);
@@ -54,11 +46,11 @@ public record ClusterMembership(long id, long nextMemberId, List<Member> members
     }
 
     /** The form that the log stores. Throws {@link IllegalArgumentException} for duplicates, disjoint quorums or too much metadata. */
-    public Configuration configuration() {
-        var lines = new StringBuilder(FORMAT).append(' ').append(nextMemberId);
+    public static Configuration forLog(ClusterMembership membership) {
+        var lines = new StringBuilder(FORMAT).append(' ').append(membership.nextMemberId());
         var ids = new TreeSet<NodeId>();
         var addresses = new TreeSet<String>();
-        for (Member member : members) {
+        for (Member member : membership.members()) {
             lines.append('\n').append(member.incarnation()).append(' ').append(member.priority());
             lines.append(' ').append(member.address());
             if (!ids.add(new NodeId(member.memberId())) || !addresses.add(member.address())) {
@@ -66,23 +58,26 @@ public record ClusterMembership(long id, long nextMemberId, List<Member> members
                         "members: id " + member.memberId() + " or address " + member.address() + " is there twice");
             }
         }
-        return new Configuration(id, List.copyOf(ids), new Quorum(prepareQuorum, acceptQuorum), lines.toString());
+        return new Configuration(
+                membership.id(),
+                List.copyOf(ids),
+                new Quorum(membership.prepareQuorum(), membership.acceptQuorum()),
+                lines.toString());
     }
 
-    /** The member with this id; empty if there is none. */
-    public Optional<Member> member(long memberId) {
-        return members.stream().filter(each -> each.memberId() == memberId).findFirst();
-    }
-
-    /** Whether the data folder with this incarnation is the member with this id. */
-    public boolean names(long memberId, UUID incarnation) {
-        return member(memberId)
-                .filter(member -> member.incarnation().equals(incarnation))
-                .isPresent();
+    /** The role of a node in a configuration. A member that has lost its promises does not vote and counts as a learner. */
+    public static State stateOf(ClusterMembership current, long memberId, boolean votes) {
+        if (ReaderId.is(memberId)) {
+            return State.Reading;
+        }
+        if (current.member(memberId).isPresent()) {
+            return votes ? State.Voting : State.Learner;
+        }
+        return memberId < current.nextMemberId() ? State.Retired : State.Learner;
     }
 
     /** Missing quorums become majorities. */
-    static ClusterMembership of(
+    static ClusterMembership withQuorums(
             long id, long nextMemberId, List<Member> members, @Nullable Integer prepare, @Nullable Integer accept) {
         Quorum majority = Quorum.majority(members.size());
         return new ClusterMembership(
@@ -91,13 +86,5 @@ public record ClusterMembership(long id, long nextMemberId, List<Member> members
                 members,
                 prepare == null ? majority.prepare() : prepare,
                 accept == null ? majority.accept() : accept);
-    }
-
-    /** Whether members and quorums are equal; ignores the configuration ids. */
-    @JsonIgnore
-    boolean hasContentsOf(ClusterMembership other) {
-        return members.equals(other.members)
-                && prepareQuorum == other.prepareQuorum
-                && acceptQuorum == other.acceptQuorum;
     }
 }

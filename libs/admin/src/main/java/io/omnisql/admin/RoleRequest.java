@@ -1,5 +1,6 @@
-package io.omnisql.node.cluster.membership;
+package io.omnisql.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param connectionLimit maximum number of its sessions on each node; -1 for no limit
  * @param memberOf all roles of which it is a member, also predefined ones, except memberships that other roles have granted
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record RoleRequest(
         String name,
         @Nullable Boolean present,

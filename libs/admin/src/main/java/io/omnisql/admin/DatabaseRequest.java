@@ -1,6 +1,6 @@
-package io.omnisql.node.cluster.membership;
+package io.omnisql.admin;
 
-import io.omnisql.postgres.server.Names;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param owner null keeps the owner; a new database then belongs to the first role
  * @param extensions applied in this order; others stay as they are
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record DatabaseRequest(
         String name,
         @Nullable Boolean present,
         @Nullable String owner,
         @Nullable List<Extension> extensions) {
     private static final int EXTENSIONS_MAX = 100;
-    private static final Set<String> RESERVED = Set.of(Names.MAINTENANCE_DATABASE, "template0", "template1");
+    private static final String FIRST_DATABASE = "omnisql";
+    private static final Set<String> RESERVED = Set.of("postgres", "template0", "template1");
 
     /** Throws {@link IllegalArgumentException} if a value cannot be used. */
     public DatabaseRequest {
@@ -27,7 +29,7 @@ public record DatabaseRequest(
         RoleRequest.checkName("owner", owner);
         RoleRequest.check(!RESERVED.contains(name), "name: the database " + name + " is reserved");
         RoleRequest.check(
-                !(name.equals(Names.DATABASE) && Boolean.FALSE.equals(present)),
+                !(name.equals(FIRST_DATABASE) && Boolean.FALSE.equals(present)),
                 "present: the database " + name + " cannot be dropped");
         extensions = extensions == null ? null : List.copyOf(extensions);
         RoleRequest.check(
@@ -46,6 +48,7 @@ public record DatabaseRequest(
      * @param version null keeps the version; a new extension then gets its default
      * @param schema null keeps the schema; a new extension then goes into the one that it names, or into {@code public}
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Extension(
             String name,
             @Nullable Boolean present,
