@@ -20,6 +20,7 @@ CLUSTER_TURNS = (
     "SnapshotIT PartialPartitionIT DisasterIT MonitoringIT ReadReplicaIT",
 )
 CLUSTER_BY_FOLDER = {
+    "libs/admin/": "MembershipIT MigrationIT",
     "libs/omnipaxos/": "PartialPartitionIT MembershipIT",
     "/backup/": "BackupIT BackupStoreIT BackupAlertsIT",
     "/restore/": "RestoreIT",
@@ -42,6 +43,7 @@ CLUSTER_BY_FOLDER = {
 KUBERNETES_BY_FOLDER = {
     "cli/": "CommandLineIT",
     "images/": "ImageIT",
+    "libs/admin/": "CommandLineIT RolesIT",
     "manifests/helm/": "HelmIT",
     "/operator/api/": "EdgeCasesIT ParameterIT",
     "/operator/certificate/": "CertificateIT ClientCertificateIT",

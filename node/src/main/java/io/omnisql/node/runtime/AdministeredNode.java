@@ -18,7 +18,7 @@ import org.jboss.logging.Logger;
 /** The node as the admin API sees it in every state. It refuses the requests that the state does not allow. */
 record AdministeredNode(
         ClusterSettings settings, IdentityFile identityFile, NodeLifecycle lifecycle, NodeView nodeView) {
-    private static final Logger LOG = Logger.getLogger(AdministeredNode.class);
+    private static final Logger LOG = Logger.getLogger(NodeMembership.class);
 
     /** A request that needs the running components. */
     interface Order {

@@ -1,6 +1,7 @@
 package io.omnisql.node.runtime;
 
 import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.DrainState;
 import io.omnisql.admin.JoinRequest;
 import io.omnisql.admin.Member;
 import io.omnisql.admin.MembershipView;
@@ -145,8 +146,7 @@ record NodeMembership(AdministeredNode node) implements MembershipAdmin {
                 running.handOver().transferLeadership(HandOver.TIMEOUT);
                 running.sqlServer().awaitNoSessions(DRAIN_MAX);
             }
-            return new Reply.Done(
-                    Map.of("draining", drain, "sessions", running.sqlServer().sessions()));
+            return new Reply.Done(new DrainState(drain, running.sqlServer().sessions()));
         });
     }
 

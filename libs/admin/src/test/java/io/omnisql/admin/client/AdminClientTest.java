@@ -1,0 +1,179 @@
+package io.omnisql.admin.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.MembershipView;
+import io.omnisql.admin.Refusal;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The client and its transport, against an HTTP server with given answers. */
+class AdminClientTest {
+    private static final Member MEMBER = new Member(4, new UUID(3, 4), "a.example:7000", -1);
+    private static final MembershipView VIEW = new MembershipView(
+            new UUID(1, 2),
+            4L,
+            MEMBER.incarnation(),
+            MembershipView.State.Voting,
+            MEMBER.address(),
+            new ClusterMembership(3, 5, List.of(MEMBER), 1, 2),
+            6L,
+            1L << 40,
+            9,
+            8,
+            7,
+            true,
+            10,
+            true,
+            true,
+            true,
+            "0.1.0");
+
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final HttpServer server;
+    private final AdminClient client;
+
+    AdminClientTest() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        server.start();
+        URI address = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+        client = new AdminClient(new UrlTransport(null), address, () -> "secret").within(Duration.ofMinutes(1));
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    @Test
+    void readsEveryFieldThatANodeWrites() {
+        answer(200, Json.text(VIEW));
+
+        assertThat(client.membership()).isEqualTo(VIEW);
+        assertThat(requests).containsExactly("GET /admin/v1/membership Bearer secret ");
+    }
+
+    @Test
+    void readsTheAnswersOfOtherReleases() {
+        answer(200, """
+            {"incarnation":"00000000-0000-0003-0000-000000000004","state":"Learner","address":"a.example:7000",
+             "founded":true,"leader":null,"later":{"field":1},"configuration":{"id":1,"nextMemberId":2,"members":[]}}""");
+
+        MembershipView view = client.membership();
+
+        assertThat(view.bootstrapped()).isTrue();
+        assertThat(view.configurationConfirmed()).isFalse();
+        assertThat(view.leads()).isFalse();
+        assertThat(view.version()).isEqualTo("unknown");
+        assertThat(view.configuration()).isEqualTo(new ClusterMembership(1, 2, List.of(), 0, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"state", "incarnation", "leader", "acceptedIndex", "caughtUp", "configuration"})
+    void refusesAWrongValue(String field) {
+        var tree = (ObjectNode) Json.parse(Json.text(VIEW)).orElseThrow();
+        answer(200, tree.put(field, "wrong").toString());
+
+        assertThatThrownBy(client::membership).isInstanceOf(AdminException.Unreadable.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 401, 404, 409, 503})
+    void refusalHasStatusCodeAndMessage(int status) {
+        answer(status, Json.text(new Refusal(null, new Refusal.Cause("why", "the role café exists"))));
+
+        assertThatThrownBy(() -> client.handOver(2L)).isInstanceOfSatisfying(AdminException.Refused.class, refused -> {
+            assertThat(refused.status()).isEqualTo(status);
+            assertThat(refused.code()).isEqualTo("why");
+            assertThat(refused.reason()).contains("the role café exists");
+        });
+        assertThat(requests).containsExactly("POST /admin/v1/leadership Bearer secret {\"memberId\":2}");
+    }
+
+    @Test
+    void readsTheReadinessOfANodeThatIsNotReadyWithoutTheToken() {
+        answer(503, "{\"status\":\"DOWN\"}");
+
+        assertThat(client.readiness().path("status").asText()).isEqualTo("DOWN");
+        assertThat(requests).containsExactly("GET /q/health/ready null ");
+    }
+
+    @Test
+    void followsNoRedirect() {
+        serve(exchange -> {
+            exchange.getResponseHeaders().add("Location", "/elsewhere");
+            exchange.sendResponseHeaders(302, -1);
+            exchange.close();
+        });
+
+        assertThatThrownBy(client::membership).isInstanceOf(AdminException.Refused.class);
+        assertThat(requests).hasSize(1);
+    }
+
+    @Test
+    void doesNotRepeatAChangeWhoseAnswerIsLost() {
+        serve(HttpExchange::close);
+
+        assertThatThrownBy(() -> client.handOver(null)).isInstanceOf(AdminException.Unreachable.class);
+        assertThat(requests).containsExactly("POST /admin/v1/leadership Bearer secret {}");
+    }
+
+    @Test
+    void timeLimitIncludesTheBody() {
+        serve(exchange -> {
+            exchange.sendResponseHeaders(200, 2);
+            exchange.getResponseBody().write('{');
+            exchange.getResponseBody().flush();
+        });
+
+        assertThatThrownBy(client.within(Duration.ofMillis(300))::membership)
+                .hasCauseInstanceOf(SocketTimeoutException.class);
+    }
+
+    @Test
+    void limitsTheSizeOfAnAnswer() {
+        answer(200, "x".repeat((16 << 20) + 1));
+
+        assertThatThrownBy(client::metrics).hasRootCauseMessage("the answer has more than 16777216 bytes");
+    }
+
+    private void answer(int status, String body) {
+        byte[] bytes = body.getBytes(UTF_8);
+        serve(exchange -> {
+            exchange.sendResponseHeaders(status, bytes.length);
+            exchange.getResponseBody().write(bytes);
+            exchange.close();
+        });
+    }
+
+    private void serve(HttpHandler handler) {
+        server.createContext("/", exchange -> {
+            requests.add("%s %s %s %s"
+                    .formatted(
+                            exchange.getRequestMethod(),
+                            exchange.getRequestURI(),
+                            exchange.getRequestHeaders().getFirst("Authorization"),
+                            new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
+            handler.handle(exchange);
+        });
+    }
+}
