@@ -1,5 +1,7 @@
 package io.omnisql.operator.reconcile;
 
+import io.omnisql.admin.DatabaseRequest;
+import io.omnisql.admin.SchemaRequest;
 import io.omnisql.operator.api.DatabaseSpec;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.RoleSpec.Ensure;
@@ -8,10 +10,8 @@ import io.omnisql.operator.plan.RolesReport;
 import io.omnisql.operator.reconcile.NodeAdminClient.Access;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,36 +66,30 @@ public final class DatabaseObjects {
 
     private List<String> database(Access leader, DatabaseSpec database, String firstRole) throws NodeRefusal {
         boolean present = database.ensure() == Ensure.present;
-        var request = request(database.name(), database.ensure());
-        if (present && database.owner() != null) {
-            request.put("owner", database.owner());
-        }
-        var refusal = admin.change(leader, "databases", request);
+        String wantedOwner = present ? database.owner() : null;
+        var refusal = admin.change(
+                leader, "databases", () -> new DatabaseRequest(database.name(), present, wantedOwner, null));
         if (refusal.isPresent() || !present) {
             return refusal.stream().toList();
         }
         String owner = Objects.requireNonNullElse(database.owner(), firstRole);
         var problems = new ArrayList<>(schemas(leader, database.name(), database.schemas(), owner));
         if (!database.extensions().isEmpty()) {
-            request.put(
-                    "extensions",
-                    database.extensions().stream()
-                            .map(DatabaseObjects::extension)
-                            .toList());
-            admin.change(leader, "databases", request).ifPresent(problems::add);
+            admin.change(leader, "databases", () -> withExtensions(database)).ifPresent(problems::add);
         }
         return problems;
     }
 
-    private static Map<String, Object> extension(DatabaseSpec.Extension extension) {
-        var request = request(extension.name(), extension.ensure());
-        if (extension.ensure() == Ensure.present && extension.version() != null) {
-            request.put("version", extension.version());
-        }
-        if (extension.ensure() == Ensure.present && extension.schema() != null) {
-            request.put("schema", extension.schema());
-        }
-        return request;
+    private static DatabaseRequest withExtensions(DatabaseSpec database) {
+        var extensions =
+                database.extensions().stream().map(DatabaseObjects::extension).toList();
+        return new DatabaseRequest(database.name(), true, database.owner(), extensions);
+    }
+
+    private static DatabaseRequest.Extension extension(DatabaseSpec.Extension extension) {
+        return extension.ensure() == Ensure.present
+                ? new DatabaseRequest.Extension(extension.name(), true, extension.version(), extension.schema())
+                : new DatabaseRequest.Extension(extension.name(), false, null, null);
     }
 
     /** Nodes of earlier releases know only the first database, and refuse a request that names it. So null stands for it. */
@@ -103,18 +97,11 @@ public final class DatabaseObjects {
             throws NodeRefusal {
         List<String> problems = new ArrayList<>();
         for (SchemaSpec schema : schemas) {
-            var request = request(schema.name(), schema.ensure());
-            request.put("owner", Objects.requireNonNullElse(schema.owner(), owner));
-            if (database != null) {
-                request.put("database", database);
-            }
-            admin.change(leader, "schemas", request)
+            boolean present = schema.ensure() == Ensure.present;
+            String wantedOwner = Objects.requireNonNullElse(schema.owner(), owner);
+            admin.change(leader, "schemas", () -> new SchemaRequest(schema.name(), present, wantedOwner, database))
                     .ifPresent(reason -> problems.add("schema %s: %s".formatted(schema.name(), reason)));
         }
         return problems;
-    }
-
-    private static Map<String, Object> request(String name, Ensure ensure) {
-        return new TreeMap<>(Map.of("name", name, "present", ensure == Ensure.present));
     }
 }

@@ -1,6 +1,8 @@
 package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.omnisql.admin.RoleRequest;
+import io.omnisql.admin.SuperuserRequest;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.RoleSpec;
 import io.omnisql.operator.dependent.ConnectionSecret;
@@ -11,10 +13,10 @@ import io.omnisql.operator.plan.RolesReport;
 import io.omnisql.operator.reconcile.NodeAdminClient.Access;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the roles and the superuser of the spec, and the password of the first role, their wanted state in the database. The leader compares and
@@ -51,20 +53,19 @@ public final class DatabaseRoles {
         }
         List<String> problems = new ArrayList<>();
         try {
-            String owner = cluster.getSpec().postgresql().owner();
-            String secret = Names.of(cluster).connection();
-            String password = observation.credentials().ownerPassword();
-            change(leader.get(), owner, () -> Map.of("password", usable(secret, password)))
-                    .ifPresent(problems::add);
+            firstRole(cluster, observation, leader.get()).ifPresent(problems::add);
             if (!cluster.getSpec().monitoring().queries().isEmpty()) {
                 String generated = QueryExporter.rolePassword(observation.credentials());
-                change(leader.get(), QueryExporter.ROLE, () -> Map.of("login", true, "password", generated))
+                change(
+                                leader.get(),
+                                QueryExporter.ROLE,
+                                () -> new RoleRequest(
+                                        QueryExporter.ROLE, null, generated, true, null, null, null, null))
                         .ifPresent(problems::add);
             }
             superuser(cluster, leader.get()).ifPresent(problems::add);
             for (RoleSpec role : cluster.getSpec().roles()) {
-                change(leader.get(), role.name(), () -> attributes(cluster, role))
-                        .ifPresent(problems::add);
+                role(cluster, role, leader.get()).ifPresent(problems::add);
             }
         } catch (NodeRefusal refusal) {
             return new RolesReport.Unknown(String.valueOf(refusal.getMessage()));
@@ -76,7 +77,7 @@ public final class DatabaseRoles {
     private Optional<String> superuser(OmniSqlCluster cluster, Access leader) throws NodeRefusal {
         var wanted = cluster.getSpec().superuser();
         if (!wanted.enabled()) {
-            return admin.change(leader, "superuser", Map.of("enabled", false))
+            return admin.change(leader, "superuser", () -> new SuperuserRequest(false, null))
                     .filter(reason -> !reason.equals(NodeAdminClient.UNKNOWN_REQUEST)) // Such a node has no superuser.
                     .map(reason -> "superuser: " + reason);
         }
@@ -84,50 +85,57 @@ public final class DatabaseRoles {
             String secret = Objects.requireNonNullElse(
                     wanted.passwordSecretName(), Names.of(cluster).superuser());
             String password = password(cluster, SuperuserSecret.ROLE, secret);
-            return admin.change(leader, "superuser", Map.of("enabled", true, "password", password))
+            return admin.change(leader, "superuser", () -> new SuperuserRequest(true, password))
                     .map(reason -> "superuser: " + reason);
         } catch (UnusableSecret unusable) {
             return Optional.of("superuser: " + unusable.getMessage());
         }
     }
 
-    /** The wanted attributes of a role, by their names in the admin API. */
-    @FunctionalInterface
-    private interface Attributes {
-        Map<String, Object> get() throws UnusableSecret;
+    private Optional<String> firstRole(OmniSqlCluster cluster, Observation observation, Access leader)
+            throws NodeRefusal {
+        String name = cluster.getSpec().postgresql().owner();
+        try {
+            String password = usable(
+                    Names.of(cluster).connection(), observation.credentials().ownerPassword());
+            return change(leader, name, () -> new RoleRequest(name, null, password, null, null, null, null, null));
+        } catch (UnusableSecret unusable) {
+            return Optional.of(problem(name, unusable.getMessage()));
+        }
+    }
+
+    private Optional<String> role(OmniSqlCluster cluster, RoleSpec role, Access leader) throws NodeRefusal {
+        String name = role.name();
+        if (role.ensure() == RoleSpec.Ensure.absent) {
+            return change(leader, name, () -> new RoleRequest(name, false, null, null, null, null, null, null));
+        }
+        try {
+            String secret = role.passwordSecretName();
+            String password = secret == null ? null : password(cluster, name, secret);
+            return change(
+                    leader,
+                    name,
+                    () -> new RoleRequest(
+                            name,
+                            null,
+                            password,
+                            role.login(),
+                            role.createdb(),
+                            role.replication(),
+                            role.connectionLimit(),
+                            role.memberOf()));
+        } catch (UnusableSecret unusable) {
+            return Optional.of(problem(name, unusable.getMessage()));
+        }
     }
 
     /** Returns the problem with this role, if there is one. */
-    private Optional<String> change(Access leader, String role, Attributes wanted) throws NodeRefusal {
-        try {
-            var request = new TreeMap<>(wanted.get());
-            request.put("name", role);
-            return admin.change(leader, "roles", request).map(reason -> "role %s: %s".formatted(role, reason));
-        } catch (UnusableSecret unusable) {
-            return Optional.of("role %s: %s".formatted(role, unusable.getMessage()));
-        }
+    private Optional<String> change(Access leader, String role, Supplier<Record> wanted) throws NodeRefusal {
+        return admin.change(leader, "roles", wanted).map(reason -> problem(role, reason));
     }
 
-    private Map<String, Object> attributes(OmniSqlCluster cluster, RoleSpec role) throws UnusableSecret {
-        if (role.ensure() == RoleSpec.Ensure.absent) {
-            return Map.of("present", false);
-        }
-        var attributes = new TreeMap<String, Object>();
-        attributes.put("login", role.login());
-        attributes.put("connectionLimit", role.connectionLimit());
-        if (role.createdb() != null) {
-            attributes.put("createdb", role.createdb());
-        }
-        if (role.replication() != null) {
-            attributes.put("replication", role.replication());
-        }
-        if (role.memberOf() != null) {
-            attributes.put("memberOf", role.memberOf());
-        }
-        if (role.passwordSecretName() != null) {
-            attributes.put("password", password(cluster, role.name(), role.passwordSecretName()));
-        }
-        return attributes;
+    private static String problem(String role, @Nullable String reason) {
+        return "role %s: %s".formatted(role, reason);
     }
 
     private String password(OmniSqlCluster cluster, String role, String name) throws UnusableSecret {

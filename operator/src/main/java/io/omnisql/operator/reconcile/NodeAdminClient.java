@@ -1,10 +1,12 @@
 package io.omnisql.operator.reconcile;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.omnisql.admin.JoinRequest;
+import io.omnisql.admin.ReconfigureRequest;
+import io.omnisql.admin.client.AdminClient;
+import io.omnisql.admin.client.AdminException;
+import io.omnisql.admin.client.Json;
+import io.omnisql.admin.client.Transport;
 import io.omnisql.operator.plan.BackupJob;
 import io.omnisql.operator.plan.BackupReport;
 import io.omnisql.operator.plan.Member;
@@ -13,10 +15,6 @@ import io.omnisql.operator.plan.NodeReadiness;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,13 +23,15 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client for the admin API of the nodes. Every call has a time limit and a size limit. Changes can be repeated safely, because a node
+ * The operator's calls of the admin API, with its time limits and its messages. Changes can be repeated safely, because a node
  * compares its state with the state that the caller expects.
  */
 public final class NodeAdminClient {
@@ -53,23 +53,14 @@ public final class NodeAdminClient {
     /** The node first waits until it has left the Services, and then until its sessions have ended their transactions. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(60);
 
-    private static final int OK = 200;
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
-    /**
-     * Several times the size of an answer in the largest cluster. The limit protects the memory of the operator, because users may run
-     * their own node images.
-     */
-    private static final long ANSWER_BYTES_MAX = 64 << 10;
 
     /** Maximum length of the reason for a refusal in logs and events, in characters. */
     private static final int REASON_LENGTH_MAX = 300;
 
     private final NodeConnections connections = new NodeConnections(Clock.systemUTC());
-    private final ObjectMapper json = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .build();
     private final int port;
     private final int httpPort;
 
@@ -94,215 +85,211 @@ public final class NodeAdminClient {
 
     /** Asks the node for its state. The result is empty if the node does not answer in time or the answer is not valid. */
     public CompletableFuture<Optional<MemberAnswer>> observe(Access access) {
-        var request = request(access, "membership", READ_TIMEOUT).GET().build();
-        return connections
-                .to(access.trust())
-                .sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX))
-                .thenApply(this::answer)
-                .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> Optional.empty());
-    }
-
-    private Optional<MemberAnswer> answer(HttpResponse<byte[]> response) {
-        if (response.statusCode() != OK) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(
-                    json.readValue(response.body(), MembershipJson.class).toAnswer());
-        } catch (IOException | RuntimeException e) {
-            return Optional.empty(); // An unreadable answer, for example from another version, counts as none.
-        }
+        return ask(access, node -> MemberAnswers.of(node.membership()));
     }
 
     /** Asks the node for the details of its readiness. The result is empty if it does not answer in time or not with JSON. */
     CompletableFuture<Optional<NodeReadiness>> readiness(Access access) {
-        var request = HttpRequest.newBuilder(uri(access, port, "/q/health/ready"))
-                .timeout(READ_TIMEOUT)
-                .build();
-        return connections
-                .to(access.trust())
-                .sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX))
-                .thenApply(response -> tree(response.body()).map(ReadinessJson::read))
-                .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> Optional.empty());
+        return ask(access, node -> Optional.of(ReadinessJson.read(node.readiness())));
+    }
+
+    private <T> CompletableFuture<Optional<T>> ask(Access access, Function<AdminClient, Optional<T>> question) {
+        AdminClient node = client(access, READ_TIMEOUT);
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return question.apply(node);
+                    } catch (AdminException e) {
+                        return Optional
+                                .empty(); // An unreadable answer, for example from another version, counts as none.
+                    }
+                },
+                Thread::startVirtualThread);
     }
 
     /** Runs a query that returns one number, as this role and on the node's own data. */
     long count(Access access, String role, String password, String query) throws NodeRefusal {
         String login = Base64.getEncoder().encodeToString((role + ":" + password).getBytes(StandardCharsets.UTF_8));
-        var request = HttpRequest.newBuilder(uri(access, httpPort, "/v1/sql"))
-                .timeout(READ_TIMEOUT)
-                .header("Authorization", "Basic " + login);
-        var response = send(access, "sql", request, Map.of("sql", query, "read_level", "local"));
-        return tree(response.body())
-                .map(answer -> answer.at("/results/0/rows/0/0"))
-                .filter(JsonNode::isIntegralNumber)
-                .orElseThrow(() -> refusal(access, "sql", response))
-                .asLong();
-    }
-
-    private Optional<JsonNode> tree(byte[] body) {
+        URI target = address(access, httpPort).resolve("/v1/sql");
+        String body = Json.compactText(Map.of("sql", query, "read_level", "local"));
         try {
-            return Optional.of(json.readTree(body));
+            var response =
+                    transport(access).send(target, Map.of("Authorization", "Basic " + login), body, READ_TIMEOUT);
+            return Json.parse(response.body())
+                    .map(answer -> answer.at("/results/0/rows/0/0"))
+                    .filter(JsonNode::isIntegralNumber)
+                    .orElseThrow(() -> refusal(access, "sql", response.status(), response.body()))
+                    .asLong();
         } catch (IOException e) {
-            return Optional.empty();
+            throw unanswered(access, "sql", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unanswered(access, "sql", e);
         }
     }
 
     /** Makes an empty node join the cluster as a learner. */
     public void join(Access access, String clusterUid, long memberId, List<String> members) throws NodeRefusal {
-        post(access, "join", Map.of("clusterUid", clusterUid, "memberId", memberId, "members", members));
+        act(
+                access,
+                "join",
+                ACT_TIMEOUT,
+                node -> node.join(new JoinRequest(UUID.fromString(clusterUid), memberId, members)));
     }
 
     /** Changes the voters if the current configuration still has the expected ID. Waits until the change is decided. */
     public void reconfigure(Access access, long expectedConfigurationId, List<Member> members) throws NodeRefusal {
-        var named = members.stream()
-                .map(member -> Map.of(
-                        "memberId", member.memberId(),
-                        "incarnation", member.incarnation(),
-                        "address", member.address(),
-                        "priority", member.priority()))
-                .toList();
-        post(access, "reconfigure", Map.of("expectedConfigurationId", expectedConfigurationId, "members", named));
+        var named = members.stream().map(MemberAnswers::forRequest).toList();
+        var request = ReconfigureRequest.withMajorities(expectedConfigurationId, named);
+        act(access, "reconfigure", ACT_TIMEOUT, node -> node.reconfigure(request));
     }
 
     /** Transfers leadership to the given member. */
     public void handOver(Access access, long memberId) throws NodeRefusal {
-        post(access, "leadership", Map.of("memberId", memberId));
+        act(access, "leadership", ACT_TIMEOUT, node -> node.handOver(memberId));
     }
 
     /** Makes a node end its client sessions and refuse new ones, or accept clients again. Returns when the sessions have ended. */
     public void drain(Access access, boolean drain) throws NodeRefusal {
-        post(access, "drain", Map.of("drain", drain), DRAIN_TIMEOUT);
+        act(access, "drain", DRAIN_TIMEOUT, node -> node.drain(drain));
     }
 
     /** Resets a node that is no longer a member: its data is deleted. */
     public void retire(Access access) throws NodeRefusal {
-        post(access, "retire", Map.of());
+        act(access, "retire", ACT_TIMEOUT, AdminClient::retire);
     }
 
     /** Makes a member a new cluster of its own. The node refuses if it reaches a quorum or a member with more log entries. */
     public void recoverFromQuorumLoss(Access access, String clusterUid) throws NodeRefusal {
-        post(access, "recover-from-quorum-loss", Map.of("clusterUid", clusterUid), RECOVERY_TIMEOUT);
+        act(
+                access,
+                "recover-from-quorum-loss",
+                RECOVERY_TIMEOUT,
+                node -> node.recoverFromQuorumLoss(UUID.fromString(clusterUid)));
     }
 
     /**
      * Creates, changes or drops an object in PostgreSQL if its state differs.
      *
      * @param kind {@code roles}, {@code superuser}, {@code schemas} or {@code databases}
-     * @param wanted name and attributes, by their names in the admin API
+     * @param wanted creates the request for this kind, whose constructor checks the values
      * @return why the object cannot have this state; empty if it has it now
      */
-    Optional<String> change(Access access, String kind, Map<String, Object> wanted) throws NodeRefusal {
-        var timeout = kind.equals("databases") ? DATABASE_TIMEOUT : ROLE_TIMEOUT;
-        var response = send(access, kind, request(access, kind, timeout), wanted);
-        return switch (response.statusCode()) {
-            case OK -> Optional.empty();
-            case BAD_REQUEST, CONFLICT -> Optional.of(message(response.body()));
-            case NOT_FOUND -> Optional.of(UNKNOWN_REQUEST);
-            default -> throw refusal(access, kind, response);
-        };
+    Optional<String> change(Access access, String kind, Supplier<Record> wanted) throws NodeRefusal {
+        Record request;
+        try {
+            request = wanted.get();
+        } catch (IllegalArgumentException wrong) {
+            return Optional.of(line("missing or wrong: " + wrong.getMessage()));
+        }
+        try {
+            client(access, kind.equals("databases") ? DATABASE_TIMEOUT : ROLE_TIMEOUT)
+                    .post(kind, request);
+            return Optional.empty();
+        } catch (AdminException.Refused refused) {
+            return switch (refused.status()) {
+                case BAD_REQUEST, CONFLICT, NOT_FOUND -> Optional.of(message(refused));
+                default -> throw failure(access, kind, refused);
+            };
+        } catch (AdminException e) {
+            throw failure(access, kind, e);
+        }
     }
 
     /** The state of backups without their list. */
     BackupReport.Summary backupSummary(Access access) throws NodeRefusal {
         String what = "backups/summary";
-        return read(
-                access, send(access, what, request(access, what, READ_TIMEOUT).build()), BackupJson::summary);
+        return aboutBackups(
+                access,
+                what,
+                () -> BackupJson.summary(client(access, READ_TIMEOUT).get(what)));
     }
 
     /** Starts a base backup, unless one of this name waits, runs or is complete. Returns that one. */
     BackupJob startBackup(Access access, String name) throws NodeRefusal {
-        var response = send(access, "backups", request(access, "backups", ROLE_TIMEOUT), Map.of("name", name));
-        return read(access, response, BackupJson::job);
+        String what = "backups";
+        return aboutBackups(
+                access, what, () -> BackupJson.job(client(access, ROLE_TIMEOUT).post(what, Map.of("name", name))));
     }
 
     /** The base backup with this id; empty if a change of the leader has ended it. */
     Optional<BackupJob> backup(Access access, String id) throws NodeRefusal {
         String what = "backups/jobs/" + URLEncoder.encode(id, StandardCharsets.UTF_8);
-        var response = send(access, what, request(access, what, READ_TIMEOUT).build());
-        boolean unknown = tree(response.body())
-                .filter(answer -> answer.at("/error/code").asText().equals("unknown_job"))
-                .isPresent();
-        return unknown ? Optional.empty() : Optional.of(read(access, response, BackupJson::job));
+        return aboutBackups(access, what, () -> {
+            try {
+                return Optional.of(BackupJson.job(client(access, READ_TIMEOUT).get(what)));
+            } catch (AdminException.Refused refused) {
+                if (refused.code().equals("unknown_job")) {
+                    return Optional.empty();
+                }
+                throw refused;
+            }
+        });
     }
 
-    private <T> T read(Access access, HttpResponse<byte[]> response, Function<JsonNode, T> reader) throws NodeRefusal {
-        if (response.statusCode() != OK) {
-            throw new NodeRefusal(response.statusCode() == NOT_FOUND ? UNKNOWN_REQUEST : message(response.body()));
-        }
-        var unreadable = new NodeRefusal("the answer of %s about backups cannot be read".formatted(access));
+    private static <T> T aboutBackups(Access access, String what, Supplier<T> call) throws NodeRefusal {
         try {
-            return tree(response.body()).map(reader).orElseThrow(() -> unreadable);
+            return call.get();
+        } catch (AdminException.Refused refused) {
+            throw new NodeRefusal(message(refused));
+        } catch (AdminException e) {
+            throw failure(access, what, e);
         } catch (DateTimeParseException e) {
-            throw unreadable;
+            throw new NodeRefusal("the answer of %s about backups cannot be read".formatted(access));
         }
     }
 
-    private void post(Access access, String what, Map<String, Object> body) throws NodeRefusal {
-        post(access, what, body, ACT_TIMEOUT);
-    }
-
-    private void post(Access access, String what, Map<String, Object> body, Duration timeout) throws NodeRefusal {
-        var response = send(access, what, request(access, what, timeout), body);
-        if (response.statusCode() != OK) {
-            throw refusal(access, what, response);
+    private void act(Access access, String what, Duration timeout, Consumer<AdminClient> call) throws NodeRefusal {
+        try {
+            call.accept(client(access, timeout));
+        } catch (AdminException e) {
+            throw failure(access, what, e);
         }
     }
 
-    private static NodeRefusal refusal(Access access, String what, HttpResponse<byte[]> response) {
+    private static NodeRefusal failure(Access access, String what, AdminException failed) {
+        return switch (failed) {
+            case AdminException.Refused refused -> refusal(access, what, refused.status(), refused.body());
+            case AdminException.Unreachable _ -> unanswered(access, what, failed.getCause());
+            case AdminException.Unreadable _ ->
+                new NodeRefusal("the answer of %s to %s cannot be read".formatted(access, what));
+        };
+    }
+
+    private static NodeRefusal refusal(Access access, String what, int status, String body) {
+        return new NodeRefusal("%s refused %s: %d %s".formatted(access, what, status, line(body)), status == CONFLICT);
+    }
+
+    private static NodeRefusal unanswered(Access access, String what, @Nullable Throwable cause) {
         return new NodeRefusal(
-                "%s refused %s: %d %s".formatted(access, what, response.statusCode(), reason(response.body())),
-                response.statusCode() == CONFLICT);
-    }
-
-    private HttpResponse<byte[]> send(Access access, String what, HttpRequest.Builder target, Map<String, Object> body)
-            throws NodeRefusal {
-        try {
-            var request = target.header("Content-Type", "application/json")
-                    .POST(BodyPublishers.ofByteArray(json.writeValueAsBytes(body)))
-                    .build();
-            return send(access, what, request);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a map of plain values is JSON", e);
-        }
-    }
-
-    private HttpResponse<byte[]> send(Access access, String what, HttpRequest request) throws NodeRefusal {
-        try {
-            return connections
-                    .to(access.trust())
-                    .send(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
-        } catch (IOException e) {
-            throw new NodeRefusal("%s did not answer the request %s: %s".formatted(access, what, e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new NodeRefusal("interrupted while %s was asked to %s".formatted(access, what));
-        }
+                cause instanceof InterruptedException
+                        ? "interrupted while %s was asked to %s".formatted(access, what)
+                        : "%s did not answer the request %s: %s".formatted(access, what, cause));
     }
 
     /** The message in the response, for users. */
-    private String message(byte[] body) {
-        String message =
-                tree(body).map(answer -> answer.at("/error/message").asText()).orElse("");
-        return reason(message.isEmpty() ? body : message.getBytes(StandardCharsets.UTF_8));
+    private static String message(AdminException.Refused refused) {
+        return refused.status() == NOT_FOUND
+                ? UNKNOWN_REQUEST
+                : line(refused.reason().orElse(refused.body()));
     }
 
     /** The reason as a single line of limited length, so that a node cannot forge other log lines. */
-    private static String reason(byte[] body) {
-        String text = new String(body, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}+", " ");
+    private static String line(String reason) {
+        String text = reason.replaceAll("\\p{Cntrl}+", " ");
         return text.length() <= REASON_LENGTH_MAX ? text : text.substring(0, REASON_LENGTH_MAX) + "…";
     }
 
-    private HttpRequest.Builder request(Access access, String what, Duration timeout) {
-        return HttpRequest.newBuilder(uri(access, port, "/admin/v1/" + what))
-                .timeout(timeout)
-                .header("Authorization", "Bearer " + access.token());
+    private AdminClient client(Access access, Duration timeout) {
+        return new AdminClient(transport(access), address(access, port), access::token).within(timeout);
     }
 
-    private static URI uri(Access access, int port, String path) {
+    private Transport transport(Access access) {
+        return new PooledTransport(connections.to(access.trust()));
+    }
+
+    private static URI address(Access access, int port) {
         String host = access.address().contains(":") ? "[" + access.address() + "]" : access.address();
-        return URI.create("%s://%s:%d%s".formatted(access.trust() == null ? "http" : "https", host, port, path));
+        return URI.create((access.trust() == null ? "http" : "https") + "://" + host + ":" + port);
     }
 }

@@ -62,7 +62,7 @@ class DatabasesTest {
         await().atMost(RunningOperator.TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(operator.nodes().roles().get("app")).hasToString("""
-                {"connectionLimit":-1,"createdb":false,"login":true,"memberOf":["pg_monitor"],"name":"app","replication":true}"""));
+                {"name":"app","login":true,"createdb":false,"replication":true,"connectionLimit":-1,"memberOf":["pg_monitor"]}"""));
 
         // when
         apply("databases: [{name: maps}]");

@@ -84,9 +84,9 @@ class RolesTest {
         var sent = operator.nodes().roles();
         assertThat(sent).containsOnlyKeys("app", "former", "readers", "shop");
         assertThat(sent.get("shop")).hasToString("""
-                {"connectionLimit":5,"login":true,"memberOf":["readers"],"name":"shop","password":"first"}""");
+                {"name":"shop","password":"first","login":true,"connectionLimit":5,"memberOf":["readers"]}""");
         assertThat(sent.get("readers")).hasToString("""
-                {"connectionLimit":-1,"login":false,"name":"readers"}""");
+                {"name":"readers","login":false,"connectionLimit":-1}""");
         assertThat(sent.get("former")).hasToString("""
                 {"name":"former","present":false}""");
 
