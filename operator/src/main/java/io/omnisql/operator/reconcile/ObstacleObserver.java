@@ -8,14 +8,12 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.api.OmniSqlCluster;
-import io.omnisql.operator.api.OmniSqlClusterStatus;
 import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.plan.NodeReadiness;
 import io.omnisql.operator.plan.Obstacle;
 import io.omnisql.operator.plan.Obstacle.Reason;
-import io.omnisql.operator.plan.ObstacleStatus;
+import io.omnisql.operator.plan.Obstacles;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,17 +45,16 @@ public final class ObstacleObserver {
         this.clock = clock;
     }
 
-    /** The status with the obstacles in the conditions about members and read replicas that are not ready. */
-    OmniSqlClusterStatus in(OmniSqlClusterStatus status, OmniSqlCluster cluster, Observation observation) {
+    /** The obstacles for members and read replicas that are not ready. */
+    Obstacles observe(OmniSqlCluster cluster, Observation observation) {
         var spec = cluster.getSpec();
         if (spec.paused() || spec.hibernate()) {
-            return status;
+            return new Obstacles(null, null);
         }
-        var members = ObstacleStatus.in(
-                status, Condition.READY, of(observation.podSet(), observation.pods(), observation.readiness()));
+        var members = of(observation.podSet(), observation.pods(), observation.readiness());
         var readers = observation.readers();
         if (readers.ready() >= spec.readers().replicas()) {
-            return members;
+            return new Obstacles(members, null);
         }
         var names = Names.of(cluster);
         var pods = client.pods()
@@ -65,7 +62,7 @@ public final class ObstacleObserver {
                 .withLabels(names.readerSelector())
                 .list()
                 .getItems();
-        return ObstacleStatus.in(members, Condition.READERS_READY, of(observation.readerSet(), pods, Map.of()));
+        return new Obstacles(members, of(observation.readerSet(), pods, Map.of()));
     }
 
     /** The most important obstacle for the pods of this StatefulSet; null if there is none, or if they may just be starting. */

@@ -62,6 +62,12 @@ class OperatorParts {
 
     @Produces
     @Singleton
+    ClusterParts clusters(KubernetesClient client, NodeAdminClient admin, ReconcilerParts shared) {
+        return ClusterParts.of(client, admin, shared);
+    }
+
+    @Produces
+    @Singleton
     ShardingParts sharding(KubernetesClient client, OperatorConfig config) {
         return ShardingParts.of(client, config.adminPort(), Clock.systemUTC());
     }

@@ -21,6 +21,7 @@ import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.OmniSqlClusterStatus;
 import io.omnisql.operator.dependent.DesiredState.ReleaseImages;
+import io.omnisql.operator.reconcile.ClusterParts;
 import io.omnisql.operator.reconcile.NodeAdminClient;
 import io.omnisql.operator.reconcile.OmniSqlBackupReconciler;
 import io.omnisql.operator.reconcile.OmniSqlClusterReconciler;
@@ -143,7 +144,7 @@ final class RunningOperator implements AutoCloseable {
         var parts = ReconcilerParts.of(
                 rights, admin, new ReleaseImages("omnisql/node:test", "omnisql/postgres:test"), clock);
         fresh.register(
-                new OmniSqlClusterReconciler(parts),
+                new OmniSqlClusterReconciler(ClusterParts.of(rights, admin, parts)),
                 controller -> controller.settingNamespace(namespace).withItemStore(LaggingCache.create()));
         fresh.register(
                 new OmniSqlBackupReconciler(parts, admin),

@@ -74,7 +74,8 @@ class ObstacleObserverTest {
         var later = Clock.offset(Clock.systemUTC(), Duration.ofSeconds(30));
         var status = OmniSqlClusterStatus.empty().withConditions(List.of(notReady));
         return new ObstacleObserver(client, later)
-                .in(status, SampleCluster.of("three-nodes.yaml"), Observations.of(1, podSet, pods))
+                .observe(SampleCluster.of("three-nodes.yaml"), Observations.of(1, podSet, pods))
+                .in(status)
                 .conditionsOrNone()
                 .getFirst();
     }

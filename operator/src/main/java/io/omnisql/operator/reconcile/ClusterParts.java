@@ -1,0 +1,21 @@
+package io.omnisql.operator.reconcile;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+
+/** The components that only the reconciler of clusters uses. */
+public final class ClusterParts {
+    final StepPlanner planner;
+    final StepExecutor executor;
+    final StatusReporter reporter;
+
+    private ClusterParts(KubernetesClient client, NodeAdminClient admin, ReconcilerParts shared) {
+        this.planner = new StepPlanner(client, admin, shared.observer());
+        this.executor = new StepExecutor(client, admin, shared);
+        this.reporter = new StatusReporter(client, shared);
+    }
+
+    /** Creates the components. */
+    public static ClusterParts of(KubernetesClient client, NodeAdminClient admin, ReconcilerParts shared) {
+        return new ClusterParts(client, admin, shared);
+    }
+}

@@ -1,0 +1,100 @@
+package io.omnisql.operator.reconcile;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.omnisql.operator.api.OmniSqlCluster;
+import io.omnisql.operator.dependent.ClusterObjects;
+import io.omnisql.operator.dependent.DesiredState;
+import io.omnisql.operator.dependent.MigrationNetworkPolicy;
+import io.omnisql.operator.dependent.ReadWriteFallback;
+import io.omnisql.operator.plan.Action;
+import io.omnisql.operator.plan.BackupReport;
+import io.omnisql.operator.plan.MigrationView;
+import io.omnisql.operator.plan.ReadersPlan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What one reconciliation has observed and planned, and the Kubernetes objects that follow from it. */
+record Reconciliation(
+        OmniSqlCluster cluster, Observation observation, MigrationView migration, BackupReport backups, Action step) {
+
+    /** The wanted state. Each call issues the certificates that are due. */
+    DesiredState desired(ReconcilerParts parts) {
+        boolean initialized =
+                observation.view().initialized() || observation.view().voters().isPresent();
+        int replicas = cluster.getSpec().replicas();
+        return new DesiredState(
+                cluster,
+                parts.images(),
+                pods().orElse(0),
+                claimSize(observation.podSet()),
+                initialized ? observation.initialMembers().orElse(replicas) : replicas,
+                initialized,
+                observation.credentials(),
+                readers(),
+                parts.certificates().after(CertificateHolder.of(cluster), observation.certificates()),
+                observation.view().leaderPod().orElse(null));
+    }
+
+    List<HasMetadata> wantedObjects(DesiredState desired) {
+        var wanted = new ArrayList<>(ClusterObjects.of(desired));
+        ReadWriteFallback.desired(desired, observation.followerAddresses()).ifPresent(wanted::add);
+        if (!migration.oldPods(observation.view()).isEmpty()) {
+            MigrationNetworkPolicy.desired(desired).ifPresent(wanted::add);
+        }
+        return wanted;
+    }
+
+    private String claimSize(@Nullable StatefulSet podSet) {
+        return Observation.claimSize(podSet).orElse(cluster.getSpec().storage().size());
+    }
+
+    private DesiredState.@Nullable Readers readers() {
+        return ReadersPlan.pods(observation.view(), observation.readers())
+                .map(pods -> new DesiredState.Readers(
+                        pods,
+                        claimSize(observation.readerSet()),
+                        observation.readers().ready() > 0))
+                .orElse(null);
+    }
+
+    /** Wanted number of pods; empty if the StatefulSet must not exist yet. */
+    private Optional<Integer> pods() {
+        return step instanceof Action.KeepPods keep
+                ? Optional.of(keep.count())
+                : Optional.ofNullable(observation.podSet())
+                        .map(set -> set.getSpec().getReplicas());
+    }
+
+    /**
+     * Whether the object must not be created or changed now. Pods cannot start without a certificate, so their template and settings
+     * stay unchanged while none is available.
+     */
+    boolean stays(HasMetadata object) {
+        boolean mayRun = !observation.view().certificates().lacking();
+        var podSet = observation.view().podSet();
+        boolean isReplaced = podSet != null && podSet.otherClass(); // Its volume claim template cannot be changed.
+        boolean withPods = mayRun && !isReplaced && pods().isPresent();
+        return (!withPods && object instanceof StatefulSet)
+                || (!mayRun && object instanceof ConfigMap)
+                || awaitsSecret(object);
+    }
+
+    /**
+     * Whether the object is the members' StatefulSet, and its new pods would not start for lack of a Secret of the backups. A change of the
+     * number of pods goes ahead, so that the cluster can still be stopped.
+     */
+    private boolean awaitsSecret(HasMetadata object) {
+        var existing = observation.podSet();
+        return backups instanceof BackupReport.SecretUnusable
+                && existing != null
+                && object instanceof StatefulSet wanted
+                && !ClusterObjects.isForReaders(wanted)
+                && Objects.equals(
+                        wanted.getSpec().getReplicas(), existing.getSpec().getReplicas());
+    }
+}

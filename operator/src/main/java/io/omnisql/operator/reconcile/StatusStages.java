@@ -1,0 +1,69 @@
+package io.omnisql.operator.reconcile;
+
+import io.omnisql.operator.api.OmniSqlClusterStatus;
+import io.omnisql.operator.dependent.NodeConfigMap;
+import io.omnisql.operator.plan.Action;
+import io.omnisql.operator.plan.BackupStatus;
+import io.omnisql.operator.plan.ImportStatus;
+import io.omnisql.operator.plan.MigrationStatus;
+import io.omnisql.operator.plan.MonitoringStatus;
+import io.omnisql.operator.plan.NameConflict;
+import io.omnisql.operator.plan.Obstacles;
+import io.omnisql.operator.plan.PrimaryStatus;
+import io.omnisql.operator.plan.ReadersStatus;
+import io.omnisql.operator.plan.RestoreStatus;
+import io.omnisql.operator.plan.StatusContext;
+import io.omnisql.operator.plan.StatusPlan;
+import org.jspecify.annotations.Nullable;
+
+/** Computes the status of a cluster. Each stage adds conditions, or overrides those of earlier stages. Pure. */
+record StatusStages(Reconciliation planned, StepOutcome outcome, Obstacles obstacles, StatusContext context) {
+
+    /** The status that decides whether an import may begin. */
+    OmniSqlClusterStatus beforeImport() {
+        var spec = planned.cluster().getSpec();
+        var observation = planned.observation();
+        var status = withPrimary(ofMembers());
+        status = MigrationStatus.in(status, observation.view(), planned.migration(), context);
+        status = ReadersStatus.in(status, observation.view(), observation.readers(), context);
+        status = withRestore(status);
+        status = obstacles.in(status);
+        status = MonitoringStatus.in(status, outcome.monitoring(), context);
+        return outcome.objects().in(status, spec, context);
+    }
+
+    /** The whole status. {@code imported} is null if the spec has no import. */
+    OmniSqlClusterStatus complete(@Nullable ImportStatus imported) {
+        var backup = planned.cluster().getSpec().backup();
+        var status = beforeImport();
+        status = imported == null ? status : imported.in(status, context);
+        status = backup == null ? status : BackupStatus.in(status, backup, planned.backups(), context);
+        return NameConflict.in(status, outcome.foreign(), context);
+    }
+
+    /** Whether no step is due, and no leader lacks its primary. */
+    boolean isSettled() {
+        var members = ofMembers();
+        return outcome.action() instanceof Action.Idle && withPrimary(members).equals(members);
+    }
+
+    private OmniSqlClusterStatus ofMembers() {
+        return StatusPlan.of(planned.observation().view(), outcome.action(), context);
+    }
+
+    private OmniSqlClusterStatus withPrimary(OmniSqlClusterStatus status) {
+        var observation = planned.observation();
+        return PrimaryStatus.in(status, observation.view(), observation.readiness(), context);
+    }
+
+    private OmniSqlClusterStatus withRestore(OmniSqlClusterStatus status) {
+        var cluster = planned.cluster();
+        var observation = planned.observation();
+        if (cluster.getSpec().fromBackup().isEmpty()) {
+            return status;
+        }
+        int members = observation.initialMembers().orElse(cluster.getSpec().replicas());
+        return RestoreStatus.in(
+                status, observation.readinessOf(0), NodeConfigMap.bootstrappedUid(cluster, members), context);
+    }
+}

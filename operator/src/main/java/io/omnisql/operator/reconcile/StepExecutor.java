@@ -1,0 +1,126 @@
+package io.omnisql.operator.reconcile;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.omnisql.operator.api.OmniSqlCluster;
+import io.omnisql.operator.dependent.ClusterObjects;
+import io.omnisql.operator.plan.Action;
+import io.omnisql.operator.plan.NameConflict;
+import io.omnisql.operator.plan.RolesReport;
+import io.omnisql.operator.reconcile.StepOutcome.Reports;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the changes of one reconciliation: to Kubernetes objects, to the members, and to the objects in PostgreSQL. */
+final class StepExecutor {
+    private static final Logger LOG = Logger.getLogger(OmniSqlClusterReconciler.class);
+
+    private final ReconcilerParts parts;
+    private final DeletionPolicy deletion;
+    private final MonitoringApplier monitoring;
+    private final ActionExecutor actions;
+    private final DatabaseRoles roles;
+    private final DatabaseObjects databases;
+    private final ReaderVolumes readerVolumes;
+
+    StepExecutor(KubernetesClient client, NodeAdminClient admin, ReconcilerParts parts) {
+        this.parts = parts;
+        this.deletion = new DeletionPolicy(client);
+        this.monitoring = new MonitoringApplier(client, parts.clock());
+        this.actions = new ActionExecutor(client, admin, parts.clock());
+        this.roles = new DatabaseRoles(client, admin);
+        this.databases = new DatabaseObjects(admin);
+        this.readerVolumes = new ReaderVolumes(client);
+    }
+
+    void releaseFinalizer(OmniSqlCluster cluster) {
+        deletion.releaseFinalizer(cluster);
+    }
+
+    /** When a transfer of leadership in this cluster last failed; null if none did. */
+    @Nullable
+    Instant handOverRefusedAt(OmniSqlCluster cluster) {
+        return actions.handOverRefusedAt(cluster);
+    }
+
+    /** In a paused cluster it only renews certificates. */
+    StepOutcome carryOut(Reconciliation planned, Context<OmniSqlCluster> context) throws NodeRefusal {
+        return planned.cluster().getSpec().paused()
+                ? StepOutcome.unchanged(planned.step(), "the cluster is paused", renewCertificates(planned, context))
+                : execute(planned, context);
+    }
+
+    private StepOutcome execute(Reconciliation planned, Context<OmniSqlCluster> context) throws NodeRefusal {
+        var cluster = planned.cluster();
+        var observation = planned.observation();
+        var step = planned.step();
+        var desired = planned.desired(parts);
+        var applied = parts.objects().apply(planned.wantedObjects(desired), planned::stays, context);
+        if (applied.blocked()) { // New pods would use foreign objects, so nothing is changed.
+            renewCertificates(planned, context);
+            var wait = applied.foreign().isEmpty()
+                    ? new Action.Await(Action.Subject.PODS, "Kubernetes still deletes a former cluster of this name")
+                    : new Action.Await(Action.Subject.NAMES, NameConflict.message(applied.foreign()));
+            return StepOutcome.unchanged(wait, wait.why(), applied.foreign());
+        }
+        deletion.follow(cluster, context);
+        parts.events().certificates(cluster, observation.certificates().step());
+        var monitored = monitoring.apply(desired, context);
+        actions.execute(cluster, observation, step);
+        publishEvents(cluster, observation, step);
+        var objects = followDatabaseObjects(cluster, observation); // After the Secrets with passwords are stored.
+        if (applied.foreign().isEmpty()) {
+            readerVolumes.follow(cluster, observation);
+        }
+        // The observation is older than this change, so the cluster may not be stable any more.
+        var action = applied.changed() && step instanceof Action.Idle
+                ? new Action.Await(Action.Subject.PODS, "objects were changed")
+                : step;
+        return new StepOutcome(action, monitored, objects, applied.foreign());
+    }
+
+    /**
+     * Renews certificates even if other changes are paused or blocked, because certificates expire anyway. No pod restarts for it.
+     * Returns the foreign objects that have the names of the Secrets.
+     */
+    private List<String> renewCertificates(Reconciliation planned, Context<OmniSqlCluster> context) {
+        var step = planned.observation().certificates().step();
+        if (!step.renews()) {
+            return List.of();
+        }
+        var applied = parts.objects().apply(ClusterObjects.certificates(planned.desired(parts)), context);
+        if (!applied.blocked()) {
+            parts.events().certificates(planned.cluster(), step);
+        }
+        return applied.foreign();
+    }
+
+    /** Each kind depends on the one before it. A leader that does not answer ends the comparison. */
+    private Reports followDatabaseObjects(OmniSqlCluster cluster, Observation observation) {
+        var ofRoles = roles.follow(cluster, observation);
+        var ofSchemas =
+                ofRoles instanceof RolesReport.Compared ? databases.followSchemas(cluster, observation) : ofRoles;
+        var ofDatabases =
+                ofSchemas instanceof RolesReport.Compared ? databases.followDatabases(cluster, observation) : ofSchemas;
+        return new Reports(ofRoles, ofSchemas, ofDatabases);
+    }
+
+    private void publishEvents(OmniSqlCluster cluster, Observation observation, Action action) {
+        boolean repeated = action instanceof Action.KeepPods keep
+                && observation.podSet() != null
+                && Objects.equals(observation.podSet().getSpec().getReplicas(), keep.count());
+        if (action instanceof Action.Idle || action instanceof Action.Await || repeated) {
+            return;
+        }
+        LOG.infof(
+                "Step done: namespace=%s cluster=%s step=%s why=%s",
+                cluster.getMetadata().getNamespace(),
+                cluster.getMetadata().getName(),
+                action.getClass().getSimpleName(),
+                action.why());
+        parts.events().normal(cluster, action.getClass().getSimpleName(), action.why());
+    }
+}

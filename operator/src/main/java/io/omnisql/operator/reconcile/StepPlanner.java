@@ -1,0 +1,33 @@
+package io.omnisql.operator.reconcile;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.omnisql.operator.api.OmniSqlCluster;
+import io.omnisql.operator.plan.NextStep;
+import io.omnisql.operator.plan.ReadersPlan;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** Observes a cluster and plans its next step. */
+final class StepPlanner {
+    private final ClusterObserver observer;
+    private final MigrationObserver migrations;
+    private final BackupObserver backups;
+
+    StepPlanner(KubernetesClient client, NodeAdminClient admin, ClusterObserver observer) {
+        this.observer = observer;
+        this.migrations = new MigrationObserver(admin);
+        this.backups = new BackupObserver(client, admin);
+    }
+
+    Reconciliation plan(OmniSqlCluster cluster, @Nullable Instant handOverRefusedAt, Context<OmniSqlCluster> context) {
+        var observation = observer.observe(cluster, handOverRefusedAt);
+        var fence = FenceObserver.observe(
+                cluster, observation.pods(), context.getSecondaryResourcesAsStream(ConfigMap.class));
+        var view = observation.view();
+        var migration = migrations.observe(cluster, observation);
+        var step = ReadersPlan.before(NextStep.of(view, fence, migration), view, observation.readers());
+        return new Reconciliation(cluster, observation, migration, backups.observe(cluster, observation), step);
+    }
+}
