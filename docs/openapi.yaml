@@ -506,11 +506,349 @@ components:
           format: int64
           description: Protocol inputs refused since the start because the queue was
             full.
+# BEGIN admin API. Edit this part here; the rest is generated from the code.
+    MembershipView:
+      type: object
+      description: What a node knows about itself and its cluster.
+      properties:
+        clusterUid: {type: [string, "null"], format: uuid, description: "Null until the node belongs to a cluster."}
+        memberId: {type: [integer, "null"], format: int64}
+        incarnation: {type: string, format: uuid, description: "Identifies its data folder."}
+        state: {type: string, enum: [Joining, Learner, Reading, Voting, Retired]}
+        address: {type: string, description: "Its peer address, as host:port."}
+        configuration: {anyOf: [{$ref: "#/components/schemas/ClusterMembership"}, {type: "null"}]}
+        leader: {type: [integer, "null"], format: int64, description: "The leader's member id, if it is known."}
+        acceptedIndex: {type: integer, format: int64}
+        decidedIndex: {type: integer, format: int64}
+        appliedIndex: {type: integer, format: int64}
+        trimmedIndex: {type: integer, format: int64}
+        caughtUp: {type: boolean, description: "Whether it has applied nearly all decided entries, and keeps up."}
+        lagEntries: {type: integer, format: int64, description: "Decided entries that it has not applied."}
+        draining: {type: boolean}
+        bootstrapped: {type: boolean, description: "Whether its cluster exists."}
+        founded: {type: boolean, description: "The former name of bootstrapped."}
+        configurationConfirmed: {type: boolean, description: "Whether it leads, and no later configuration can have been accepted."}
+        version: {type: string}
+    ClusterMembership:
+      type: object
+      description: The voting members and the quorum sizes.
+      properties:
+        id: {type: integer, format: int64}
+        nextMemberId: {type: integer, format: int64, description: "The lowest id that was never used."}
+        members: {type: array, items: {$ref: "#/components/schemas/Member"}}
+        prepareQuorum: {type: integer, format: int32, description: "Members that an election needs."}
+        acceptQuorum: {type: integer, format: int32, description: "Members that a write needs."}
+    Member:
+      type: object
+      required: [memberId, incarnation, address]
+      properties:
+        memberId: {type: integer, format: int64}
+        incarnation: {type: string, format: uuid}
+        address: {type: string, description: "Its peer address, as host:port."}
+        priority: {type: integer, format: int32, description: "The larger one wins elections. Default: 0."}
+    JoinRequest:
+      type: object
+      required: [clusterUid, memberId, members]
+      properties:
+        clusterUid: {type: string, format: uuid}
+        memberId: {type: integer, format: int64, description: "At least the nextMemberId of the cluster."}
+        members: {type: array, items: {type: string}, description: "Peer addresses, of which one must answer."}
+    ReconfigureRequest:
+      type: object
+      required: [expectedConfigurationId, members]
+      properties:
+        expectedConfigurationId: {type: integer, format: int64, description: "The id of the configuration in force."}
+        members: {type: array, items: {$ref: "#/components/schemas/Member"}, description: "All members of the next configuration."}
+        prepareQuorum: {type: integer, format: int32, description: "Default: a majority."}
+        acceptQuorum: {type: integer, format: int32, description: "Default: a majority."}
+    PriorityRequest:
+      type: object
+      required: [memberId, priority]
+      properties:
+        memberId: {type: integer, format: int64}
+        priority: {type: integer, format: int32}
+    ConfigurationResult:
+      type: object
+      properties:
+        configuration: {$ref: "#/components/schemas/ClusterMembership"}
+    LeadershipRequest:
+      type: object
+      properties:
+        memberId: {type: integer, format: int64, description: "Default: the most advanced follower."}
+    LeadershipResult:
+      type: object
+      properties:
+        leader: {type: integer, format: int64}
+    DrainRequest:
+      type: object
+      required: [drain]
+      properties:
+        drain: {type: boolean}
+    DrainState:
+      type: object
+      properties:
+        draining: {type: boolean}
+        sessions: {type: integer, format: int64, description: "Client sessions that are still open."}
+    RecoveryRequest:
+      type: object
+      required: [clusterUid]
+      properties:
+        clusterUid: {type: string, format: uuid, description: "Confirms which cluster is meant."}
+    RecoveryResult:
+      type: object
+      properties:
+        clusterUid: {type: string, format: uuid, description: "The uid of the new cluster."}
+        provableIndex: {type: integer, format: int64, description: "The entries below it were certainly decided."}
+        keptIndex: {type: integer, format: int64, description: "The entries below it are kept."}
+        configuration: {$ref: "#/components/schemas/ClusterMembership"}
+    SnapshotResult:
+      type: object
+      properties:
+        appliedIndex: {type: integer, format: int64}
+        taking: {type: boolean}
+        bytes: {type: integer, format: int64}
+    TrimResult:
+      type: object
+      properties:
+        goal: {type: integer, format: int64, description: "The index below which the log may be trimmed."}
+        trimmedIndex: {type: integer, format: int64}
+    CancelWriteRequest:
+      type: object
+      required: [slot]
+      properties:
+        slot: {type: integer, format: int64}
+        anyway: {type: boolean}
+    RoleRequest:
+      type: object
+      description: Missing attributes stay as they are.
+      required: [name]
+      properties:
+        name: {type: string}
+        present: {type: boolean, description: "False drops it. Default: true."}
+        password: {type: string, format: password}
+        login: {type: boolean}
+        createdb: {type: boolean}
+        replication: {type: boolean}
+        connectionLimit: {type: integer, format: int32, description: "For each node. -1 means no limit."}
+        memberOf: {type: array, items: {type: string}, description: "All roles of which it is a member."}
+    SchemaRequest:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+        present: {type: boolean, description: "False drops it. Default: true."}
+        owner: {type: string, description: "Default: the first role."}
+        database: {type: string, description: "Default: omnisql."}
+    DatabaseRequest:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+        present: {type: boolean, description: "False drops it. Default: true."}
+        owner: {type: string}
+        extensions: {type: array, items: {$ref: "#/components/schemas/Extension"}, description: "Applied in this order. Others stay as they are."}
+    Extension:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+        present: {type: boolean, description: "False drops it. Default: true."}
+        version: {type: string}
+        schema: {type: string}
+    SuperuserRequest:
+      type: object
+      required: [enabled]
+      properties:
+        enabled: {type: boolean}
+        password: {type: string, format: password, description: "Required if enabled."}
+    ChangeResult:
+      type: object
+      properties:
+        changed: {type: boolean, description: "False if the object had this state already."}
+    CopyCheck:
+      type: object
+      properties:
+        state: {type: string, enum: [none, running, intact, damaged, failed]}
+        doneBytes: {type: integer, format: int64}
+        totalBytes: {type: integer, format: int64}
+        comparedMembers: {type: array, items: {type: integer, format: int64}}
+        findings: {type: array, items: {$ref: "#/components/schemas/Finding"}}
+        message: {type: [string, "null"], description: "Why the check has failed."}
+    Finding:
+      type: object
+      properties:
+        kind: {type: string, enum: [INVALID_PAGE, LOST_PAGES, MISSING_FILE, UNREADABLE]}
+        file: {type: string, description: "Relative to the data directory."}
+        detail: {type: string}
+    BackupRequest:
+      type: object
+      properties:
+        name: {type: string, description: "If a backup has this name already, no other is taken."}
+    BackupVerificationRequest:
+      type: object
+      properties:
+        backupId: {type: string, description: "Default: the newest backup."}
+    RestorePointRequest:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string}
+    BackupSummary:
+      type: object
+      description: Unknown values are missing.
+      properties:
+        listed: {type: boolean, description: "Whether the leader has read the catalog of the archive."}
+        problem: {$ref: "#/components/schemas/BackupProblem"}
+        lastBackupAt: {type: string, format: date-time}
+        nextBackupAt: {type: string, format: date-time}
+        lastVerifiedAt: {type: string, format: date-time}
+        nextVerificationAt: {type: string, format: date-time}
+        lastStoredBytes: {type: integer, format: int64}
+        wal: {$ref: "#/components/schemas/ArchivedWal"}
+    BackupReport:
+      type: object
+      description: Each list begins with the oldest. If backups are off, it has only enabled and empty lists.
+      allOf: [{$ref: "#/components/schemas/BackupSummary"}]
+      properties:
+        enabled: {type: boolean}
+        location: {type: string}
+        archive: {type: string}
+        encrypted: {type: boolean}
+        schedule: {type: string}
+        retention: {type: string}
+        verificationSchedule: {type: string}
+        restorable: {$ref: "#/components/schemas/Period"}
+        periods: {type: array, items: {$ref: "#/components/schemas/Period"}}
+        backups: {type: array, items: {$ref: "#/components/schemas/BaseBackup"}}
+        restorePoints: {type: array, items: {$ref: "#/components/schemas/RestorePoint"}}
+        jobs: {type: array, items: {$ref: "#/components/schemas/BackupJob"}}
+    BackupProblem:
+      type: object
+      properties:
+        code: {type: string}
+        message: {type: string}
+        since: {type: string, format: date-time}
+    ArchivedWal:
+      type: object
+      properties:
+        archivedLsn: {type: string}
+        archivedAt: {type: string, format: date-time, description: "When all decided WAL was last in the store."}
+        lagSeconds: {type: number}
+        lagBytes: {type: integer, format: int64}
+    Period:
+      type: object
+      description: Every moment of it can be restored.
+      properties:
+        from: {type: string, format: date-time}
+        until: {type: string, format: date-time}
+    BaseBackup:
+      type: object
+      properties:
+        id: {type: string}
+        name: {type: string}
+        node: {type: integer, format: int64}
+        startedAt: {type: string, format: date-time}
+        finishedAt: {type: string, format: date-time}
+        timeline: {type: integer, format: int32}
+        startLsn: {type: string}
+        endLsn: {type: string}
+        databaseBytes: {type: integer, format: int64}
+        storedBytes: {type: integer, format: int64}
+        encrypted: {type: boolean}
+        restorable: {type: boolean}
+        verification: {$ref: "#/components/schemas/BackupVerification"}
+    BackupVerification:
+      type: object
+      properties:
+        at: {type: string, format: date-time}
+        ok: {type: boolean}
+        message: {type: string}
+    RestorePoint:
+      type: object
+      properties:
+        name: {type: string}
+        lsn: {type: string}
+        createdAt: {type: string, format: date-time}
+    BackupJob:
+      type: object
+      properties:
+        id: {type: string}
+        kind: {type: string, enum: [backup, verification]}
+        name: {type: string}
+        state: {type: string, enum: [waiting, running, succeeded, failed]}
+        phase: {type: string}
+        node: {type: integer, format: int64}
+        startedAt: {type: string, format: date-time}
+        finishedAt: {type: string, format: date-time}
+        doneBytes: {type: integer, format: int64}
+        totalBytes: {type: integer, format: int64}
+        backupId: {type: string}
+        message: {type: string}
+    ShardReport:
+      type: object
+      properties:
+        group: {type: integer, format: int32}
+        groups: {type: array, items: {$ref: "#/components/schemas/ShardGroup"}}
+        ranges: {type: array, items: {$ref: "#/components/schemas/ShardRange"}, description: "The first 2,000, by table and key."}
+        moves: {type: array, items: {$ref: "#/components/schemas/ShardMove"}, description: "The last 20, newest first."}
+    ShardGroup:
+      type: object
+      properties:
+        group: {type: integer, format: int32}
+        state: {type: string}
+        ranges: {type: integer, format: int64}
+        bytes: {type: [integer, "null"], format: int64}
+        oldestPreparedSeconds: {type: [integer, "null"], format: int64}
+    ShardRange:
+      type: object
+      description: A null bound is an open end.
+      properties:
+        table: {type: string}
+        lower: {type: [string, "null"]}
+        upper: {type: [string, "null"]}
+        group: {type: integer, format: int32}
+        bytes: {type: [integer, "null"], format: int64}
+    ShardMove:
+      type: object
+      properties:
+        id: {type: integer, format: int64}
+        tables: {type: string}
+        lower: {type: [string, "null"]}
+        upper: {type: [string, "null"]}
+        fromGroup: {type: integer, format: int32}
+        toGroups: {type: array, items: {type: integer, format: int32}}
+        state: {type: string}
+        startedAt: {type: string, format: date-time}
+        durationMillis: {type: integer, format: int64}
+        pauseMillis: {type: [integer, "null"], format: int64}
+        error: {type: [string, "null"]}
+    Refusal:
+      type: object
+      required: [error]
+      properties:
+        configuration: {$ref: "#/components/schemas/ClusterMembership", description: "The one in force, for some conflicts."}
+        error: {$ref: "#/components/schemas/RefusalCause"}
+    RefusalCause:
+      type: object
+      properties:
+        code: {type: string, description: "For programs, such as learner_not_ready."}
+        message: {type: string}
+  responses:
+    Refused:
+      description: "400: wrong request or unknown field; 401: wrong token; 409: conflict with the state; 503: not possible now."
+      content: {application/json: {schema: {$ref: "#/components/schemas/Refusal"}}}
+# END admin API
   securitySchemes:
     role:
       type: http
       description: "A role of the database and its password, as on the SQL port."
       scheme: basic
+# BEGIN admin API. Edit this part here; the rest is generated from the code.
+    adminToken:
+      type: http
+      description: The admin token of the node. Only the management port accepts it.
+      scheme: bearer
+# END admin API
 tags:
 - name: Administration
 - name: SQL
@@ -623,6 +961,270 @@ paths:
                 $ref: "#/components/schemas/NodeStatus"
         "503":
           description: The replication protocol of this node does not run yet.
+# BEGIN admin API. Edit this part here; the rest is generated from the code.
+  /admin/v1/membership:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    get:
+      summary: Returns the membership state of this node
+      operationId: membership
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/MembershipView"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/join:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Makes a node without a cluster a learner
+      operationId: join
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/JoinRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/MembershipView"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/reconfigure:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Changes the members or the quorum sizes
+      operationId: reconfigure
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ReconfigureRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/ConfigurationResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/priorities:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Changes the priority of a member in elections
+      operationId: setPriority
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PriorityRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/ConfigurationResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/leadership:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Hands the leadership to another member
+      operationId: transferLeadership
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/LeadershipRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/LeadershipResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/drain:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Moves the leadership and the clients away from this node, or accepts clients again
+      operationId: drain
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/DrainRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/DrainState"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/retire:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Resets the data and the identity of a node that is no member
+      operationId: retire
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/MembershipView"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/recover-from-quorum-loss:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Makes this member a cluster of its own after a lost majority
+      operationId: recoverFromQuorumLoss
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RecoveryRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/RecoveryResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/snapshot:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Takes a snapshot for peers
+      operationId: takeSnapshot
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/SnapshotResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/trim:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Deletes the log entries that PostgreSQL has replayed and that backups do not need
+      operationId: trimLog
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/TrimResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/cancel-write:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Always refuses with not_slow. Use pg_cancel_backend
+      operationId: cancelWrite
+      tags: [Administration]
+      security: [{adminToken: []}]
+      deprecated: true
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CancelWriteRequest"}}}}
+      responses:
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/give-up:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: The former name of cancel-write
+      operationId: giveUp
+      tags: [Administration]
+      security: [{adminToken: []}]
+      deprecated: true
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/CancelWriteRequest"}}}}
+      responses:
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/roles:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Creates, changes or drops a role
+      operationId: changeRole
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RoleRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/ChangeResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/schemas:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Creates, changes or drops a schema
+      operationId: changeSchema
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/SchemaRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/ChangeResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/databases:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Creates, changes or drops a database and its extensions
+      operationId: changeDatabase
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/DatabaseRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/ChangeResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/superuser:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Enables or disables the superuser postgres
+      operationId: changeSuperuser
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/SuperuserRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/ChangeResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/verify:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    get:
+      summary: Returns the progress and the result of the check of this node's copy
+      operationId: copyCheck
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/CopyCheck"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+    post:
+      summary: Starts to check this node's copy for damage
+      operationId: startCopyCheck
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/CopyCheck"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/backups:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    get:
+      summary: Returns the backups, the restorable periods and the jobs
+      operationId: backups
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/BackupReport"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+    post:
+      summary: Starts a job that takes a base backup
+      operationId: startBackup
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/BackupRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/BackupJob"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/backups/summary:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    get:
+      summary: Returns the state of backups without the lists
+      operationId: backupSummary
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/BackupSummary"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/backups/jobs/{id}:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    get:
+      summary: Returns the state of a job
+      operationId: backupJob
+      tags: [Administration]
+      security: [{adminToken: []}]
+      parameters: [{name: id, in: path, required: true, schema: {type: string}}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/BackupJob"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/backups/verify:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Starts a job that restores a backup into a scratch folder and checks it
+      operationId: verifyBackup
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/BackupVerificationRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/BackupJob"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/backups/restore-points:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Creates a restore point, and waits until it is archived
+      operationId: createRestorePoint
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RestorePointRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/RestorePoint"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/shards:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    get:
+      summary: Returns the groups, ranges and moves of a sharded database. Only group 1 answers
+      operationId: shards
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/ShardReport"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+# END admin API
 info:
   title: OmniSQL node
   version: 0.1.0

@@ -10,6 +10,8 @@ import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Responses of the HTTP port before the node has started, and the OpenAPI document. */
@@ -17,6 +19,9 @@ import org.junit.jupiter.api.Test;
 @TestProfile(StartingNodeProfile.class)
 class StartingNodeTest {
     private static final Path OPENAPI = Path.of("../docs/openapi.yaml");
+
+    /** A part that the HTTP port does not serve, and the line after it. {@code DocumentedRoutesTest} checks these parts. */
+    private static final Pattern ADMIN_PART = Pattern.compile("(?s)\n# BEGIN admin API.*?\n# END admin API(\n.*?\n)");
 
     @TestHTTPResource("/")
     @SuppressWarnings("NullAway.Init") // Quarkus sets it.
@@ -65,6 +70,10 @@ class StartingNodeTest {
     @Test
     void openApiDocumentIsCurrent() throws IOException, InterruptedException {
         String document = get("/q/openapi").body();
+        Matcher part = ADMIN_PART.matcher(Files.readString(OPENAPI));
+        while (part.find()) {
+            document = document.replace(part.group(1), part.group());
+        }
         if (Boolean.getBoolean("openapi.rewrite")) {
             Files.writeString(OPENAPI, document);
         }

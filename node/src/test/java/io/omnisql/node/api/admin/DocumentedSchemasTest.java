@@ -1,0 +1,107 @@
+package io.omnisql.node.api.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.omnisql.admin.CancelWriteRequest;
+import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.DatabaseRequest;
+import io.omnisql.admin.DrainRequest;
+import io.omnisql.admin.DrainState;
+import io.omnisql.admin.JoinRequest;
+import io.omnisql.admin.LeadershipRequest;
+import io.omnisql.admin.Member;
+import io.omnisql.admin.MembershipView;
+import io.omnisql.admin.PriorityRequest;
+import io.omnisql.admin.ReconfigureRequest;
+import io.omnisql.admin.RecoveryRequest;
+import io.omnisql.admin.Refusal;
+import io.omnisql.admin.RoleRequest;
+import io.omnisql.admin.SchemaRequest;
+import io.omnisql.admin.SuperuserRequest;
+import io.omnisql.backup.leader.Job;
+import io.omnisql.backup.leader.Report;
+import io.omnisql.node.api.shards.ShardReport;
+import io.omnisql.node.replication.damage.Finding;
+import io.omnisql.node.replication.damage.Verification;
+import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Compares the admin API in docs/openapi.yaml with the records of its bodies. */
+class DocumentedSchemasTest {
+    private static final ObjectMapper YAML = YAMLMapper.builder()
+            .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    static JsonNode document() throws IOException {
+        return YAML.readTree(Files.readString(Path.of("../docs/openapi.yaml")));
+    }
+
+    @Test
+    void everyReferenceHasItsTarget() throws IOException {
+        JsonNode document = document();
+
+        assertThat(document.findValuesAsText("$ref"))
+                .isNotEmpty()
+                .allMatch(reference -> document.at(reference.substring(1)).isObject());
+    }
+
+    @Test
+    void schemasHaveTheFieldsOfTheirRecords() throws IOException {
+        JsonNode schemas = document().at("/components/schemas");
+
+        records().forEach((name, type) -> {
+            var fields = YAML.getSerializationConfig().introspect(YAML.constructType(type)).findProperties().stream()
+                    .map(field -> field.getName())
+                    .toList();
+            assertThat(schemas.path(name).path("properties").fieldNames())
+                    .toIterable()
+                    .as(name)
+                    .containsExactlyInAnyOrderElementsOf(fields);
+        });
+    }
+
+    /** By the name of their schema. */
+    private static Map<String, Class<?>> records() {
+        Map<String, Class<?>> records = new HashMap<>();
+        Stream.<Class<?>>of(
+                        MembershipView.class,
+                        ClusterMembership.class,
+                        Member.class,
+                        JoinRequest.class,
+                        ReconfigureRequest.class,
+                        PriorityRequest.class,
+                        LeadershipRequest.class,
+                        DrainRequest.class,
+                        DrainState.class,
+                        RecoveryRequest.class,
+                        CancelWriteRequest.class,
+                        RoleRequest.class,
+                        SchemaRequest.class,
+                        DatabaseRequest.class,
+                        DatabaseRequest.Extension.class,
+                        SuperuserRequest.class,
+                        Refusal.class,
+                        Finding.class,
+                        ShardReport.class)
+                .forEach(type -> records.put(type.getSimpleName(), type));
+        records.put("RefusalCause", Refusal.Cause.class);
+        records.put("RecoveryResult", QuorumLossRecovery.Outcome.class);
+        records.put("CopyCheck", Verification.Report.class);
+        records.put("BackupSummary", Report.Summary.class);
+        records.put("ArchivedWal", Report.Wal.class);
+        records.put("BackupJob", Job.View.class);
+        return records;
+    }
+}
