@@ -79,7 +79,7 @@ start_nodes() { # PREPARE ACCEPT
     )
     for m in "${!regions[@]}"; do environment+=("OMNISQL_CLUSTER_MEMBERS_$((m + 1))=10.98.0.$((m + 1)):17000"); done
     # Not with in_region: $! must be the process of the node itself.
-    ip netns exec "$prefix-$n" env "${environment[@]}" "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xms64m -Xmx160m -XX:MaxMetaspaceSize=128m \
+    ip netns exec "$prefix-$n" env "${environment[@]}" "$JAVA_HOME/bin/java" "@$root/config/jvm.options" -Xms64m -Xmx160m \
       -jar "$root/node/target/quarkus-app/quarkus-run.jar" >"$work/node-$n/node.log" 2>&1 &
     processes+=($!)
   done

@@ -95,7 +95,7 @@ for image in "${images[@]}"; do
     node)
       cp "$root/images/node/psql" "$root/images/node/omnisql-router" "$context/"
       application node "$context" node,router
-      cp "$root/router/target/omnisql-router.jar" "$context/app/"
+      cp "$root/router/target/omnisql-router.jar" "$root/config/jvm.options" "$context/app/"
       unpack_opendal "$(cd "$context" && pwd)"
       # The embedded PostgreSQL is for machines without containers. Here only the training for the ahead-of-time cache uses it.
       mkdir -p "$context/training"

@@ -43,7 +43,5 @@ FROM base
 COPY --from=training /tmp/node.aot /opt/omnisql/node.aot
 EXPOSE 5432 8080 7000 9000
 # The heap is a share of the container's memory limit; JDK_JAVA_OPTIONS adds to these options and overrides them.
-# Only optimised code uses the processor's AES instructions. Without the early compilation, TLS is slow for the first 30 MB.
-ENTRYPOINT ["/opt/java/bin/java", "-XX:+UseSerialGC", "-XX:InitialRAMPercentage=10", "-XX:MaxRAMPercentage=50", \
-    "-XX:CompileCommand=quiet", "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.01", \
-    "-XX:MaxMetaspaceSize=128m", "-XX:+ExitOnOutOfMemoryError", "-XX:AOTCache=/opt/omnisql/node.aot", "-jar", "/opt/omnisql/quarkus-run.jar"]
+ENTRYPOINT ["/opt/java/bin/java", "@/opt/omnisql/jvm.options", "-XX:InitialRAMPercentage=10", "-XX:MaxRAMPercentage=50", \
+    "-XX:AOTCache=/opt/omnisql/node.aot", "-jar", "/opt/omnisql/quarkus-run.jar"]
