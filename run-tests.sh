@@ -176,7 +176,7 @@ test_java() {
 
 test_programs() {
   step "applications and the commands of the documents"
-  (. scripts/programs.sh && prepare_program router && prepare_program cli) # The checks would build at the same time.
+  scripts/build.sh node router cli client # The checks would build at the same time.
   side_by_side check-applications.sh tour.sh
   step "compatibility with the last release"
   scripts/check-compatibility.py

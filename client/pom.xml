@@ -63,6 +63,8 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <!-- scripts/build.sh builds again if a source is newer than the jar. -->
+          <forceCreation>true</forceCreation>
           <archive>
             <manifest>
               <mainClass>io.omnisql.client.ClientMain</mainClass>

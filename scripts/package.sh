@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Builds omnisql-VERSION.tar.gz: node, router, command line, Java runtime, embedded PostgreSQL and the manual. It runs on Linux, on the processor
-# architecture of this machine. Prints the path of the file.
-# Usage: scripts/package.sh [FOLDER]     (default: target)
+# Builds the archive: command line, node, router, load client, Java runtime, embedded PostgreSQL, the installer of the systemd service, and the manual.
+# It runs on Linux, on the processor architecture of this machine's JDK. Prints the path of the file FOLDER/NAME.tar.gz, which has one folder NAME.
+# Usage: scripts/package.sh [--name NAME] [FOLDER]     (defaults: omnisql-VERSION and target)
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -10,39 +10,50 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=scripts/java-runtime.sh
 . "$root/scripts/java-runtime.sh"
 
+name=omnisql-$("$root/scripts/version.sh")
+if [[ ${1:-} == --name && ${2:-} =~ ^[[:alnum:]][[:alnum:]._-]*$ ]]; then
+  name=$2
+  shift 2
+fi
 if [ $# -gt 1 ] || [[ ${1:-} == -* ]]; then
-  echo "Usage: scripts/package.sh [FOLDER]" >&2
+  echo "Usage: scripts/package.sh [--name NAME] [FOLDER]" >&2
   exit 2
 fi
+find_runtime_platform ""
 folder=${1:-$root/target}
 mkdir -p "$folder"
-name=omnisql-$("$root/scripts/version.sh")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-lib=$work/$name/lib
-mkdir -p "$lib"/{cli,config,scripts}
+package=$work/$name
+lib=$package/lib
+mkdir -p "$lib"/{cli,client,config,scripts}
 
-prepare_program node
-prepare_program router
-cp -r "$(dirname "${jar#*:}")" "$lib/node"
-cp "${jar%%:*}" "$lib/node/"
-case "$(uname -m)" in # The embedded PostgreSQL of the other architecture.
-  x86_64) rm "$lib"/node/lib/main/io.zonky.*-arm64v8-*.jar ;;
-  aarch64) rm "$lib"/node/lib/main/io.zonky.*-amd64-*.jar ;;
+"$root/scripts/build.sh" node router cli client
+cp -r "$(dirname "${jars[node]}")" "$lib/node"
+cp "${jars[router]}" "$lib/node/"
+case "$platform" in # The embedded PostgreSQL of the other architecture.
+  linux/amd64) rm "$lib"/node/lib/main/io.zonky.*-arm64v8-*.jar ;;
+  linux/arm64) rm "$lib"/node/lib/main/io.zonky.*-amd64-*.jar ;;
 esac
-prepare_program cli
-cp -r "$jar" "$(dirname "$jar")/lib" "$lib/cli/"
+for program in cli client; do
+  cp -r "${jars[$program]}" "$(dirname "${jars[$program]}")/lib" "$lib/$program/"
+done
 
 echo "Making the Java runtime ..." >&2
+java_runtime_modules+=,java.desktop # The client draws its plots with it.
 make_java_runtime "$lib/runtime" >&2
 
-cp "$root/run-local-cluster.sh" "$lib/"
-cp "$root"/scripts/{jdk,local-groups,programs,run-node}.sh "$lib/scripts/"
-cp "$root"/config/server-*.properties "$lib/config/"
-cp -rP "$root"/{bin,docs,CHANGELOG.md,LICENSE,README.md,SECURITY.md} "$work/$name/"
+cp "$root"/scripts/{build,jdk,launch,programs}.sh "$lib/scripts/"
+cp "$root"/config/{jvm.options,{client,server}-*.properties} "$lib/config/"
+cp -rP "$root/bin" "$root"/gcp/vm/{install.sh,omnisql-node.service,omnisql-journald.conf} "$package/"
+# install.sh names the release by its programs. A machine that has it installs nothing.
+release=$(cd "$package" && find . -type f -print0 | sort -z | xargs -0 sha256sum | sha256sum | cut -c1-16)
+echo "$release" >"$package/release"
+cp -r "$root"/{docs,CHANGELOG.md,LICENSE,README.md,SECURITY.md} "$package/"
+make_cli_cache "$lib/runtime/bin/java" "$lib/cli"
 
 echo "Packing ..." >&2
 # Nearly everything is compressed already.
-tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mode=u+w,a+rX,go-w -c "$name" | gzip -1 >"$work/archive"
-mv "$work/archive" "$folder/$name.tar.gz"
+tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mode=u+w,a+rX,go-w -c "$name" | gzip -1 >"$package.tar.gz"
+mv "$package.tar.gz" "$folder/"
 echo "$folder/$name.tar.gz"

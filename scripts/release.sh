@@ -21,7 +21,7 @@ Builds the parts of a release (default: all), and SHA256SUMS with their checksum
 PART
   manifest  install.yaml, which installs the operator
   chart     the operator's Helm chart; needs Helm, and Python with PyYAML
-  archives  the archive with all programs, and that of the systemd service; needs JDK 25 and Maven
+  archives  the archive with all programs; needs JDK 25 and Maven
   sbom      the bill of materials, in CycloneDX format; needs JDK 25, Maven and Python
   images    the images node, postgres and operator, in Docker and as one file; needs JDK 25, Maven and Docker
 
@@ -57,16 +57,16 @@ check_prerequisites() {
   fi
 }
 
-# One run of Maven serves the archives and the bill of materials.
+# One run of Maven serves the archive and the bill of materials.
 compile() {
-  local modules=node,router,cli goals=(package)
+  local modules=node,router,cli,client goals=(package)
   if selected sbom; then
     modules+=,operator
     goals+=("$cyclonedx_plugin:makeAggregateBom" -DoutputFormat=json -DoutputReactorProjects=false -DprojectType=application
       -DincludeProvidedScope=false -DincludeBomSerialNumber=false)
     rm -f target/bom.json # Offline, the plugin writes nothing and succeeds.
   fi
-  rm -rf cli/target/lib # Maven would leave the libraries of earlier builds there.
+  rm -rf {cli,client}/target/lib # Maven would leave the libraries of earlier builds there.
   mvn -B -q -Dquick -pl "$modules" -am "${goals[@]}"
 }
 
@@ -91,7 +91,6 @@ build_archives() {
   reported=$("$work/omnisql-$version/bin/omnisql" --version)
   [ "$reported" = "omnisql $version" ] || fail "the archive reports '$reported' instead of version $version. Build in a new clone"
   mv "$archive" "$files/omnisql-$version-${platform/\//-}.tar.gz"
-  gcp/vm/package.sh "$files/omnisql-node-$version-${platform/\//-}.tar.gz" >/dev/null
 }
 
 build_sbom() {

@@ -117,7 +117,7 @@ class PlatformTest(SandboxTest):
 
     def test_an_archive_for_another_processor_is_not_installed(self):
         (self.root / "gcp/vm/release").write_text("1\n")
-        java = self.root / "gcp/vm/runtime/bin/java"
+        java = self.root / "gcp/vm/lib/runtime/bin/java"
         java.parent.mkdir(parents=True)
         java.write_bytes(b"\x7fELF\0")
         java.chmod(0o755)

@@ -40,7 +40,7 @@ install_postgresql() {
   }
 }
 
-if ! "$package/runtime/bin/java" -version >/dev/null 2>&1; then
+if ! "$package/lib/runtime/bin/java" -version >/dev/null 2>&1; then
   echo "install.sh: the Java runtime of the archive does not run here. Create the archive on Linux on $(uname -m)." >&2
   exit 1
 fi
@@ -51,7 +51,9 @@ install -d -m 0700 -o omnisql -g omnisql /var/lib/omnisql
 if [ ! -d "/opt/omnisql/$release" ]; then
   rm -rf "/opt/omnisql/$release.new"
   mkdir -p "/opt/omnisql/$release.new"
-  cp -r "$package/app" "$package/runtime" "/opt/omnisql/$release.new/"
+  # Java uses the command line's cache only with jars that have kept their times.
+  cp -r --preserve=timestamps "$package/bin" "$package/lib" "/opt/omnisql/$release.new/"
+  chmod -R a+rX "/opt/omnisql/$release.new"
   mv "/opt/omnisql/$release.new" "/opt/omnisql/$release"
 fi
 if [ "$(readlink /opt/omnisql/current 2>/dev/null)" != "$release" ]; then

@@ -72,6 +72,31 @@ class ArchiveIT {
     }
 
     @Test
+    void loadClientChecksTheNodes() throws Exception {
+        ok("omnisql status --wait");
+
+        assertThat(ok("omnisql load --output 'my results' check set --seconds 3")
+                        .out())
+                .contains("No violation found");
+        assertThat(user().home().resolve("my results")).isNotEmptyDirectory();
+    }
+
+    @Test
+    void routerReadsItsSettings() throws Exception {
+        Unpacked.Result refused = user().run("touch empty.properties && omnisql router --config empty.properties");
+
+        assertThat(refused.exitCode()).as("%s", refused).isEqualTo(78);
+        assertThat(refused.err()).contains("The router cannot start", "omnisql.router.");
+    }
+
+    @Test
+    void commandLineLoadsItsClassesFromTheCache() throws Exception {
+        ok("JDK_JAVA_OPTIONS=-Xlog:class+load:file=classes.log omnisql status --wait");
+
+        assertThat(ok("grep 'report.ClusterReport ' classes.log").out()).contains("source: shared objects file");
+    }
+
+    @Test
     void verifyChecksEveryNode() throws Exception {
         ok("omnisql status --wait");
 

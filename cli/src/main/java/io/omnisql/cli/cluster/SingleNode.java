@@ -3,22 +3,16 @@ package io.omnisql.cli.cluster;
 import io.omnisql.cli.output.Terminal;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
+import io.omnisql.cli.system.Secrets;
 import io.omnisql.cli.system.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.stream.Stream;
 
 /** The folder of a cluster with one member, which only this machine can reach. It has the settings, the secrets and the data. */
 public final class SingleNode {
-    private static final int PORT_OFFSET_MAX = 46_000;
-    private static final int PASSWORD_BYTES = 16;
-    private static final int SECRET_BYTES = 32;
-    private static final SecureRandom RANDOM = new SecureRandom();
-
     private SingleNode() {}
 
     /** Returns the file with the settings. In a new or empty folder it creates that file and the secrets; other folders are refused. */
@@ -27,14 +21,14 @@ public final class SingleNode {
         if (Files.exists(file)) {
             return file;
         }
-        if (portOffset > PORT_OFFSET_MAX) {
-            throw new Failure(ExitCode.USAGE, "--port-offset must be at most " + PORT_OFFSET_MAX);
+        if (portOffset > LocalPorts.OFFSET_MAX) {
+            throw new Failure(ExitCode.USAGE, "--port-offset must be at most " + LocalPorts.OFFSET_MAX);
         }
         try {
             checkEmpty(Files.createDirectories(folder));
-            Files.writeString(TextFiles.createPrivate(folder.resolve("password")), random(PASSWORD_BYTES));
-            Files.writeString(TextFiles.createPrivate(folder.resolve("peer-secret")), random(SECRET_BYTES));
-            Files.writeString(TextFiles.createPrivate(file), settings(folder, portOffset));
+            Files.writeString(TextFiles.createPrivate(folder.resolve("password")), Secrets.password());
+            Files.writeString(TextFiles.createPrivate(folder.resolve("peer-secret")), Secrets.key());
+            Files.writeString(TextFiles.createPrivate(file), settings(folder, new LocalPorts(portOffset)));
         } catch (IOException e) {
             throw Failure.cannot("create the node's files in " + folder, e);
         }
@@ -52,7 +46,7 @@ public final class SingleNode {
         }
     }
 
-    private static String settings(Path folder, int offset) {
+    private static String settings(Path folder, LocalPorts ports) {
         String path =
                 folder.toString().replace("\\", "\\\\").replace("\n", "\\n").replace("$", "\\\\$");
         return String.format(
@@ -74,16 +68,10 @@ public final class SingleNode {
                 quarkus.log.file.path=%1$s/node.log
                 """,
                 path,
-                random(Long.BYTES),
-                15430 + offset,
-                18080 + offset,
-                19080 + offset,
-                17000 + offset);
-    }
-
-    private static String random(int length) {
-        byte[] bytes = new byte[length];
-        RANDOM.nextBytes(bytes);
-        return HexFormat.of().formatHex(bytes);
+                Secrets.random(Long.BYTES),
+                ports.sql(),
+                ports.http(),
+                ports.admin(),
+                ports.peer());
     }
 }

@@ -5,10 +5,12 @@ import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.Installation;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 
 /** Parses the arguments, runs the command, and turns its outcome into an exit code. */
@@ -18,11 +20,11 @@ public final class CommandTree {
     /** Runs one command and returns its exit code. A command that hands over to another program does not return. */
     public static int execute(Installation installation, Terminal terminal, String... arguments) {
         try (var invocation = new Invocation(installation, terminal)) {
-            return tree(invocation).execute(arguments);
+            return tree(invocation, List.of(arguments)).execute(arguments);
         }
     }
 
-    private static CommandLine tree(Invocation invocation) {
+    private static CommandLine tree(Invocation invocation, List<String> arguments) {
         var root = new CommandLine(invocation.options());
         root.setCommandName(invocation.installation().command());
         root.getCommandSpec().version("omnisql " + Installation.version());
@@ -30,27 +32,11 @@ public final class CommandTree {
                 .usageMessage()
                 .exitCodeListHeading("%nExit codes:%n")
                 .exitCodeList(exitCodes());
-        Stream.of(
-                        new DemoCommand(invocation),
-                        new StartCommand(invocation),
-                        new StatusCommand(invocation),
-                        new ShardsCommand(invocation),
-                        new MembersCommand(invocation),
-                        new LeaderCommand(invocation),
-                        new DrainCommand(invocation),
-                        new PsqlCommand(invocation),
-                        new LogsCommand(invocation),
-                        new MetricsCommand(invocation),
-                        new SupportBundleCommand(invocation),
-                        new VerifyCommand(invocation),
-                        new BackupCommand(invocation),
-                        new RestoreCommand(invocation),
-                        new ApiCommand(invocation),
-                        new CompletionCommand(invocation, root))
-                .forEach(root::addSubcommand);
-        Objects.requireNonNull(root.getSubcommands().get("psql"))
-                .setUnmatchedOptionsArePositionalParams(true)
-                .setStopAtPositional(true);
+        needed(commands(invocation, root), arguments).forEach(root::addSubcommand);
+        CommandLine psql = root.getSubcommands().get("psql");
+        if (psql != null) {
+            psql.setUnmatchedOptionsArePositionalParams(true).setStopAtPositional(true);
+        }
         return root.setExpandAtFiles(false)
                 .setUsageHelpWidth(120)
                 .setOut(invocation.terminal().out())
@@ -62,6 +48,40 @@ public final class CommandTree {
                     }
                     throw cause;
                 });
+    }
+
+    private static List<Object> commands(Invocation invocation, CommandLine root) {
+        return List.of(
+                new DemoCommand(invocation),
+                new StartCommand(invocation),
+                new RouterCommand(invocation),
+                new LoadCommand(invocation),
+                new StatusCommand(invocation),
+                new ShardsCommand(invocation),
+                new MembersCommand(invocation),
+                new LeaderCommand(invocation),
+                new DrainCommand(invocation),
+                new PsqlCommand(invocation),
+                new LogsCommand(invocation),
+                new MetricsCommand(invocation),
+                new SupportBundleCommand(invocation),
+                new VerifyCommand(invocation),
+                new BackupCommand(invocation),
+                new RestoreCommand(invocation),
+                new ApiCommand(invocation),
+                new CompletionCommand(invocation, root));
+    }
+
+    /** Reading the options of all commands would take a third of a short run. Only help, completion and suggestions need all. */
+    private static List<Object> needed(List<Object> commands, List<String> arguments) {
+        List<Object> named = commands.stream()
+                .filter(command -> arguments.contains(
+                        Objects.requireNonNull(command.getClass().getAnnotation(Command.class))
+                                .name()))
+                .toList();
+        return named.isEmpty() || Stream.of("-h", "--help", "completion").anyMatch(arguments::contains)
+                ? commands
+                : named;
     }
 
     private static int refuse(ParameterException wrong, Invocation invocation) {

@@ -1,53 +1,36 @@
 package io.omnisql.cli.command;
 
+import io.omnisql.cli.demo.Caller;
+import io.omnisql.cli.demo.Demo;
 import io.omnisql.cli.system.Installation;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Stack;
-import picocli.CommandLine;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "demo",
         abbreviateSynopsis = true,
-        preprocessor = DemoCommand.NoOptions.class,
+        preprocessor = OwnOptions.class,
         description =
                 "Start three nodes on this machine and print the address of the web console. 'demo stop' stops them.")
-final class DemoCommand implements Runnable {
+final class DemoCommand implements Callable<Integer> {
     private final Invocation invocation;
 
     @Parameters(paramLabel = "ARGUMENT")
     List<String> arguments = new ArrayList<>();
-
-    /** Leaves all arguments to the script, also {@code --help}. */
-    static final class NoOptions implements CommandLine.IParameterPreprocessor {
-        @Override
-        public boolean preprocess(
-                Stack<String> rest, CommandSpec command, CommandLine.Model.ArgSpec option, Map<String, Object> info) {
-            rest.push("--");
-            return false;
-        }
-    }
 
     DemoCommand(Invocation invocation) {
         this.invocation = invocation;
     }
 
     @Override
-    public void run() {
+    public Integer call() {
         Installation installation = invocation.installation();
-        invocation.options().checkThisMachine(installation);
-        Path data = Optional.ofNullable(invocation.options().data)
-                .or(() -> installation.variable("OMNISQL_DATA").map(Path::of))
-                .orElse(installation.localCluster());
-        invocation.handOver(installation
-                .script("run-local-cluster.sh")
-                .with(arguments)
-                .with(Map.of("OMNISQL_DATA", data.toString(), "OMNISQL_SCRIPT_NAME", "omnisql demo")));
+        return Demo.execute(
+                Caller.of("demo", installation, invocation.terminal()),
+                invocation.options().localCluster(installation),
+                arguments);
     }
 }

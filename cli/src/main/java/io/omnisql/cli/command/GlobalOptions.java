@@ -60,7 +60,7 @@ final class GlobalOptions {
             names = "--config",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "Settings of a node on this machine.")
+            description = "Settings of a node or router on this machine.")
     @Nullable
     Path config;
 
@@ -145,6 +145,15 @@ final class GlobalOptions {
             return discovery.configuredBy(config);
         }
         return urls.isEmpty() ? discovery.find() : discovery.at(urls);
+    }
+
+    /** The data folder of the local cluster, which need not exist. */
+    Path localCluster(Installation installation) {
+        checkThisMachine(installation);
+        return Optional.ofNullable(data)
+                .or(() -> installation.variable("OMNISQL_DATA").map(Path::of))
+                .orElse(installation.localCluster())
+                .toAbsolutePath();
     }
 
     /** Fails if the options name a cluster that is not on this machine. */

@@ -6,6 +6,7 @@ import io.omnisql.admin.Member;
 import io.omnisql.admin.MembershipView;
 import io.omnisql.admin.ReconfigureRequest;
 import io.omnisql.admin.client.AdminClient;
+import io.omnisql.cli.cluster.Reconfiguration;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.output.Progress;
 import io.omnisql.cli.report.MemberList;
@@ -151,16 +152,7 @@ final class MembersCommand implements Runnable {
 
     private ClusterMembership postWhenCaughtUp(AdminClient admin, ReconfigureRequest request) {
         try (Progress progress = invocation.progress(CHANGE_MAX)) {
-            while (true) {
-                try {
-                    return admin.reconfigure(request);
-                } catch (Failure refused) {
-                    if (!refused.code().equals("learner_not_ready")) {
-                        throw refused;
-                    }
-                    progress.waitFor(refused.getMessage());
-                }
-            }
+            return Reconfiguration.whenCaughtUp(admin, request, progress::waitFor);
         }
     }
 }

@@ -43,7 +43,7 @@ final class NodeOptions {
     }
 
     static Program program(Invocation invocation, Optional<Path> file) {
-        Program node = invocation.installation().script("scripts/run-node.sh");
+        Program node = invocation.installation().launch("node");
         // The node expects a list of URIs, in which a dollar sign begins an expression.
         return file.map(each -> each.toUri().toString().replace(",", "%2C").replace("$", "%24"))
                 .map(uri -> node.with(Map.of(NodeSettings.FILE_VARIABLE, uri)))

@@ -41,6 +41,23 @@ public record Installation(
         return command.startsWith("kubectl");
     }
 
+    /** The command that becomes {@code node}, {@code router} or {@code client}. In a checkout it builds the program if necessary. */
+    public Program launch(String program) {
+        return script("scripts/launch.sh").with(program);
+    }
+
+    /** The same for a {@link BackgroundProcess}. Call {@link #build} first. */
+    public Program launchInBackground(String program) {
+        return script("scripts/launch.sh").with("--background", program);
+    }
+
+    /** In a checkout, builds those of the programs whose sources have changed. The standard error shows the progress. */
+    public void build(String... programs) {
+        if (script("scripts/build.sh").with(programs).runInForeground() != 0) {
+            throw new Failure(ExitCode.FAILED, "Cannot build the " + String.join(" and the ", programs));
+        }
+    }
+
     /** A script of this installation. */
     public Program script(String name) {
         return Program.of(home.resolve(name).toAbsolutePath().toString());

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -86,6 +87,19 @@ public record Program(List<String> command, Map<String, String> environment) {
         }
     }
 
+    /** Runs the program with the standard streams of this process, and returns its exit code. A signal ends both, the program first. */
+    public int runInForeground() {
+        var builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().putAll(environment);
+        try {
+            Process process = builder.start();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> terminate(process)));
+            return process.onExit().join().exitValue();
+        } catch (IOException e) {
+            throw notInstalled();
+        }
+    }
+
     /** Replaces this process, so that the program gets its terminal and signals and sets its exit code. Returns only by an exception. */
     public void replaceThisProcess() {
         try (Arena arena = Arena.ofConfined()) {
@@ -130,6 +144,16 @@ public record Program(List<String> command, Map<String, String> environment) {
                     }
                 },
                 Thread.ofPlatform().daemon()::start);
+    }
+
+    private static void terminate(Process process) {
+        if (process.isAlive()) {
+            process.descendants().forEach(ProcessHandle::destroy);
+            process.destroy();
+            process.onExit()
+                    .completeOnTimeout(process, TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        }
     }
 
     private String name() {

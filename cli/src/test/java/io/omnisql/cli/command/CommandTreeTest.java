@@ -35,6 +35,7 @@ class CommandTreeTest {
             status --url db1               | An address has the form
             --data a status --config b     | Use only one of
             start --kubernetes             | runs nodes on this machine
+            router                         | --config FILE
             api ../../q/metrics            | A call is the path
             api roles {password            | The body is not a JSON object
             """)

@@ -46,7 +46,7 @@ public final class Migration {
     /** How long a quorum waits for the other members, one of which may be the last leader. */
     private static final Duration LATE_MEMBERS_MAX = Duration.ofSeconds(15);
 
-    // The operator and run-local-cluster.sh recognise the status by its beginning.
+    // The operator and "omnisql demo" recognise the status by its beginning.
     private static final String RUNS = "Upgrade: ";
     private static final String REFUSED = "Upgrade refused: ";
 

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program and its scripts with files as people save them, in a folder with an awkward name. */
+/** The node with files as people save them, in a folder with an awkward name. */
 @Tag("long")
 class SavedSettingsIT {
     private static final int WRONG_SETTINGS = 78;
@@ -114,24 +113,5 @@ class SavedSettingsIT {
     private static void assertRefused(Program.Result result, String... words) {
         assertThat(result.exitCode()).as(result.output()).isEqualTo(WRONG_SETTINGS);
         assertThat(result.output()).contains(words).doesNotContain("\tat ");
-    }
-
-    @Test
-    void scriptReadsItsFilesAsTheNodeDoes() throws IOException {
-        String script = Path.of("../run-local-cluster.sh").toAbsolutePath().toString();
-        for (Charset encoding : new Charset[] {UTF_8, UTF_16LE}) {
-            save("password", "zü r@1/\n", encoding);
-            save("port-offset", "7\n", encoding);
-
-            Program.Result result = Program.run(
-                    temporary,
-                    Duration.ofSeconds(30),
-                    Map.of("OMNISQL_DATA", folder.getFileName().toString(), "OMNISQL_PORT_OFFSET", ""),
-                    script,
-                    "url",
-                    "1");
-
-            assertThat(result.output()).isEqualTo("postgresql://app:z%C3%BC%20r%401%2F@127.0.0.1:15438/omnisql\n");
-        }
     }
 }

@@ -1,0 +1,125 @@
+package io.omnisql.cli.demo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.admin.client.Json;
+import io.omnisql.cli.system.Deadline;
+import io.omnisql.cli.system.Failure;
+import io.omnisql.cli.system.TextFiles;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The command {@code start} for all servers, with its options. The data folder keeps those that later commands need. */
+record DemoStart(Caller caller, Place place, DemoOptions options) {
+    void cluster() {
+        if (options.backup != null) {
+            new DataFolder(Path.of(options.backup)).create();
+        }
+        prepare("node");
+        var cluster = new LocalCluster(caller, place.folder(), place.ports(), restoreSettings());
+        if (options.readers != null) {
+            cluster.createReaders(Integer.parseInt(options.readers));
+        }
+        cluster.start();
+        if (options.restore != null) {
+            setPassword(cluster.member(_ -> true));
+        }
+        if (options.backup != null) {
+            awaitBackup(cluster.member(_ -> true));
+        }
+        cluster.report().forEach(caller::say);
+        advise("Web console", cluster, "1");
+    }
+
+    void database() {
+        if (options.readers != null || options.backup != null || options.restore != null) {
+            throw Caller.failure("'--readers', '--backup' and '--restore' cannot be used with groups");
+        }
+        if (!options.fresh && place.cluster(caller).nodes().getFirst().folder().exists()) {
+            throw Caller.failure(place.folder().path() + " has a cluster without groups. --fresh deletes it");
+        }
+        prepare("node", "router");
+        ShardedDatabase database = place.database(caller);
+        database.start(options.groups == null ? database.count() : Integer.parseInt(options.groups));
+        database.report().forEach(caller::say);
+        advise("Web console of group 1", database.group(1), "router");
+    }
+
+    private void prepare(String... programs) {
+        if (options.fresh) {
+            if (place.database(caller).exists()) {
+                place.database(caller).delete();
+            }
+            place.cluster(caller).delete();
+        }
+        caller.installation().build(programs);
+        DataFolder folder = place.folder();
+        place.givenPorts().ifPresent(ports -> folder.write(DataFolder.PORT_OFFSET, ports.offset()));
+        if (options.postgresPrograms != null) {
+            folder.write(DataFolder.POSTGRES_PROGRAMS, DemoOptions.absolute(options.postgresPrograms));
+        }
+        if (options.backup != null) {
+            folder.write(DataFolder.BACKUP_FOLDER, DemoOptions.absolute(options.backup));
+        }
+    }
+
+    private Map<String, String> restoreSettings() {
+        Map<String, String> settings = new HashMap<>();
+        if (options.restore != null) {
+            settings.put(
+                    "OMNISQL_RESTORE_LOCATION",
+                    DemoOptions.absolute(options.restore).toString());
+        }
+        if (options.until != null) {
+            settings.put("OMNISQL_RESTORE_TARGET_TIME", options.until);
+        }
+        return settings;
+    }
+
+    /** A restored cluster has the passwords of its origin, but the other commands use the one in the data folder. */
+    private void setPassword(LocalNode member) {
+        try {
+            member.admin().post("roles", Map.of("name", "app", "password", TextFiles.read(passwordFile())));
+        } catch (Failure refused) {
+            throw Caller.failure(
+                    "the data are restored, but the password of the role app was not set: " + refused.getMessage());
+        }
+    }
+
+    private void awaitBackup(LocalNode member) {
+        caller.say("Waiting for the first backup ...");
+        Deadline deadline = caller.deadline();
+        for (JsonNode status = backups(member); !status.hasNonNull("lastBackupAt"); status = backups(member)) {
+            if (!status.path("enabled").asBoolean(true)) {
+                throw Caller.failure("the nodes run without backups. Stop them with " + caller.command()
+                        + " stop, and start them again");
+            }
+            member.checkRuns(caller.terminal());
+            if (!deadline.pause(Caller.POLL)) {
+                throw Caller.failure("no backup after %s s: %s. See: omnisql backup list"
+                        .formatted(
+                                caller.readySeconds(),
+                                status.findPath("message").asText("")));
+            }
+        }
+    }
+
+    private static JsonNode backups(LocalNode member) {
+        try {
+            return member.admin().get("backups");
+        } catch (Failure mayPass) {
+            return Json.object().put("message", mayPass.getMessage());
+        }
+    }
+
+    private void advise(String console, LocalCluster cluster, String server) {
+        caller.say(console + ": "
+                + Loopback.http(cluster.nodes().getFirst().ports().http()) + "/console/");
+        caller.say("Connect with %1$s psql %2$s, or as role app with the password in %3$s. Stop with %1$s stop"
+                .formatted(caller.command(), server, passwordFile()));
+    }
+
+    private Path passwordFile() {
+        return place.folder().file(DataFolder.PASSWORD);
+    }
+}

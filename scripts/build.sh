@@ -1,0 +1,62 @@
+#!/usr/bin/env bash
+# Builds those of the programs whose sources have changed, in one run of Maven. The standard error shows the progress. In the archive it does nothing.
+# Usage: scripts/build.sh node|router|cli|client...
+set -euo pipefail
+
+# shellcheck source=scripts/programs.sh
+. "$(dirname "${BASH_SOURCE[0]}")/programs.sh"
+
+declare -A names=([node]="the node" [router]="the router" [cli]="the command line" [client]="the client")
+log_interval_seconds=5
+
+# Reads Maven's output. A terminal gets one line that changes; a log gets a line every few seconds.
+show_progress() {
+  local line module="" downloads=0 shown=$SECONDS
+  while read -r -t 1 line || [ $? -gt 128 ]; do # Above 128 the time for one line is over.
+    case "$line" in
+      *"Downloaded from"*) downloads=$((downloads + 1)) ;;
+      *" @ omnisql-"*" ---") module=${line##* @ omnisql-} module=${module% ---} ;;
+    esac
+    printf -v line '  %3d s  %4d files downloaded  %s' $SECONDS "$downloads" "$module"
+    if [ -t 1 ]; then
+      printf '\r%s\e[K' "$line"
+    elif [ $SECONDS -ge $((shown + log_interval_seconds)) ]; then
+      echo "$line"
+      shown=$SECONDS
+    fi
+  done
+  [ ! -t 1 ] || echo
+}
+
+for program in "${@:-none}"; do
+  [[ $program =~ ^(node|router|cli|client)$ ]] || { echo "Usage: scripts/build.sh node|router|cli|client..." >&2 && exit 2; }
+done
+! is_archive || exit 0
+cd "$programs_root"
+
+# Two builds would overwrite each other's files.
+exec 3<pom.xml
+flock -n 3 || { echo "Waiting for another build ..." >&2 && flock -w 1800 3; }
+
+outdated=()
+what=""
+for program in "$@"; do
+  is_outdated "$program" || continue
+  outdated+=("$program")
+  what=${what:+${what/ and /, } and }${names[$program]}
+done
+[ -n "$what" ] || exit 0
+
+find_java
+command -v mvn >/dev/null || { echo "Maven 3.8 or newer is needed to build $what (Debian: apt-get install maven)" >&2 && exit 1; }
+echo "Building $what (the first time downloads the libraries) ..." >&2
+log=$(mktemp)
+# Quarkus downloads with the threads of the common pool, which has only one on a machine with two cores.
+export MAVEN_OPTS="-Dmaven.artifact.threads=16 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8 ${MAVEN_OPTS:-}"
+if ! mvn -B -T 2 -pl "$(IFS=, && echo "${outdated[*]}")" -am package -Dquick -DskipKubernetes </dev/null 2>&1 | tee "$log" | show_progress >&2; then
+  tail -n 40 "$log" >&2
+  echo "The build has failed; its log is $log" >&2
+  exit 1
+fi
+rm -f "$log"
+for program in "${outdated[@]}"; do touch "${jars[$program]}"; done

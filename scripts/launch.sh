@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# Becomes a program, for the commands of omnisql. OMNISQL_JAVA_OPTS adds options for the Java runtime of a node or router.
+# With --background the program gets a session of its own and creates private files. The caller must have built it then.
+# Usage: scripts/launch.sh [--background] node|router|client [ARGUMENT...]
+set -euo pipefail
+
+# shellcheck source=scripts/programs.sh
+. "$(dirname "${BASH_SOURCE[0]}")/programs.sh"
+
+find_java
+if [ "${1:-}" = --background ]; then
+  shift
+  umask 077
+  java=(setsid "${java[@]}")
+elif [ "${1:-}" = router ]; then
+  "$programs_root/scripts/build.sh" node router
+else
+  "$programs_root/scripts/build.sh" "${1:-}"
+fi
+
+export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
+# Without a limit the heap would grow with the work, to a quarter of the machine's memory.
+# shellcheck disable=SC2206 # Several options in one variable are several words.
+server=("${java[@]}" "@$programs_root/config/jvm.options" -Xms64m -Xmx256m ${OMNISQL_JAVA_OPTS:-})
+case "${1:-}" in
+  node) exec "${server[@]}" -jar "${jars[node]}" "${@:2}" ;;
+  router) exec "${server[@]}" --enable-native-access=ALL-UNNAMED -cp "${jars[router]}:${jars[node]}" io.omnisql.router.RouterMain "${@:2}" ;;
+  client) exec "${java[@]}" -XX:+UseSerialGC -Xmx512m -jar "${jars[client]}" "${@:2}" ;;
+  *) echo "Usage: scripts/launch.sh [--background] node|router|client [ARGUMENT...]" >&2 && exit 2 ;;
+esac
