@@ -1,5 +1,7 @@
 package io.omnisql.node.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.login.LoginVerifiers;
 import io.omnisql.node.session.stream.ReplicationSession;
@@ -11,19 +13,15 @@ import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.admission.PasswordAttempts;
 import io.omnisql.postgres.admission.UnauthenticatedConnections;
+import io.omnisql.postgres.login.LoginAction;
+import io.omnisql.postgres.login.LoginMachine;
 import io.omnisql.postgres.login.RouterSecret;
-import io.omnisql.postgres.login.ScramExchange;
 import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Frames;
-import io.omnisql.postgres.protocol.Messages;
-import io.omnisql.postgres.protocol.ProtocolViolation;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
-import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.postgres.scram.ScramVerifier;
 import io.omnisql.postgres.server.Names;
 import io.vertx.core.Context;
@@ -32,17 +30,14 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Handles a connection to the SQL port from its first byte until the client is authenticated. Event loop only. */
+/** Runs the {@link LoginMachine} for a connection to the SQL port, with the node's rules, and opens the session. Event loop only. */
 final class ClientLogin implements Link.Listener {
     private static final Logger LOG = Logger.getLogger(ClientLogin.class);
-    private static final int PACKETS_MAX = 3;
-    private static final int PACKET_BYTES_MAX = 10_000;
-
-    /** The default of PostgreSQL's authentication_timeout. Both sides are slow when a client opens many connections at once. */
-    private static final Duration LOGIN_MAX = Duration.ofSeconds(60);
 
     /** What decides who may log in. */
     record Guards(
@@ -52,28 +47,16 @@ final class ClientLogin implements Link.Listener {
             LoginVerifiers verifiers,
             @Nullable RouterSecret routerSecret) {}
 
-    private sealed interface Step {}
-
-    private record AwaitingPacket() implements Step {}
-
-    /** The client must wait for the node. */
-    private record Working() implements Step {}
-
-    private record Authenticating(Startup startup, ScramExchange scram) implements Step {}
-
-    private record Over() implements Step {}
-
     private final Shared shared;
     private final Guards guards;
     private final Context loop;
     private final NetSocket socket;
     private final Link client;
-    private final ClientNetwork network;
     private final UnauthenticatedConnections.Place place;
-    private final Frames input = new Frames();
-    private Step step = new AwaitingPacket();
+    private final LoginMachine login;
+    private @Nullable Startup checked;
     private long timer = -1;
-    private int packets;
+    private boolean isOver;
 
     ClientLogin(Shared shared, Guards guards, Context loop, NetSocket socket) {
         this.shared = shared;
@@ -81,19 +64,28 @@ final class ClientLogin implements Link.Listener {
         this.loop = loop;
         this.socket = socket;
         this.client = new SocketLink(socket);
-        this.network = ClientNetwork.of(socket.remoteAddress().hostAddress());
+        var network = ClientNetwork.of(socket.remoteAddress().hostAddress());
+        this.login = new LoginMachine(tlsMode(guards.encryption), guards.attempts, network);
         this.place = guards.unauthenticated.add(network, () -> loop.runOnContext(ignored -> refuse(Errors.DISPLACED)));
     }
 
+    private static LoginMachine.TlsMode tlsMode(@Nullable Encryption encryption) {
+        if (encryption == null) {
+            return new LoginMachine.TlsMode.Off();
+        }
+        return encryption.isRequired()
+                ? new LoginMachine.TlsMode.Required(Errors.NOT_ENCRYPTED)
+                : new LoginMachine.TlsMode.Offered();
+    }
+
     void begin() {
-        timer = Stages.schedule(loop, LOGIN_MAX, () -> refuse(Errors.LOGIN_TIMEOUT));
+        timer = Stages.schedule(loop, LoginMachine.TIMEOUT, () -> refuse(Errors.LOGIN_TIMEOUT));
         client.listen(this);
     }
 
     @Override
     public void received(Buffer bytes) {
-        input.add(bytes);
-        advance();
+        advance(() -> login.received(bytes, socket.isSsl()));
     }
 
     @Override
@@ -101,52 +93,38 @@ final class ClientLogin implements Link.Listener {
         finish();
     }
 
-    private void advance() {
+    /** Gives the machine an input, unless the connection has ended meanwhile. */
+    private void advance(Supplier<LoginMachine.Output> input) {
+        if (isOver) {
+            return;
+        }
+        LoginMachine.Output output = input.get();
+        if (output.answer().length() > 0) {
+            client.write(output.answer());
+        }
         try {
-            while (takeNext()) {
-                packets++;
-            }
-            if (step instanceof Working && input.unread() > PACKET_BYTES_MAX) {
-                throw new ProtocolViolation("unexpected data before the authentication");
-            }
+            perform(output.action());
         } catch (SqlFailure e) {
             refuse(e.error());
         }
     }
 
-    private boolean takeNext() {
-        if (step instanceof Authenticating authenticating) {
-            if (input.nextSize() > PACKET_BYTES_MAX) {
-                throw new ProtocolViolation("invalid message length");
+    private void perform(LoginAction action) {
+        switch (action) {
+            case LoginAction.Wait _ -> {}
+            case LoginAction.StartTls _ -> encrypt();
+            case LoginAction.Cancel(CancelKey key) -> cancel(key);
+            case LoginAction.Check(Map<String, String> parameters) -> check(parameters);
+            case LoginAction.Delay(Duration time) -> {
+                long _ = Stages.schedule(loop, time, () -> advance(login::admit));
             }
-            boolean hasMessage = input.next();
-            if (hasMessage) {
-                authenticate(authenticating);
-            }
-            return hasMessage;
+            case LoginAction.FindVerifier(String role) -> findVerifier(role);
+            case LoginAction.Open open -> open(requireNonNull(checked), open.unread());
+            case LoginAction.Refuse(SqlError error) -> refuse(error);
         }
-        Buffer packet = step instanceof AwaitingPacket ? input.nextPacket(PACKET_BYTES_MAX) : null;
-        if (packet == null) {
-            return false;
-        }
-        if (packets == PACKETS_MAX) {
-            throw new ProtocolViolation("too many packets before the session is opened");
-        }
-        switch (StartupPacket.decode(packet)) {
-            case StartupPacket.SslRequest _ when guards.encryption != null -> encrypt();
-            case StartupPacket.SslRequest _, StartupPacket.GssRequest _ -> client.write(Buffer.buffer("N"));
-            case CancelKey key -> cancel(key);
-            case StartupMessage startup -> start(startup);
-        }
-        return true;
     }
 
     private void encrypt() {
-        // Unencrypted bytes, perhaps from an attacker, must not be taken for bytes of the encrypted connection.
-        if (socket.isSsl() || input.unread() > 0) {
-            throw new ProtocolViolation("unexpected bytes around the request for encryption");
-        }
-        client.write(Buffer.buffer("S"));
         var _ = socket.upgradeToSsl().onFailure(failure -> {
             LOG.debugf("TLS of a client failed: cause=%s", failure.getMessage());
             close();
@@ -155,7 +133,6 @@ final class ClientLogin implements Link.Listener {
 
     /** The protocol defines no answer, so a client cannot find out which keys exist. It waits until the connection closes. */
     private void cancel(CancelKey key) {
-        step = new Working();
         NodeId issuer = SessionRegistry.issuer(key);
         Future<Void> handled =
                 issuer == null || issuer.equals(shared.replication().self())
@@ -164,12 +141,8 @@ final class ClientLogin implements Link.Listener {
         var _ = handled.onComplete(ignored -> loop.runOnContext(here -> close()));
     }
 
-    private void start(StartupMessage message) {
-        if (guards.encryption != null && guards.encryption.isRequired() && !socket.isSsl()) {
-            throw new SqlFailure(Errors.NOT_ENCRYPTED);
-        }
-        Startup.negotiation(message).ifPresent(client::write);
-        var parameters = new LinkedHashMap<>(message.parameters());
+    private void check(Map<String, String> given) {
+        var parameters = new LinkedHashMap<>(given);
         boolean isRouter = parameters.remove(RouterSecret.PARAMETER) != null;
         Startup startup = Startup.of(parameters, shared.defaults());
         if (startup.role().equals(Names.SUPERUSER) && !isRouter) {
@@ -189,71 +162,36 @@ final class ClientLogin implements Link.Listener {
         if (refusal != null || shared.registry().isFull()) {
             throw new SqlFailure(refusal != null ? refusal : Errors.TOO_MANY_CLIENTS);
         }
-        step = new Working();
+        checked = startup;
         if (isRouter) {
-            askForSecret(startup);
+            askForSecret();
         } else {
-            askWhenAdmitted(startup);
+            advance(login::admit);
         }
     }
 
     /** The secret is too long to be guessed, so a router does not wait after the wrong passwords of others. */
-    private void askForSecret(Startup startup) {
+    private void askForSecret() {
         if (guards.routerSecret == null) {
             throw new SqlFailure(
                     SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
                     "this node admits no routers: it has no omnisql.sql.router-secret-file");
         }
-        ask(startup, guards.routerSecret.verifier());
+        ScramVerifier verifier = guards.routerSecret.verifier();
+        advance(() -> login.challenge(verifier));
     }
 
-    private void ask(Startup startup, ScramVerifier verifier) {
-        step = new Authenticating(startup, new ScramExchange(verifier));
-        client.write(ScramExchange.REQUEST);
-    }
-
-    /** After many wrong passwords the next attempt is delayed. */
-    private void askWhenAdmitted(Startup startup) {
-        if (step instanceof Over) {
-            return;
-        }
-        Duration delay = guards.attempts.admit(network, startup.role());
-        if (!delay.isZero()) {
-            long _ = Stages.schedule(loop, delay, () -> askWhenAdmitted(startup));
-            return;
-        }
-        var _ = Stages.onLoop(loop, guards.verifiers.find(startup.role(), false))
+    private void findVerifier(String role) {
+        var _ = Stages.onLoop(loop, guards.verifiers.find(role, false))
                 .onFailure(failure -> refuse(Errors.NO_POSTGRES))
-                .onSuccess(verifier -> {
-                    if (step instanceof Working) {
-                        ask(startup, verifier);
-                        advance();
-                    }
-                });
+                .onSuccess(verifier -> advance(() -> login.challenge(verifier)));
     }
 
-    private void authenticate(Authenticating exchange) {
-        String role = exchange.startup.role();
-        switch (exchange.scram.take(input.type(), Messages.body(input.bytes()))) {
-            case ScramExchange.Verdict.Asked(Buffer answer) -> client.write(answer);
-            case ScramExchange.Verdict.Wrong() -> {
-                guards.attempts.failed(network, role);
-                refuse(SqlError.of(
-                        SqlState.INVALID_PASSWORD, "password authentication failed for user \"" + role + "\""));
-            }
-            case ScramExchange.Verdict.Proven(Buffer answer) -> {
-                guards.attempts.succeeded(network, role);
-                client.write(answer);
-                open(exchange.startup);
-            }
-        }
-    }
-
-    private void open(Startup startup) {
+    private void open(Startup startup, Buffer unread) {
         if (startup.isReplication()) {
             var stream = new ReplicationSession(loop, client, shared.servers(), startup);
             finish();
-            stream.open(input.takeUnread());
+            stream.open(unread);
             return;
         }
         var session = new Session(shared, loop, client, startup, false);
@@ -261,11 +199,11 @@ final class ClientLogin implements Link.Listener {
             throw new SqlFailure(Errors.TOO_MANY_CLIENTS);
         }
         finish();
-        session.open(input.takeUnread());
+        session.open(unread);
     }
 
     private void refuse(SqlError error) {
-        if (!(step instanceof Over)) {
+        if (!isOver) {
             client.write(BackendMessage.fatal(error));
             close();
         }
@@ -277,7 +215,7 @@ final class ClientLogin implements Link.Listener {
     }
 
     private void finish() {
-        step = new Over();
+        isOver = true;
         loop.owner().cancelTimer(timer);
         boolean _ = place.leave();
     }

@@ -1,25 +1,22 @@
 package io.omnisql.router.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.admission.PasswordAttempts;
-import io.omnisql.postgres.login.ScramExchange;
-import io.omnisql.postgres.login.Startup;
+import io.omnisql.postgres.login.LoginAction;
+import io.omnisql.postgres.login.LoginMachine;
 import io.omnisql.postgres.protocol.BackendMessage;
-import io.omnisql.postgres.protocol.Messages;
-import io.omnisql.postgres.protocol.ProtocolViolation;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
-import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.postgres.scram.ScramVerifier;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
-import io.omnisql.router.wire.Tls;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,12 +26,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
-/** Handles a connection from its first byte until the client is authenticated, by the roles and passwords of the groups. */
+/** Runs the {@link LoginMachine} on a client's thread, with the roles and passwords of the groups. */
 final class Login {
     private static final Logger LOG = Logger.getLogger(Login.class);
-    private static final int PACKETS_MAX = 3;
-    private static final int PACKET_BYTES_MAX = 10_000;
+    private static final SqlError NOT_ENCRYPTED = SqlError.withHint(
+            SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+            "this router accepts only encrypted sessions",
+            "Set sslmode.");
 
     /** A superuser's definitions would be replayed in the router's PostgreSQL, so no superuser logs in. */
     private static final String ACCOUNT = """
@@ -46,15 +46,15 @@ final class Login {
 
     private final Services services;
     private final SqlPort.Access access;
-    private final PasswordAttempts attempts;
-    private final ClientNetwork network;
+    private final LoginMachine machine;
+    private final Map<String, String> parameters = new HashMap<>();
     private Channel client;
+    private @Nullable Row found;
 
     Login(Services services, SqlPort.Access access, PasswordAttempts attempts, ClientNetwork network, Channel client) {
         this.services = services;
         this.access = access;
-        this.attempts = attempts;
-        this.network = network;
+        this.machine = new LoginMachine(tlsMode(access), attempts, network);
         this.client = client;
     }
 
@@ -63,48 +63,60 @@ final class Login {
         return client;
     }
 
-    /** Returns the StartupMessage or the CancelKey. */
-    StartupPacket open() throws IOException {
-        for (int i = 0; i < PACKETS_MAX; i++) {
-            StartupPacket packet = client.readPacket(PACKET_BYTES_MAX);
-            if (packet instanceof StartupMessage || packet instanceof CancelKey) {
-                return packet;
-            }
-            Tls tls = packet instanceof StartupPacket.SslRequest ? access.tls() : null;
-            client.write(Buffer.buffer(tls == null ? "N" : "S"));
-            client.flush();
-            if (tls != null) {
-                client = client.encrypted(tls::accept);
+    /** Returns the authenticated client, or null after a cancel request. Throws {@link SqlFailure} with the error for a refused one. */
+    @Nullable
+    Admitted run(Deadline deadline) throws IOException {
+        LoginMachine.Output output = receive();
+        while (true) {
+            client.write(output.answer());
+            switch (output.action()) {
+                case LoginAction.Wait _ -> output = receive();
+                case LoginAction.StartTls _ -> {
+                    client.flush();
+                    client = client.encrypted(requireNonNull(access.tls())::accept);
+                    output = receive();
+                }
+                case LoginAction.Cancel(CancelKey key) -> {
+                    services.cancellations().cancel(key);
+                    return null;
+                }
+                case LoginAction.Check check -> { // The router's own rules follow the password.
+                    parameters.putAll(check.parameters());
+                    output = machine.admit();
+                }
+                case LoginAction.Delay(Duration time) -> output = admitAfter(time, deadline);
+                case LoginAction.FindVerifier(String role) -> output = machine.challenge(findVerifier(role));
+                case LoginAction.Open(String role, Buffer unread) -> {
+                    client.unread(unread.length());
+                    client.write(BackendMessage.AUTHENTICATION_OK);
+                    return open(role, requireNonNull(found));
+                }
+                case LoginAction.Refuse(SqlError error) -> throw new SqlFailure(error);
             }
         }
-        throw new ProtocolViolation("too many packets before the session is opened");
     }
 
-    /** Checks the password and the startup parameters. */
-    Admitted authenticate(StartupMessage message, Deadline deadline) throws IOException {
-        if (access.isTlsRequired() && !client.isEncrypted()) {
-            throw new SqlFailure(SqlError.withHint(
-                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
-                    "this router accepts only encrypted sessions",
-                    "Set sslmode."));
+    private LoginMachine.Output receive() throws IOException {
+        client.flush();
+        return machine.received(client.readAvailable(), client.isEncrypted());
+    }
+
+    private LoginMachine.Output admitAfter(Duration delay, Deadline deadline) throws IOException {
+        if (deadline.isOver()) {
+            throw new IOException("the login took too long");
         }
-        client.write(Startup.negotiation(message).orElse(Buffer.buffer(0)));
-        var parameters = new HashMap<>(message.parameters());
-        parameters.keySet().removeIf(name -> name.startsWith("_pq_."));
-        String role = parameters.getOrDefault("user", "");
-        for (Duration delay = attempts.admit(network, role); !delay.isZero(); delay = attempts.admit(network, role)) {
-            if (deadline.isOver()) {
-                throw new IOException("the login took too long");
-            }
-            LockSupport.parkNanos(delay.toNanos());
-        }
-        Row account = services.catalog().ask(system -> system.row(ACCOUNT, role));
-        prove(
-                role,
-                Optional.ofNullable(account.optional(1))
-                        .flatMap(ScramVerifier::parse)
-                        .orElseGet(() ->
-                                ScramVerifier.mock(access.secret().verifier().serverKey(), role)));
+        LockSupport.parkNanos(delay.toNanos());
+        return machine.admit();
+    }
+
+    private ScramVerifier findVerifier(String role) {
+        found = services.catalog().ask(system -> system.row(ACCOUNT, role));
+        return Optional.ofNullable(found.optional(1))
+                .flatMap(ScramVerifier::parse)
+                .orElseGet(() -> ScramVerifier.mock(access.secret().verifier().serverKey(), role));
+    }
+
+    private Admitted open(String role, Row account) throws IOException {
         String database = parameters.getOrDefault("database", role);
         if (!database.equals(Names.DATABASE)) {
             throw new SqlFailure("3D000", "database \"" + database + "\" does not exist");
@@ -128,29 +140,10 @@ final class Login {
         return new Admitted(new Account(role, (int) account.number(4), account.text(5)), parameters);
     }
 
-    private void prove(String role, ScramVerifier verifier) throws IOException {
-        var exchange = new ScramExchange(verifier);
-        client.write(ScramExchange.REQUEST);
-        while (true) {
-            client.flush();
-            char type = client.next();
-            if (client.size() > PACKET_BYTES_MAX) {
-                throw new ProtocolViolation("invalid message length");
-            }
-            switch (exchange.take(type, Messages.body(client.message()))) {
-                case ScramExchange.Verdict.Asked(Buffer answer) -> client.write(answer);
-                case ScramExchange.Verdict.Wrong() -> {
-                    attempts.failed(network, role);
-                    throw new SqlFailure(
-                            SqlState.INVALID_PASSWORD, "password authentication failed for user \"" + role + "\"");
-                }
-                case ScramExchange.Verdict.Proven(Buffer answer) -> {
-                    attempts.succeeded(network, role);
-                    client.write(answer);
-                    client.write(BackendMessage.AUTHENTICATION_OK);
-                    return;
-                }
-            }
+    private static LoginMachine.TlsMode tlsMode(SqlPort.Access access) {
+        if (access.isTlsRequired()) {
+            return new LoginMachine.TlsMode.Required(NOT_ENCRYPTED);
         }
+        return access.tls() == null ? new LoginMachine.TlsMode.Off() : new LoginMachine.TlsMode.Offered();
     }
 }

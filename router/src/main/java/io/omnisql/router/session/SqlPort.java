@@ -4,13 +4,12 @@ import io.micrometer.core.instrument.Gauge;
 import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.admission.PasswordAttempts;
 import io.omnisql.postgres.admission.UnauthenticatedConnections;
+import io.omnisql.postgres.login.LoginMachine;
 import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
-import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.router.cancel.Cancellations;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
@@ -38,7 +37,6 @@ public final class SqlPort implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(SqlPort.class);
     private static final int UNAUTHENTICATED_MAX = 500;
     private static final int BACKLOG = 1_024;
-    private static final Duration LOGIN_MAX = Duration.ofSeconds(60);
 
     /** Where the port listens, and how clients log in. Without {@code tls} it refuses encryption. */
     public record Access(
@@ -108,21 +106,15 @@ public final class SqlPort implements AutoCloseable {
     private Login.@Nullable Admitted logIn(Login login, ClientNetwork network) throws IOException {
         Channel plain = login.client();
         UnauthenticatedConnections.Place place = unauthenticated.add(network, plain::close);
-        var done = new CompletableFuture<Boolean>().completeOnTimeout(false, LOGIN_MAX.toSeconds(), TimeUnit.SECONDS);
+        var done = new CompletableFuture<Boolean>()
+                .completeOnTimeout(false, LoginMachine.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         var _ = done.thenAccept(isInTime -> {
             if (!isInTime) {
                 plain.close();
             }
         });
         try {
-            StartupPacket packet = login.open();
-            if (packet instanceof StartupMessage startup) {
-                return login.authenticate(startup, Deadline.after(LOGIN_MAX));
-            }
-            if (packet instanceof CancelKey key) {
-                shared.services().cancellations().cancel(key);
-            }
-            return null;
+            return login.run(Deadline.after(LoginMachine.TIMEOUT));
         } finally {
             done.complete(true);
             boolean _ = place.leave();

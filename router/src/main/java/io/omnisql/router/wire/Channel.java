@@ -126,6 +126,19 @@ public final class Channel implements Closeable {
         return (char) (input.get() & 0xFF);
     }
 
+    /** Waits for input, and reads all that has arrived, outside of any message. */
+    public Buffer readAvailable() throws IOException {
+        fill(1);
+        byte[] bytes = new byte[input.remaining()];
+        input.get(bytes);
+        return Buffer.buffer(bytes);
+    }
+
+    /** Returns the last bytes of {@link #readAvailable} to the input. No other read may come between the two. */
+    public void unread(int count) {
+        input.position(input.position() - count);
+    }
+
     /** Reads a client's first packet, which has no type. */
     public StartupPacket readPacket(int bytesMax) throws IOException {
         fill(Integer.BYTES);

@@ -34,12 +34,7 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
 
     /** Checks the parameters. Throws {@link SqlFailure} if the node does not accept them. */
     public static Startup of(Map<String, String> given, ClientSettings defaults) {
-        String role = truncated(given.getOrDefault("user", ""));
-        if (role.isEmpty()) {
-            throw new SqlFailure(
-                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
-                    "no PostgreSQL user name specified in startup packet");
-        }
+        String role = roleIn(given);
         String replication = given.getOrDefault("replication", "off");
         if (!FALSE.contains(replication) && !TRUE.contains(replication) && !replication.equals(LOGICAL)) {
             throw new SqlFailure(SqlError.withHint(
@@ -47,9 +42,7 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
                     "invalid value for parameter \"replication\"",
                     "Valid values are: \"false\", 0, \"true\", 1, \"database\"."));
         }
-        var parameters = new LinkedHashMap<>(given);
-        parameters.keySet().removeIf(name -> name.startsWith(PROTOCOL_OPTION));
-        parameters.put("user", role);
+        Map<String, String> parameters = forSession(given, role);
         ClientSettings settings = defaults;
         for (String assignment : assignments(given.getOrDefault("options", ""))) {
             String[] parts = assignment.split("=", 2);
@@ -59,6 +52,25 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
             settings = with(settings, parameter.getKey(), parameter.getValue(), defaults);
         }
         return new Startup(role, parameters, settings);
+    }
+
+    /** The role as PostgreSQL stores it. Throws {@link SqlFailure} if the client names none. */
+    static String roleIn(Map<String, String> given) {
+        String role = truncated(given.getOrDefault("user", ""));
+        if (role.isEmpty()) {
+            throw new SqlFailure(
+                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+                    "no PostgreSQL user name specified in startup packet");
+        }
+        return role;
+    }
+
+    /** The parameters with this role, and without requests for protocol extensions. */
+    static Map<String, String> forSession(Map<String, String> given, String role) {
+        var parameters = new LinkedHashMap<>(given);
+        parameters.keySet().removeIf(name -> name.startsWith(PROTOCOL_OPTION));
+        parameters.put("user", role);
+        return parameters;
     }
 
     /** The database; by default that with the name of the role. */
