@@ -1,19 +1,18 @@
 package io.omnisql.router.wire;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.client.Greeting;
+import io.omnisql.postgres.client.QueryResult;
+import io.omnisql.postgres.client.ServerConnection;
 import io.omnisql.postgres.protocol.ErrorFields;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
-import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
-import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.vertx.core.buffer.Buffer;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A session in a group or in the router's PostgreSQL. A refused statement throws {@link SqlFailure}; {@link IOException} means that the
  * session is lost, and closes it. Used by one thread at a time.
  */
-public final class Backend implements Closeable {
+public final class Backend implements ServerConnection, Closeable {
     private static final Logger LOG = Logger.getLogger(Backend.class);
 
     /** Opens connections to one server. */
@@ -35,8 +34,7 @@ public final class Backend implements Closeable {
 
     private final Dialer dialer;
     private final Channel channel;
-    private final Buffer greeting = Buffer.buffer();
-    private CancelKey key = new CancelKey(0, 0);
+    private Greeting greeting = new Greeting(new CancelKey(0, 0), Buffer.buffer());
     private char status = 'I';
     private String tag = "";
     private volatile boolean isClosed;
@@ -51,7 +49,8 @@ public final class Backend implements Closeable {
             throws IOException {
         var backend = new Backend(dialer);
         try {
-            backend.logIn(startup, proof);
+            backend.greeting = Greeting.logIn(
+                    backend, startup, proof == null ? Greeting.Credentials.NONE : () -> proof.give(backend.channel));
             return backend;
         } catch (IOException | RuntimeException e) {
             backend.close();
@@ -59,27 +58,9 @@ public final class Backend implements Closeable {
         }
     }
 
-    private void logIn(Map<String, String> startup, @Nullable SecretProof proof) throws IOException {
-        channel.write(new StartupMessage(StartupPacket.VERSION, startup).encode());
-        for (char type = next(); type != 'Z'; type = next()) {
-            Buffer message = channel.message();
-            switch (type) {
-                case 'E' -> throw new SqlFailure(BackendMessage.toError(message));
-                case 'K' -> key = CancelKey.at(message, Frames.HEADER_BYTES);
-                case 'S' -> greeting.appendBuffer(message);
-                case 'R' -> {
-                    if (proof != null && message.getInt(Frames.HEADER_BYTES) != 0) {
-                        proof.give(channel);
-                    }
-                }
-                default -> {}
-            }
-        }
-    }
-
     /** The ParameterStatus messages of the login. */
     public Buffer greeting() {
-        return greeting;
+        return greeting.parameters();
     }
 
     /** The connection, for the message that {@link #next} has announced. */
@@ -98,6 +79,7 @@ public final class Backend implements Closeable {
     }
 
     /** Adds messages to the next request. */
+    @Override
     public void send(Buffer messages) throws IOException {
         try {
             channel.write(messages);
@@ -108,6 +90,7 @@ public final class Backend implements Closeable {
     }
 
     /** Sends the request if necessary, and returns the type of the next message. */
+    @Override
     public char next() throws IOException {
         try {
             channel.flush();
@@ -135,6 +118,7 @@ public final class Backend implements Closeable {
     }
 
     /** Reads the current ErrorResponse. Throws if it ends the session. */
+    @Override
     public Buffer error() throws IOException {
         Buffer error = message();
         ErrorFields fields = ErrorFields.of(error);
@@ -146,6 +130,7 @@ public final class Backend implements Closeable {
     }
 
     /** Reads the current message. */
+    @Override
     public Buffer message() throws IOException {
         try {
             return channel.message();
@@ -189,20 +174,9 @@ public final class Backend implements Closeable {
     /** Reads the answer up to ReadyForQuery. */
     @CanIgnoreReturnValue
     public List<Row> finish() throws IOException {
-        List<Row> rows = new ArrayList<>();
-        Buffer error = null;
-        for (char type = next(); type != 'Z'; type = next()) {
-            switch (type) {
-                case 'D' -> rows.add(new Row(BackendMessage.texts(message())));
-                case 'C' -> tag = Messages.text(message(), Frames.HEADER_BYTES);
-                case 'E' -> error = error();
-                default -> {}
-            }
-        }
-        if (error != null) {
-            throw new SqlFailure(BackendMessage.toError(error));
-        }
-        return rows;
+        QueryResult<Row> result = QueryResult.read(this, Row::new);
+        tag = result.tag();
+        return result.rows();
     }
 
     /** Ends the transaction, if there is one. A session that does not answer is closed, which has the same effect. */
@@ -219,7 +193,7 @@ public final class Backend implements Closeable {
     /** Asks the server to cancel the current statement. Any thread may call it. */
     public void cancel() {
         try (Channel other = dialer.dial()) {
-            other.write(key.request());
+            other.write(greeting.key().request());
             other.flush();
             var _ = other.readByte(); // The server closes the connection when it has acted.
         } catch (IOException expected) {

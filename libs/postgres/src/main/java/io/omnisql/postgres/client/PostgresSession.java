@@ -1,11 +1,13 @@
 package io.omnisql.postgres.client;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Messages;
-import io.omnisql.postgres.protocol.StartupPacket;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.vertx.core.buffer.Buffer;
 import java.io.EOFException;
 import java.io.IOException;
@@ -16,7 +18,6 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,6 +56,26 @@ public final class PostgresSession implements AutoCloseable {
         }
     }
 
+    private final class Connection implements ServerConnection {
+        private @Nullable Reply current;
+
+        @Override
+        public void send(Buffer messages) throws IOException {
+            PostgresSession.this.send(messages);
+        }
+
+        @Override
+        public char next() throws IOException {
+            current = PostgresSession.this.next();
+            return current.type;
+        }
+
+        @Override
+        public Buffer message() {
+            return requireNonNull(current).message();
+        }
+    }
+
     private PostgresSession(SocketChannel channel) throws IOException {
         this.channel = channel;
         this.selector = Selector.open();
@@ -74,8 +95,7 @@ public final class PostgresSession implements AutoCloseable {
         var session = new PostgresSession(SocketChannel.open(address));
         try {
             session.deadline(timeout);
-            session.send(new StartupPacket.StartupMessage(StartupPacket.VERSION, parameters).encode());
-            session.awaitStart();
+            session.logIn(parameters);
             session.deadline(null);
             return session;
         } catch (IOException | RuntimeException e) {
@@ -84,15 +104,13 @@ public final class PostgresSession implements AutoCloseable {
         }
     }
 
-    private void awaitStart() throws IOException {
-        for (Reply reply = next(); reply.type != 'Z'; reply = next()) {
-            if (reply.type == 'E') {
-                throw reply.error();
-            } else if (reply.type == 'K') {
-                pid = reply.body.getInt(0);
-            } else if (reply.type == 'R' && reply.body.getInt(0) != 0) {
-                throw new IOException("PostgreSQL asks for a password on its private socket, expected trust");
-            }
+    private void logIn(Map<String, String> parameters) throws IOException {
+        try {
+            pid = Greeting.logIn(new Connection(), parameters, Greeting.Credentials.NONE)
+                    .key()
+                    .processId();
+        } catch (SqlFailure refused) {
+            throw new PostgresError(refused.error());
         }
     }
 
@@ -130,20 +148,13 @@ public final class PostgresSession implements AutoCloseable {
     }
 
     private List<@Nullable String[]> drain() throws IOException {
-        List<@Nullable String[]> rows = new ArrayList<>();
-        PostgresError error = null;
-        for (Reply reply = next(); reply.type != 'Z'; reply = next()) {
-            switch (reply.type) {
-                case 'D' -> rows.add(reply.row());
-                case 'E' -> error = reply.error();
-                case 'G' -> send(FrontendMessage.copyFail("COPY is not used here"));
-                default -> {} // Completions and notices are not needed.
-            }
+        try {
+            return QueryResult.<@Nullable String[]>read(
+                            new Connection(), values -> values.toArray(new @Nullable String[0]))
+                    .rows();
+        } catch (SqlFailure refused) {
+            throw new PostgresError(refused.error());
         }
-        if (error != null) {
-            throw error;
-        }
-        return rows;
     }
 
     /** Executes START_REPLICATION and gives the connection to the result. After a {@link PostgresError} the session is still usable. */
