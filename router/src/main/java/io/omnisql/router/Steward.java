@@ -1,5 +1,6 @@
 package io.omnisql.router;
 
+import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Member;
@@ -28,6 +29,7 @@ final class Steward {
     private final Catalog catalog;
     private final Resolver resolver;
     private final Sizes sizes;
+    private final Periodic periodic = new Periodic();
     private final Set<Integer> watched = ConcurrentHashMap.newKeySet();
     private final Set<Integer> revised = ConcurrentHashMap.newKeySet();
     private volatile RouterSettings settings;
@@ -42,20 +44,33 @@ final class Steward {
     }
 
     void start() {
-        Chore.start("map", SECOND, SECOND, this::watch);
-        Chore.start(
+        repeat("map", SECOND, SECOND, this::watch);
+        repeat(
                 "history",
                 SECOND,
                 MINUTE,
                 () -> services.engine().follow(catalog.layout().version()));
-        Chore.start("settings", SECOND, SECOND, this::readGroups);
-        Chore.start("groups", SECOND, OFTEN, this::changeGroups);
-        Chore.start("sizes", OFTEN, OFTEN, sizes::measure);
-        Chore.start("decisions", MINUTE, MINUTE, resolver::forget);
-        Chore.start("ranges", OFTEN, AFTER_FAILED_MOVES, () -> {
+        repeat("settings", SECOND, SECOND, this::readGroups);
+        repeat("groups", SECOND, OFTEN, this::changeGroups);
+        repeat("sizes", OFTEN, OFTEN, sizes::measure);
+        repeat("decisions", MINUTE, MINUTE, resolver::forget);
+        repeat("ranges", OFTEN, AFTER_FAILED_MOVES, () -> {
             services.ranges().tidyIfDue();
             while (services.ranges().stepIfDue(settings.isAutomatic())) {
                 LockSupport.parkNanos(SECOND.toNanos()); // Changes of the schema that have waited go first.
+            }
+        });
+    }
+
+    /** It is no failure if another router has the lock for changes. */
+    private void repeat(String name, Duration pause, Duration pauseMax, Periodic.Task task) {
+        periodic.startWithBackoff(name, pause, pauseMax, () -> {
+            try {
+                task.run();
+            } catch (SqlFailure e) {
+                if (!e.error().message().startsWith("another change")) {
+                    throw e;
+                }
             }
         });
     }
@@ -64,13 +79,13 @@ final class Steward {
     private void watch() {
         for (int group : catalog.groups().configured()) {
             if (watched.add(group)) {
-                Chore.start("group-" + group, SECOND, SECOND, () -> {
+                repeat("group-" + group, SECOND, SECOND, () -> {
                     if (isInUse(group)) {
                         resolver.resolve(group);
                         revise(group);
                     }
                 });
-                Chore.start("cancel-" + group, SECOND, SECOND, () -> {
+                repeat("cancel-" + group, SECOND, SECOND, () -> {
                     if (isInUse(group)) {
                         services.cancellations().listen(group, () -> isInUse(group));
                     }

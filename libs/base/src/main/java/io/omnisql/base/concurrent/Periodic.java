@@ -28,6 +28,15 @@ public final class Periodic implements AutoCloseable {
         repeat(name, () -> isClosedWithin(idleness.rest(idlePause) ? Duration.ZERO : pause), task);
     }
 
+    /**
+     * Runs the task at once and then after each pause, for work that is expected to fail while another process is down. After each failure
+     * in a row the pause doubles, up to {@code pauseMax}. A failure is logged only when it differs from the last.
+     */
+    public void startWithBackoff(String name, Duration pause, Duration pauseMax, Task task) {
+        var backoff = new Backoff(name, pause, pauseMax, task);
+        repeat(name, () -> isClosedWithin(backoff.nextPause()), backoff);
+    }
+
     private interface Pause {
         /** Returns whether the runs have ended. */
         boolean await() throws InterruptedException;

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,5 +45,22 @@ class PeriodicTest {
 
             await().until(() -> runs.get() > 1);
         }
+    }
+
+    @Test
+    void backoffDoublesThePauseUntilARunSucceeds() {
+        List<Long> pauses = new ArrayList<>();
+        var backoff = new Backoff("test", Duration.ofSeconds(1), Duration.ofSeconds(5), () -> {
+            if (pauses.size() != 4) {
+                throw new IOException("Only the fourth run succeeds");
+            }
+        });
+
+        for (int i = 0; i < 6; i++) {
+            pauses.add(backoff.nextPause().toSeconds());
+            backoff.run();
+        }
+
+        assertThat(pauses).containsExactly(0L, 2L, 4L, 5L, 1L, 2L);
     }
 }
