@@ -12,6 +12,7 @@ import io.smallrye.certs.CertificateRequest;
 import io.smallrye.certs.Format;
 import io.smallrye.certs.PemCertificateFiles;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
@@ -54,14 +55,7 @@ class RouterEncryptionIT {
                     "tls.key-file", ofRouter.keyFile().toString(),
                     "tls.required", "true",
                     "groups-tls.authority-file", ofNode.trustFile().toString()));
-            try (Connection connection = router.connect(Map.of(
-                    "sslmode",
-                    "verify-full",
-                    "sslrootcert",
-                    ofRouter.trustFile().toString()))) {
-                assertThat(TestCluster.query(connection, "SELECT count(*) FROM omnisql.groups"))
-                        .containsExactly("1");
-            }
+            assertServesWith(router, ofRouter);
             assertThatThrownBy(() -> router.connect(Map.of("sslmode", "disable")))
                     .hasMessageContaining("only encrypted");
             var distrusting = new Groups(
@@ -72,6 +66,22 @@ class RouterEncryptionIT {
                     RouterSecret.read(folder.resolve("router-secret"), "key"),
                     Tls.ofClient(ofRouter.trustFile()));
             assertThatThrownBy(() -> distrusting.openSystem(1)).hasMessageContaining("PKIX");
+
+            // The old certificate stays in use until the new files are complete.
+            PemCertificateFiles renewed = certificate("renewed");
+            Files.writeString(ofRouter.keyFile(), "");
+            assertServesWith(router, ofRouter);
+            Files.write(ofRouter.certFile(), Files.readAllBytes(renewed.certFile()));
+            Files.write(ofRouter.keyFile(), Files.readAllBytes(renewed.keyFile()));
+            assertServesWith(router, renewed);
+        }
+    }
+
+    private static void assertServesWith(TestRouter router, PemCertificateFiles certificate) throws Exception {
+        try (Connection connection = router.connect(Map.of(
+                "sslmode", "verify-full", "sslrootcert", certificate.trustFile().toString()))) {
+            assertThat(TestCluster.query(connection, "SELECT count(*) FROM omnisql.groups"))
+                    .containsExactly("1");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.omnisql.router.wire;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.omnisql.base.file.Reloadable;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -14,21 +15,22 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import org.jspecify.annotations.Nullable;
+import org.jboss.logging.Logger;
 
-/** TLS with certificates in PEM files. Changed files are used from the next connection on. Thread-safe. */
+/** TLS with certificates in PEM files. Changed files are used from the next connection on, if they are usable. Thread-safe. */
 public final class Tls {
+    private static final Logger LOG = Logger.getLogger(Tls.class);
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
     private final List<Path> files;
     private final Supplier<SslContextBuilder> builder;
-    private List<FileTime> loadedTimes = List.of();
-    private @Nullable SSLContext loaded;
+    private final Reloadable<SSLContext> loaded;
+    private String problem = ""; // Guarded by this.
 
     private Tls(List<Path> files, Supplier<SslContextBuilder> builder) throws IOException {
         this.files = files;
         this.builder = builder;
-        var _ = context();
+        this.loaded = new Reloadable<>(times(), load());
     }
 
     /** For the router's own port. The key is in PKCS #8. */
@@ -61,21 +63,34 @@ public final class Tls {
         return tls;
     }
 
-    private synchronized SSLContext context() throws IOException {
+    private synchronized SSLContext context() {
+        try {
+            if (loaded.reload(times(), this::load)) {
+                LOG.infof("Certificate renewed: files=%s", files);
+            }
+            problem = "";
+        } catch (Exception unusable) {
+            if (!problem.equals(unusable.toString())) {
+                LOG.errorf("The new certificate cannot be used, the router keeps the old one: cause=%s", unusable);
+            }
+            problem = unusable.toString();
+        }
+        return loaded.get();
+    }
+
+    private List<FileTime> times() throws IOException {
         List<FileTime> times = new ArrayList<>();
         for (Path file : files) {
             times.add(Files.getLastModifiedTime(file));
         }
-        if (loaded == null || !times.equals(loadedTimes)) {
-            try {
-                loaded = ((JdkSslContext)
-                                builder.get().sslProvider(SslProvider.JDK).build())
-                        .context();
-            } catch (IllegalArgumentException invalid) {
-                throw new IOException(invalid.getMessage(), invalid);
-            }
-            loadedTimes = times;
+        return times;
+    }
+
+    private SSLContext load() throws IOException {
+        try {
+            return ((JdkSslContext) builder.get().sslProvider(SslProvider.JDK).build()).context();
+        } catch (IllegalArgumentException invalid) {
+            throw new IOException(invalid.getMessage(), invalid);
         }
-        return loaded;
     }
 }

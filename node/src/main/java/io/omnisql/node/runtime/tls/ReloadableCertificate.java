@@ -1,5 +1,8 @@
 package io.omnisql.node.runtime.tls;
 
+import static java.util.Objects.requireNonNull;
+
+import io.omnisql.base.file.Reloadable;
 import io.quarkus.tls.TlsConfiguration;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.KeyCertOptions;
@@ -22,23 +25,26 @@ import org.jspecify.annotations.Nullable;
 /** A named TLS configuration that is updated when its files change, without reopening the ports. Thread-safe. */
 final class ReloadableCertificate {
     private final String name;
-    private final ReloadableKeys keys;
-    private final @Nullable ReloadableTrust trust;
+    private final Reloadable<Managers> managers;
     private final SSLOptions options;
-    private List<Certificate> content;
+
+    private record Managers(
+            X509ExtendedKeyManager keys, @Nullable X509ExtendedTrustManager trust) {}
 
     private ReloadableCertificate(String name, TlsConfiguration first, Vertx vertx) throws Exception {
         this.name = name;
-        this.content = contentOf(first);
-        this.keys = new ReloadableKeys(keysOf(first, vertx));
         KeyStore authorities = first.getTrustStore();
-        this.trust = authorities == null ? null : new ReloadableTrust(trustOf(authorities));
+        this.managers = new Reloadable<>(
+                contentOf(first),
+                new Managers(keysOf(first, vertx), authorities == null ? null : trustOf(authorities)));
+        var keys = new ReloadableKeys(() -> managers.get().keys);
         SSLOptions given = first.getSSLOptions();
         this.options = new SSLOptions()
                 .setKeyCertOptions(KeyCertOptions.wrap(keys))
                 .setEnabledSecureTransportProtocols(given.getEnabledSecureTransportProtocols());
         given.getEnabledCipherSuites().forEach(options::addEnabledCipherSuite);
-        if (trust != null) {
+        if (authorities != null) {
+            var trust = new ReloadableTrust(() -> requireNonNull(managers.get().trust));
             options.setTrustOptions(TrustOptions.wrap(trust));
         }
     }
@@ -62,7 +68,7 @@ final class ReloadableCertificate {
     }
 
     boolean hasAuthorities() {
-        return trust != null;
+        return options.getTrustOptions() != null;
     }
 
     String name() {
@@ -70,19 +76,12 @@ final class ReloadableCertificate {
     }
 
     /** Takes the files that were read again, and returns whether they differ. Throws, and keeps the old ones, if they are unusable. */
-    synchronized boolean renew(TlsConfiguration read, Vertx vertx) throws Exception {
-        List<Certificate> next = contentOf(read);
-        if (next.equals(content)) {
-            return false;
-        }
-        X509ExtendedKeyManager nextKeys = keysOf(read, vertx);
+    boolean renew(TlsConfiguration read, Vertx vertx) throws Exception {
         KeyStore authorities = read.getTrustStore();
-        if (trust != null && authorities != null) {
-            trust.exchange(trustOf(authorities));
-        }
-        keys.exchange(nextKeys);
-        content = next;
-        return true;
+        return managers.reload(
+                contentOf(read),
+                () -> new Managers(
+                        keysOf(read, vertx), authorities == null ? managers.get().trust : trustOf(authorities)));
     }
 
     private static List<Certificate> contentOf(TlsConfiguration configuration) throws GeneralSecurityException {

@@ -3,57 +3,54 @@ package io.omnisql.node.runtime.tls;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Replaceable trusted authorities. Later handshakes use the new ones. Thread-safe. */
 final class ReloadableTrust extends X509ExtendedTrustManager {
-    private volatile X509ExtendedTrustManager current;
+    private final Supplier<X509ExtendedTrustManager> current;
 
-    ReloadableTrust(X509ExtendedTrustManager first) {
-        current = first;
-    }
-
-    void exchange(X509ExtendedTrustManager next) {
-        current = next;
+    ReloadableTrust(Supplier<X509ExtendedTrustManager> current) {
+        this.current = current;
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        current.checkClientTrusted(chain, authType);
+        current.get().checkClientTrusted(chain, authType);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        current.checkClientTrusted(chain, authType, socket);
+        current.get().checkClientTrusted(chain, authType, socket);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        current.checkClientTrusted(chain, authType, engine);
+        current.get().checkClientTrusted(chain, authType, engine);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-        current.checkServerTrusted(chain, authType);
+        current.get().checkServerTrusted(chain, authType);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        current.checkServerTrusted(chain, authType, socket);
+        current.get().checkServerTrusted(chain, authType, socket);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        current.checkServerTrusted(chain, authType, engine);
+        current.get().checkServerTrusted(chain, authType, engine);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return current.getAcceptedIssuers();
+        return current.get().getAcceptedIssuers();
     }
 }
