@@ -2,7 +2,7 @@ package io.omnisql.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.client.connection.PlainPostgres;
+import io.omnisql.testkit.PlainPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ClientMainTest {
     @AutoClose
-    private static final PlainPostgres POSTGRES = new PlainPostgres();
+    private static final PlainPostgres POSTGRES = PlainPostgres.forLoad();
 
     @TempDir
     private Path folder;

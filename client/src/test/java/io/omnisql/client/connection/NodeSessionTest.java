@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.client.connection.SessionSettings.LevelBy;
 import io.omnisql.client.connection.SessionSettings.Reconnect;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
+import io.omnisql.testkit.FaultProxy;
 import io.omnisql.testkit.FreePorts;
+import io.omnisql.testkit.PlainPostgres;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -19,7 +21,7 @@ class NodeSessionTest {
     private static final String INSERT = "INSERT INTO item (number) VALUES (1)";
 
     @AutoClose
-    private static final PlainPostgres POSTGRES = new PlainPostgres();
+    private static final PlainPostgres POSTGRES = PlainPostgres.forLoad();
 
     @BeforeEach
     void createTable() throws SQLException {
@@ -33,7 +35,7 @@ class NodeSessionTest {
     void setsReadLevelAndStalenessInBothWays() {
         for (LevelBy by : LevelBy.values()) {
             var settings = new SessionSettings(
-                    POSTGRES.settings().targets(),
+                    TestSessions.with(POSTGRES).targets(),
                     Reconnect.SAME,
                     ReadLevel.LOCAL,
                     Duration.ofMillis(1_500),
@@ -51,7 +53,7 @@ class NodeSessionTest {
 
     @Test
     void refusedWriteHasFailedAndKeepsTheConnection() {
-        try (var session = new NodeSession(POSTGRES.settings())) {
+        try (var session = new NodeSession(TestSessions.with(POSTGRES))) {
             Attempt<Integer> refused = session.write("k", update("INSERT INTO item (number) VALUES ('x')"));
             Attempt<Integer> done = session.write("k", update(INSERT));
 
@@ -63,10 +65,10 @@ class NodeSessionTest {
 
     @Test
     void writeWithALostAnswerIsUnknownAndNotRepeated() throws Exception {
-        try (var relay = new FaultyRelay(POSTGRES.port());
+        try (var relay = new FaultProxy(POSTGRES.port());
                 var session = new NodeSession(through(relay, WriteRetry.NEVER))) {
             session.open();
-            relay.dropResponses(1);
+            relay.loseAnswers(1, "INSERT 0 1");
 
             Attempt<Integer> lost = session.write("k", update(INSERT));
 
@@ -79,10 +81,10 @@ class NodeSessionTest {
     /** A plain PostgreSQL ignores the key, so the repetition is visible. */
     @Test
     void repeatsAnUnknownWriteWithItsKey() throws Exception {
-        try (var relay = new FaultyRelay(POSTGRES.port());
+        try (var relay = new FaultProxy(POSTGRES.port());
                 var session = new NodeSession(through(relay, WriteRetry.WITH_KEY))) {
             session.open();
-            relay.dropResponses(2);
+            relay.loseAnswers(2, "INSERT 0 1");
 
             Attempt<Integer> done = session.write("key-1", update(INSERT));
             Attempt<String> key = session.read(text("SHOW omnisql.idempotency_key"));
@@ -95,9 +97,9 @@ class NodeSessionTest {
 
     @Test
     void readWithALostAnswerHasFailed() throws Exception {
-        try (var relay = new FaultyRelay(POSTGRES.port());
+        try (var relay = new FaultProxy(POSTGRES.port());
                 var session = new NodeSession(through(relay, WriteRetry.NEVER))) {
-            relay.dropResponses(1);
+            relay.loseAnswers(1, "INSERT 0 1");
 
             Attempt<String> lost = session.read(text("SELECT 'INSERT 0 1'"));
 
@@ -110,7 +112,7 @@ class NodeSessionTest {
         int unreachable = FreePorts.next();
         var targets = List.of(Target.parse(POSTGRES.url(unreachable)), Target.parse(POSTGRES.url()));
 
-        try (var session = new NodeSession(PlainPostgres.settings(targets, WriteRetry.NEVER))) {
+        try (var session = new NodeSession(TestSessions.with(targets, WriteRetry.NEVER))) {
             Attempt<Integer> done = session.write("k", update(INSERT));
 
             assertThat(done).isEqualTo(new Attempt.Done<>(1));
@@ -123,22 +125,22 @@ class NodeSessionTest {
         int unreachable = FreePorts.next();
         var targets = List.of(Target.parse(POSTGRES.url(unreachable)));
 
-        try (var session = new NodeSession(PlainPostgres.settings(targets, WriteRetry.NEVER))) {
+        try (var session = new NodeSession(TestSessions.with(targets, WriteRetry.NEVER))) {
             assertThat(session.write("k", update(INSERT)).outcome()).isEqualTo(Outcome.FAILED);
         }
     }
 
     @Test
     void writeBeyondTheTimeoutIsUnknown() {
-        try (var session = new NodeSession(POSTGRES.settings())) {
+        try (var session = new NodeSession(TestSessions.with(POSTGRES))) {
             Attempt<Integer> late = session.write("k", update("INSERT INTO item SELECT 1 FROM pg_sleep(30)"));
 
             assertThat(late.outcome()).isEqualTo(Outcome.UNKNOWN);
         }
     }
 
-    private static SessionSettings through(FaultyRelay relay, WriteRetry retry) {
-        return PlainPostgres.settings(List.of(Target.parse(POSTGRES.url(relay.port()))), retry);
+    private static SessionSettings through(FaultProxy relay, WriteRetry retry) {
+        return TestSessions.with(List.of(Target.parse(POSTGRES.url(relay.port()))), retry);
     }
 
     private static SqlCall<Integer> update(String sql) {

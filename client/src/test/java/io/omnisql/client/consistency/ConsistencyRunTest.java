@@ -2,12 +2,13 @@ package io.omnisql.client.consistency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.client.connection.FaultyRelay;
-import io.omnisql.client.connection.PlainPostgres;
 import io.omnisql.client.connection.SessionSettings;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import io.omnisql.client.connection.Target;
+import io.omnisql.client.connection.TestSessions;
 import io.omnisql.omnipaxos.simulation.HistoryChecker;
+import io.omnisql.testkit.FaultProxy;
+import io.omnisql.testkit.PlainPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("long")
 class ConsistencyRunTest {
     @AutoClose
-    private static final PlainPostgres POSTGRES = new PlainPostgres();
+    private static final PlainPostgres POSTGRES = PlainPostgres.forLoad();
 
     @TempDir
     private Path folder;
@@ -44,7 +45,7 @@ class ConsistencyRunTest {
     @ParameterizedTest
     @EnumSource(WorkloadKind.class)
     void acceptsAPlainPostgres(WorkloadKind kind) throws IOException {
-        Verdict verdict = new ConsistencyRun(kind, settings(POSTGRES.settings(), Duration.ofSeconds(20))).run();
+        Verdict verdict = new ConsistencyRun(kind, settings(TestSessions.with(POSTGRES), Duration.ofSeconds(20))).run();
 
         assertThat(verdict.violations()).isEmpty();
         assertThat(verdict.unknown()).isZero();
@@ -57,7 +58,7 @@ class ConsistencyRunTest {
         List<ConsistencyRun> runs = new ArrayList<>();
         for (int number = 0; number < 4; number++) {
             var settings = new ConsistencySettings(
-                    POSTGRES.settings(),
+                    TestSessions.with(POSTGRES),
                     2,
                     Duration.ofSeconds(20),
                     0,
@@ -75,7 +76,7 @@ class ConsistencyRunTest {
 
     @Test
     void recordsALinearizableHistory() throws IOException {
-        new ConsistencyRun(WorkloadKind.REGISTER, settings(POSTGRES.settings(), Duration.ofSeconds(20))).run();
+        new ConsistencyRun(WorkloadKind.REGISTER, settings(TestSessions.with(POSTGRES), Duration.ofSeconds(20))).run();
 
         assertThat(HistoryChecker.check(Checkable.of(recorded()))).isEqualTo(new HistoryChecker.Result.Linearizable());
     }
@@ -83,17 +84,17 @@ class ConsistencyRunTest {
     @ParameterizedTest
     @EnumSource(WorkloadKind.class)
     void acceptsAPlainPostgresAfterACrash(WorkloadKind kind) throws Exception {
-        try (var crashing = new PlainPostgres();
+        try (var crashing = PlainPostgres.forLoad();
                 ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
             Path history = folder.resolve(History.FILE_NAME);
-            var run = new ConsistencyRun(kind, settings(crashing.settings(), Duration.ofSeconds(8)));
+            var run = new ConsistencyRun(kind, settings(TestSessions.with(crashing), Duration.ofSeconds(8)));
             Future<Verdict> verdict = executor.submit(run::run);
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> Files.exists(history) && Files.size(history) > 10_000);
 
             crashing.crash();
-            crashing.restart();
+            crashing.start();
 
             assertThat(verdict.get().violations()).isEmpty();
             assertThat(verdict.get().unknown() + verdict.get().failed()).isPositive();
@@ -103,10 +104,10 @@ class ConsistencyRunTest {
     /** A plain PostgreSQL ignores idempotency keys, so a repeated write is applied twice. */
     @Test
     void findsARepeatedWrite() throws IOException {
-        try (var relay = new FaultyRelay(POSTGRES.port())) {
+        try (var relay = new FaultProxy(POSTGRES.port())) {
             var targets = List.of(Target.parse(POSTGRES.url(relay.port())));
-            var session = PlainPostgres.settings(targets, WriteRetry.WITH_KEY);
-            relay.dropResponses(5);
+            var session = TestSessions.with(targets, WriteRetry.WITH_KEY);
+            relay.loseAnswers(5, "INSERT 0 1");
 
             Verdict verdict = new ConsistencyRun(WorkloadKind.SET, settings(session, Duration.ofSeconds(20))).run();
 
@@ -118,15 +119,16 @@ class ConsistencyRunTest {
 
     @Test
     void findsAWriteLostByTheDatabase() throws Exception {
-        try (var forgetful = new PlainPostgres()) {
+        try (var forgetful = PlainPostgres.forLoad()) {
             forgetful.execute("CREATE TABLE check_set (run TEXT NOT NULL, element BIGINT NOT NULL)");
             forgetful.execute(
                     "CREATE FUNCTION forget() RETURNS trigger LANGUAGE plpgsql AS "
                             + "'BEGIN DELETE FROM check_set WHERE element = NEW.element - 7 AND element % 100 = 0; RETURN NEW; END'");
             forgetful.execute("CREATE TRIGGER forget AFTER INSERT ON check_set FOR EACH ROW EXECUTE FUNCTION forget()");
 
-            Verdict verdict =
-                    new ConsistencyRun(WorkloadKind.SET, settings(forgetful.settings(), Duration.ofSeconds(20))).run();
+            Verdict verdict = new ConsistencyRun(
+                            WorkloadKind.SET, settings(TestSessions.with(forgetful), Duration.ofSeconds(20)))
+                    .run();
 
             assertThat(verdict.violations()).isNotEmpty().anyMatch(each -> each.contains("Lost"));
         }
@@ -134,15 +136,16 @@ class ConsistencyRunTest {
 
     @Test
     void findsAnAmountCreatedByTheDatabase() throws Exception {
-        try (var generous = new PlainPostgres()) {
+        try (var generous = PlainPostgres.forLoad()) {
             generous.execute("CREATE TABLE check_bank (run TEXT, account INT, balance BIGINT NOT NULL "
                     + "CHECK (balance >= 0), PRIMARY KEY (run, account))");
             generous.execute("CREATE FUNCTION give() RETURNS trigger LANGUAGE plpgsql AS "
                     + "'BEGIN IF NEW.account = 3 THEN NEW.balance := NEW.balance + 1; END IF; RETURN NEW; END'");
             generous.execute("CREATE TRIGGER give BEFORE UPDATE ON check_bank FOR EACH ROW EXECUTE FUNCTION give()");
 
-            Verdict verdict =
-                    new ConsistencyRun(WorkloadKind.BANK, settings(generous.settings(), Duration.ofSeconds(20))).run();
+            Verdict verdict = new ConsistencyRun(
+                            WorkloadKind.BANK, settings(TestSessions.with(generous), Duration.ofSeconds(20)))
+                    .run();
 
             assertThat(verdict.violations()).isNotEmpty().anyMatch(each -> each.contains("Total"));
         }
@@ -150,11 +153,12 @@ class ConsistencyRunTest {
 
     @Test
     void failsWithoutAnAcknowledgedWrite() throws Exception {
-        try (var refusing = new PlainPostgres()) {
+        try (var refusing = PlainPostgres.forLoad()) {
             refusing.execute("CREATE TABLE check_append (key TEXT PRIMARY KEY, list TEXT NOT NULL CHECK (false))");
 
-            Verdict verdict =
-                    new ConsistencyRun(WorkloadKind.APPEND, settings(refusing.settings(), Duration.ofSeconds(1))).run();
+            Verdict verdict = new ConsistencyRun(
+                            WorkloadKind.APPEND, settings(TestSessions.with(refusing), Duration.ofSeconds(1)))
+                    .run();
 
             assertThat(verdict.violations()).singleElement().asString().contains("nothing was checked");
         }

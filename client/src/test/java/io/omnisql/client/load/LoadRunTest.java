@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.omnisql.client.connection.Outcome;
-import io.omnisql.client.connection.PlainPostgres;
+import io.omnisql.client.connection.TestSessions;
 import io.omnisql.client.report.RequestKind;
 import io.omnisql.client.report.RequestLog;
 import io.omnisql.client.report.RequestRecord;
 import io.omnisql.client.report.Summary;
+import io.omnisql.testkit.PlainPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class LoadRunTest {
     @AutoClose
-    private static final PlainPostgres POSTGRES = new PlainPostgres();
+    private static final PlainPostgres POSTGRES = PlainPostgres.forLoad();
 
     @TempDir
     private Path folder;
@@ -43,7 +44,7 @@ class LoadRunTest {
     @Test
     void sendsTheProfilesRequestsAndRecordsThem() throws Exception {
         LoadProfile profile = Profiles.of(
-                POSTGRES.settings(),
+                TestSessions.with(POSTGRES),
                 folder,
                 new Phase(Duration.ofMillis(500), 200, 0),
                 new Phase(Duration.ofMillis(500), 400, 0.5));
@@ -66,7 +67,8 @@ class LoadRunTest {
 
     @Test
     void writesTheSummaryAsJson() throws Exception {
-        LoadProfile profile = Profiles.of(POSTGRES.settings(), folder, new Phase(Duration.ofMillis(300), 100, 0.5));
+        LoadProfile profile =
+                Profiles.of(TestSessions.with(POSTGRES), folder, new Phase(Duration.ofMillis(300), 100, 0.5));
 
         new LoadRun(profile).run();
 
@@ -85,7 +87,7 @@ class LoadRunTest {
 
     @Test
     void closedLoopSendsTheNextRequestAfterAnAnswer() throws Exception {
-        LoadProfile profile = Profiles.of(POSTGRES.settings(), folder, new Phase(Duration.ofMillis(500), 0, 0));
+        LoadProfile profile = Profiles.of(TestSessions.with(POSTGRES), folder, new Phase(Duration.ofMillis(500), 0, 0));
 
         Summary summary = new LoadRun(profile).run();
 
@@ -96,7 +98,8 @@ class LoadRunTest {
     @Test
     void latencyIncludesTheDelayBySlowAnswers() throws Exception {
         POSTGRES.execute("CREATE TABLE IF NOT EXISTS kv_table (key TEXT PRIMARY KEY, value TEXT)");
-        LoadProfile profile = Profiles.of(POSTGRES.settings(), folder, new Phase(Duration.ofSeconds(1), 100, 0));
+        LoadProfile profile =
+                Profiles.of(TestSessions.with(POSTGRES), folder, new Phase(Duration.ofSeconds(1), 100, 0));
         LoadRun run = new LoadRun(profile);
 
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -117,17 +120,17 @@ class LoadRunTest {
 
     @Test
     void recordsFailuresDuringACrashAndContinues() throws Exception {
-        try (var crashing = new PlainPostgres();
+        try (var crashing = PlainPostgres.forLoad();
                 ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-            LoadRun run =
-                    new LoadRun(Profiles.of(crashing.settings(), folder, new Phase(Duration.ofMinutes(10), 100, 0.2)));
+            LoadRun run = new LoadRun(
+                    Profiles.of(TestSessions.with(crashing), folder, new Phase(Duration.ofMinutes(10), 100, 0.2)));
             Future<Summary> summary = executor.submit(run::run);
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> run.measurements().count(Outcome.OK) > 20);
 
             crashing.crash();
-            crashing.restart();
+            crashing.start();
             long before = run.measurements().count(Outcome.OK);
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
@@ -155,7 +158,7 @@ class LoadRunTest {
     void startsTogetherWithOtherClients() throws Exception {
         Start start = new Start.WithClients("run-" + System.nanoTime(), 2, Duration.ofSeconds(20));
         LoadProfile one = Profiles.starting(
-                start, POSTGRES.settings(), folder.resolve("a"), new Phase(Duration.ofMillis(100), 50, 0));
+                start, TestSessions.with(POSTGRES), folder.resolve("a"), new Phase(Duration.ofMillis(100), 50, 0));
         LoadProfile other = new LoadProfile(
                 "other",
                 "there",
@@ -185,14 +188,15 @@ class LoadRunTest {
     void failsWhenOtherClientsAreMissing() {
         Start start = new Start.WithClients("run-" + System.nanoTime(), 3, Duration.ofMillis(300));
         LoadProfile alone =
-                Profiles.starting(start, POSTGRES.settings(), folder, new Phase(Duration.ofMillis(100), 50, 0));
+                Profiles.starting(start, TestSessions.with(POSTGRES), folder, new Phase(Duration.ofMillis(100), 50, 0));
 
         assertThatThrownBy(() -> new LoadRun(alone).run()).hasMessageContaining("Only 1 of 3 clients");
     }
 
     @Test
     void countsUnsentRequestsWhenStoppedEarly() throws Exception {
-        LoadRun run = new LoadRun(Profiles.of(POSTGRES.settings(), folder, new Phase(Duration.ofHours(1), 10, 0)));
+        LoadRun run =
+                new LoadRun(Profiles.of(TestSessions.with(POSTGRES), folder, new Phase(Duration.ofHours(1), 10, 0)));
 
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Summary> summary = executor.submit(run::run);

@@ -2,9 +2,9 @@ package io.omnisql.client.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.client.connection.PlainPostgres;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import io.omnisql.client.connection.Target;
+import io.omnisql.client.connection.TestSessions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ class ScheduleTest {
     private static final long SECOND = 1_000_000_000;
 
     private static Schedule schedule(Phase... phases) {
-        var session = PlainPostgres.settings(List.of(Target.parse("postgresql://h/d")), WriteRetry.NEVER);
+        var session = TestSessions.with(List.of(Target.parse("postgresql://h/d")), WriteRetry.NEVER);
         return new Schedule(Profiles.of(session, Path.of("unused"), phases), 0);
     }
 

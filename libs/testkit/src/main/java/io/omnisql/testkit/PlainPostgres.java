@@ -2,6 +2,9 @@ package io.omnisql.testkit;
 
 import io.omnisql.postgres.server.PostgresBinaries;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -20,9 +23,14 @@ public final class PlainPostgres implements AutoCloseable {
     private final PostgresBinaries binaries = PostgresBinaries.unpackedIn(PostgresBinaries.defaultCache());
     private final Path folder = Files.createTempDirectory("omnisql-plain-");
     private final int port = FreePorts.next();
+    private final String options;
 
     /** Starts the server and waits until it answers. */
     public PlainPostgres() throws IOException {
+        this("scram-sha-256", false);
+    }
+
+    private PlainPostgres(String authentication, boolean isDurable) throws IOException {
         if (IS_ROOT) {
             Files.setAttribute(folder, "unix:uid", NOBODY);
         }
@@ -31,16 +39,16 @@ public final class PlainPostgres implements AutoCloseable {
                 "--pgdata=data",
                 "--username=postgres",
                 "--auth-local=trust",
-                "--auth-host=scram-sha-256",
+                "--auth-host=" + authentication,
                 "--encoding=UTF8",
                 "--locale=C",
                 "--lc-ctype=C.UTF-8",
                 "--locale-provider=builtin",
                 "--builtin-locale=C.UTF-8",
                 "--no-sync");
-        String options = "-p " + port + " -h 127.0.0.1 -k " + folder
-                + " -c fsync=off -c timezone=UTC -c max_prepared_transactions=20 -c wal_level=logical";
-        run("pg_ctl", "start", "--wait", "--pgdata=data", "--log=log", "--options=" + options);
+        options = "-p " + port + " -h 127.0.0.1 -k " + folder + " -c fsync=" + isDurable
+                + " -c timezone=UTC -c max_prepared_transactions=20 -c wal_level=logical";
+        start();
         try (Connection superuser = connectAsSuperuser("postgres")) {
             TestCluster.execute(
                     superuser,
@@ -49,6 +57,51 @@ public final class PlainPostgres implements AutoCloseable {
         } catch (SQLException e) {
             close();
             throw new IOException(e);
+        }
+    }
+
+    /** Starts a server for tests that depend on timing: commits wait for the disk, and clients spend no time on SCRAM. */
+    public static PlainPostgres forLoad() {
+        try {
+            return new PlainPostgres("password", true);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Stops the server without a checkpoint, which breaks all sessions. */
+    public void crash() throws IOException {
+        run("pg_ctl", "stop", "--wait", "--pgdata=data", "--mode=immediate");
+    }
+
+    /** Starts the server after {@link #crash}, with its data and its port, and waits until it has recovered. */
+    public void start() throws IOException {
+        run("pg_ctl", "start", "--wait", "--pgdata=data", "--log=log", "--options=" + options);
+    }
+
+    /** The connection URI of the first role, with its password. */
+    public String url() {
+        return url(port);
+    }
+
+    /** The same with another port on 127.0.0.1, such as that of a {@link FaultProxy}. */
+    public String url(int otherPort) {
+        String password =
+                URLEncoder.encode(TestCluster.PASSWORD, StandardCharsets.UTF_8).replace("+", "%20");
+        return "postgresql://" + TestCluster.ROLE + ":" + password + "@127.0.0.1:" + otherPort + "/omnisql";
+    }
+
+    /** Runs a statement as the first role, in a session of its own. */
+    public void execute(String sql) throws SQLException {
+        try (Connection connection = connect()) {
+            TestCluster.execute(connection, sql);
+        }
+    }
+
+    /** The same for a query that returns one integer. */
+    public long number(String sql) throws SQLException {
+        try (Connection connection = connect()) {
+            return Long.parseLong(TestCluster.query(connection, sql).getFirst());
         }
     }
 
@@ -86,7 +139,9 @@ public final class PlainPostgres implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        run("pg_ctl", "stop", "--wait", "--pgdata=data", "--mode=immediate");
+        if (Files.exists(folder.resolve("data/postmaster.pid"))) {
+            crash();
+        }
         Folders.delete(folder);
     }
 }

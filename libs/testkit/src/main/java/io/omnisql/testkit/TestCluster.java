@@ -116,7 +116,7 @@ public final class TestCluster implements AutoCloseable {
         node.set("OMNISQL_BOOTSTRAP_PASSWORD_FILE", folder.resolve("password").toString());
         for (TestNode peer : nodes.values()) {
             if (peer.id() != node.id()) {
-                var proxy = new PeerProxy(peer.peerPort());
+                var proxy = new FaultProxy(peer.peerPort());
                 wires.add(new Wire(node.id(), peer.id(), proxy));
                 node.set("OMNISQL_PEER_ROUTES_" + peer.id(), "127.0.0.1:" + proxy.port());
             }
@@ -141,11 +141,11 @@ public final class TestCluster implements AutoCloseable {
         var reader = new TestNode(number, folder.resolve("node-" + number));
         reader.set("OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS", PATIENT_TICKS);
         commonSettings.forEach(reader::set);
-        var inward = new PeerProxy(reader.peerPort());
+        var inward = new FaultProxy(reader.peerPort());
         reader.set("OMNISQL_PEER_ADDRESS", "127.0.0.1:" + inward.port());
         List<String> asked = new ArrayList<>();
         for (TestNode member : nodes.values()) {
-            var outward = new PeerProxy(member.peerPort());
+            var outward = new FaultProxy(member.peerPort());
             wires.add(new Wire(number, member.id(), outward));
             wires.add(new Wire(member.id(), number, inward));
             reader.set("OMNISQL_PEER_ROUTES_" + member.id(), "127.0.0.1:" + outward.port());
@@ -165,7 +165,7 @@ public final class TestCluster implements AutoCloseable {
         nodes.remove(number);
     }
 
-    private record Wire(int from, int to, PeerProxy proxy) {
+    private record Wire(int from, int to, FaultProxy proxy) {
         boolean joins(int a, int b) {
             return (from == a && to == b) || (from == b && to == a);
         }

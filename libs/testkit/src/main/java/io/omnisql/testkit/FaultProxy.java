@@ -6,44 +6,60 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * A TCP relay from one node to one peer that can simulate a partition. During a partition it drops all bytes but keeps
- * and accepts connections, so that the nodes must detect it by timeouts.
- */
-final class PeerProxy implements AutoCloseable {
+/** A TCP proxy on loopback that can simulate a partition, or lose answers. Thread-safe. */
+public final class FaultProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final ServerSocket listener;
     private final int targetPort;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final AtomicInteger answersToLose = new AtomicInteger();
+    private volatile String textToLose = "";
     private volatile boolean cut;
 
-    PeerProxy(int targetPort) throws IOException {
+    /** Listens on a free port, and connects each client to this one. */
+    public FaultProxy(int targetPort) throws IOException {
         this.targetPort = targetPort;
         this.listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
         threads.execute(this::accept);
     }
 
-    int port() {
+    /** The port for clients. */
+    public int port() {
         return listener.getLocalPort();
     }
 
-    void cut() {
+    /** Drops all bytes, but keeps and accepts connections, so that both sides must detect the partition by timeouts. */
+    public void cut() {
         cut = true;
     }
 
     /** Ends the partition and closes all connections that lost bytes, so that the nodes reconnect. */
-    void heal() {
+    public void heal() {
         if (cut) {
             cut = false;
-            sockets.forEach(PeerProxy::closeQuietly);
+            sockets.forEach(FaultProxy::closeQuietly);
         }
+    }
+
+    /** Closes the connection in place of each of the next answers that contain this text. Their requests have reached the server. */
+    public void loseAnswers(int count, String text) {
+        textToLose = text;
+        answersToLose.set(count);
+    }
+
+    private boolean losesAnswer(byte[] bytes, int length) {
+        return answersToLose.get() > 0
+                && new String(bytes, 0, length, StandardCharsets.ISO_8859_1).contains(textToLose)
+                && answersToLose.getAndDecrement() > 0;
     }
 
     private void accept() {
@@ -64,20 +80,23 @@ final class PeerProxy implements AutoCloseable {
             sockets.add(far);
             near.setTcpNoDelay(true);
             far.setTcpNoDelay(true);
-            threads.execute(() -> relay(near, far));
-            relay(far, near);
+            threads.execute(() -> relay(near, far, false));
+            relay(far, near, true);
         } catch (IOException refused) {
             closeQuietly(near);
         }
     }
 
-    private void relay(Socket from, Socket to) {
+    private void relay(Socket from, Socket to, boolean carriesAnswers) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try (from;
                 to) {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                if (carriesAnswers && losesAnswer(buffer, read)) {
+                    return;
+                }
                 if (!cut) {
                     out.write(buffer, 0, read);
                 }
@@ -101,7 +120,7 @@ final class PeerProxy implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
-        sockets.forEach(PeerProxy::closeQuietly);
+        sockets.forEach(FaultProxy::closeQuietly);
         threads.shutdownNow();
     }
 }
