@@ -100,4 +100,14 @@ class ChannelTest {
         far.close();
         assertThat(near.isSilentFor(TIMEOUT)).isFalse();
     }
+
+    @Test
+    void bytesThatTheLoginReturnsAreReadAsMessages() throws IOException {
+        send(far, Buffer.buffer("x").appendBuffer(SHORT));
+        near.setTimeout(TIMEOUT);
+
+        near.unread(near.readAvailable().length() - 1);
+
+        assertThat(receive(near)).isEqualTo(SHORT);
+    }
 }
