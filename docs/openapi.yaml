@@ -822,6 +822,38 @@ components:
         durationMillis: {type: integer, format: int64}
         pauseMillis: {type: [integer, "null"], format: int64}
         error: {type: [string, "null"]}
+    JoinTokenRequest:
+      type: object
+      properties:
+        validSeconds: {type: integer, format: int64, description: "At most seven days. Default: one hour."}
+    JoinTokenResult:
+      type: object
+      properties:
+        token: {type: string}
+        address: {type: string, description: "The management port that accepts the token, as host:port."}
+        expiresAt: {type: string, format: date-time}
+    RedeemRequest:
+      type: object
+      required: [address, architecture]
+      properties:
+        attempt: {type: string, format: uuid, description: "Lets only this machine repeat the request. Without it the member only checks the request."}
+        address: {type: string, description: "The machine's peer address, as host:port."}
+        architecture: {type: string, description: "Its processor, as Java's os.arch."}
+        replace: {type: integer, format: int64, description: "The member whose place it takes."}
+    Credentials:
+      type: object
+      description: The secrets of the cluster. Empty if the request has no attempt.
+      properties:
+        authority: {type: string, description: "In PEM."}
+        authorityKey: {type: string, description: "In PEM."}
+        peerSecret: {type: string}
+        adminToken: {type: string}
+        password: {type: string, description: "Of the first role."}
+        sharedSettings: {type: array, items: {type: string}, description: "Keys of the settings that every member should have."}
+    MemberIdResult:
+      type: object
+      properties:
+        memberId: {type: integer, format: int64}
     Refusal:
       type: object
       required: [error]
@@ -847,6 +879,10 @@ components:
     adminToken:
       type: http
       description: The admin token of the node. Only the management port accepts it.
+      scheme: bearer
+    joinToken:
+      type: http
+      description: A token from /admin/v1/join-tokens.
       scheme: bearer
 # END admin API
 tags:
@@ -1223,6 +1259,38 @@ paths:
       security: [{adminToken: []}]
       responses:
         "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/ShardReport"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/join-tokens:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Creates a token that lets one machine join
+      operationId: createJoinToken
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/JoinTokenRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/JoinTokenResult"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/join-tokens/redeem:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Exchanges a join token for the secrets of the cluster
+      operationId: redeemJoinToken
+      tags: [Administration]
+      security: [{joinToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RedeemRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/Credentials"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/member-ids:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Reserves a member id for a new machine
+      operationId: reserveMemberId
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/MemberIdResult"}}}}
         default: {$ref: "#/components/responses/Refused"}
 # END admin API
 info:

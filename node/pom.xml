@@ -18,6 +18,10 @@
     </dependency>
     <dependency>
       <groupId>io.omnisql</groupId>
+      <artifactId>omnisql-certificates</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.omnisql</groupId>
       <artifactId>omnisql-omnipaxos</artifactId>
     </dependency>
     <dependency>

@@ -3,6 +3,7 @@ package io.omnisql.node;
 import io.omnisql.node.runtime.EventLoops;
 import io.omnisql.node.runtime.NodeLifecycle;
 import io.omnisql.node.runtime.NodeParts;
+import io.omnisql.node.runtime.OwnAuthority;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.runtime.settings.EffectiveConfig;
@@ -42,11 +43,13 @@ public final class NodeMain implements QuarkusApplication {
     private static final String EVENT_LOOPS_VARIABLE = "QUARKUS_VERTX_EVENT_LOOPS_POOL_SIZE";
 
     private final NodeParts parts;
+    private final OwnAuthority authority;
     private volatile @Nullable NodeLifecycle lifecycle;
 
     @Inject
-    NodeMain(NodeParts parts) {
+    NodeMain(NodeParts parts, OwnAuthority authority) {
         this.parts = parts;
+        this.authority = authority;
     }
 
     /** Starts the process. */
@@ -96,6 +99,7 @@ public final class NodeMain implements QuarkusApplication {
                 return recover(arguments.length > 1 ? arguments[1] : null);
             }
             Exposure.check(parts.config(), ConfigProvider.getConfig());
+            authority.start();
             // The shutdown event closes it. This thread continues at the first signal, while clients are served.
             var node = new NodeLifecycle(parts);
             lifecycle = node;

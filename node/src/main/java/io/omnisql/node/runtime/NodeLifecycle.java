@@ -1,5 +1,6 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.base.file.DurableFile;
 import io.omnisql.node.cluster.membership.ClusterBootstrap;
 import io.omnisql.node.cluster.membership.FirstData;
 import io.omnisql.node.cluster.membership.IdentityFile;
@@ -17,6 +18,8 @@ import io.omnisql.omnipaxos.InvariantViolation;
 import io.omnisql.postgres.server.PostgresServer;
 import io.quarkus.runtime.Quarkus;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -104,6 +107,10 @@ public final class NodeLifecycle implements AutoCloseable {
         if (closing.getCount() == 0) {
             return;
         }
+        Optional<Path> marker = parts.config().bootstrap().markerFile();
+        if (marker.isPresent()) {
+            DurableFile.delete(marker.get());
+        }
         ClusterRestore.protectData(parts.folder());
         NodePostgres.verifier(parts.config().postgres(), componentSettings.postgresParameters(), parts.folder())
                 .removeLeftovers();
@@ -186,7 +193,8 @@ public final class NodeLifecycle implements AutoCloseable {
             return;
         }
         Optional<ClusterBootstrap.Plan> plan = settings.bootstrap();
-        if (plan.isEmpty()) {
+        if (plan.isEmpty()
+                || !parts.config().bootstrap().markerFile().map(Files::exists).orElse(true)) {
             LOG.info("The data folder is empty and the settings bootstrap no cluster: the node waits for an"
                     + " administrator's request to join one");
             return;

@@ -39,7 +39,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +50,7 @@ public class AdminRoutes {
     private static final String GENERATED_TOKEN_FILE = "admin-header";
     private static final int BODY_BYTES_MAX = 64 << 10;
     private static final String NO_BODY = "{}";
+    private static final Reply STARTING = Reply.unavailable("starting", "the node has not begun to start");
 
     private final HttpConnections connections;
     private volatile @Nullable Open open; // Null until the node begins to start.
@@ -83,6 +83,13 @@ public class AdminRoutes {
     public interface Operation {
         /** Throws {@link IOException} or {@link IllegalArgumentException} if the request is malformed. */
         Reply carryOut(Map<String, String> pathParameters, byte[] body) throws IOException;
+    }
+
+    /** Like an {@link Operation}, but it checks the caller's bearer token itself. */
+    @FunctionalInterface
+    public interface SelfAuthorizing {
+        /** The token is empty if the caller has sent none. */
+        Reply carryOut(String bearer, byte[] body) throws IOException;
     }
 
     void register(@Observes ManagementInterface management) {
@@ -132,22 +139,37 @@ public class AdminRoutes {
     }
 
     private void route(Router router, HttpMethod method, String path, Order order) {
-        serve(router, method, path, call -> order);
+        serve(router, method, path, (call, body) -> answer(call, order, body));
     }
 
     /** Adds an operation at this path below {@code /admin/v1/}. */
     public void add(Router router, HttpMethod method, String path, Operation operation) {
-        serve(router, method, path, call -> (admin, body) -> operation.carryOut(call.pathParams(), body));
+        serve(
+                router,
+                method,
+                path,
+                (call, body) -> answer(call, (_, _) -> operation.carryOut(call.pathParams(), body), body));
     }
 
-    private void serve(Router router, HttpMethod method, String path, Function<RoutingContext, Order> order) {
+    /** Adds a POST that does not need the admin token. The limits for unauthenticated connections keep applying. */
+    public void addWithOwnToken(Router router, String path, SelfAuthorizing operation) {
+        serve(router, HttpMethod.POST, path, (call, body) -> {
+            String header = String.valueOf(call.request().getHeader("Authorization"));
+            String bearer = header.startsWith(AdminToken.SCHEME) ? header.substring(AdminToken.SCHEME.length()) : "";
+            Open api = open;
+            return api == null ? STARTING : carryOut(api, (_, _) -> operation.carryOut(bearer, body), body);
+        });
+    }
+
+    private void serve(
+            Router router, HttpMethod method, String path, BiFunction<RoutingContext, byte[], Reply> handler) {
         router.route(method, ROOT + path)
                 .handler(BodyHandler.create(false).setBodyLimit(BODY_BYTES_MAX))
                 .handler(call -> {
                     Context context = call.vertx().getOrCreateContext();
                     byte[] bytes = body(call.body().buffer());
                     Thread.ofVirtual().name("admin-" + path).start(() -> {
-                        Reply reply = answer(call, order.apply(call), bytes);
+                        Reply reply = handler.apply(call, bytes);
                         context.runOnContext(ignored -> send(call, reply));
                     });
                 });
@@ -161,13 +183,17 @@ public class AdminRoutes {
     private Reply answer(RoutingContext call, Order order, byte[] body) {
         Open api = open;
         if (api == null) {
-            return Reply.unavailable("starting", "the node has not begun to start");
+            return STARTING;
         }
         String refusal = api.token.refusal(call.request().getHeader("Authorization"));
         if (refusal != null) {
             return new Reply.Refused(Reply.Reason.UNAUTHORIZED, "unauthorized", refusal, null);
         }
         connections.authenticated(call.request());
+        return carryOut(api, order, body);
+    }
+
+    private static Reply carryOut(Open api, Order order, byte[] body) {
         try {
             return order.carryOut(api, body);
         } catch (ValueInstantiationException refused) { // Thrown by the record's constructor, with a clear message.

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 record AdminToken(Path file) {
     private static final String HEADER = "Authorization: ";
-    private static final String SCHEME = "Bearer ";
+    static final String SCHEME = "Bearer ";
     private static final int FILE_BYTES_MAX = 4096;
     private static final int TOKEN_BYTES = 32;
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =

@@ -41,6 +41,9 @@ public interface NodeConfig {
     /** The port for administration, health checks and monitoring. */
     Admin admin();
 
+    /** The certificate authority of a cluster that {@code omnisql init} has created. */
+    Authority authority();
+
     /** The PostgreSQL of this node. */
     Postgres postgres();
 
@@ -153,6 +156,15 @@ public interface NodeConfig {
 
         /** File with the token that authorizes administrative requests; if missing, the node generates a token in the data folder. */
         Optional<Path> tokenFile();
+    }
+
+    /** The cluster's own certificate authority. */
+    interface Authority {
+        /** Folder with the authority and this node's certificate. If present, the node renews that certificate and issues join tokens. */
+        Optional<Path> folder();
+
+        /** DNS names and IP addresses for the certificate. Machines that join connect to the first one. */
+        Optional<List<String>> hosts();
     }
 
     /** An address to listen on. */
@@ -292,6 +304,12 @@ public interface NodeConfig {
 
         /** A text that no other cluster uses; {@code omnisql.cluster.id} if missing. */
         Optional<String> nonce();
+
+        /**
+         * If present, the node bootstraps only while this file exists, and then deletes it. The only initial member has no peer to ask,
+         * so it would create the cluster again after the loss of its data.
+         */
+        Optional<Path> markerFile();
 
         /** Name of the first role; it owns the database. */
         @WithDefault("app")
