@@ -32,6 +32,10 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.omnisql</groupId>
+      <artifactId>omnisql-certificates</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>

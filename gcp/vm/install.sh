@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
 # Installs PostgreSQL 17 and the node from the archive that contains this script, or updates its release or settings. A second run changes nothing.
 # Usage: install.sh SETTINGS PASSWORD PEER-SECRET    (files: environment variables of the node; password of the first role; shared secret of the nodes)
+#        install.sh                                  (for the node of "omnisql init --service" or "omnisql join --service")
 set -euo pipefail
 
-if [ $# -ne 3 ]; then
+member=/var/lib/omnisql/member
+if [ $# -ne 3 ] && ! [[ $# -eq 0 && -f $member/node.properties ]]; then
   echo "Usage: install.sh SETTINGS PASSWORD PEER-SECRET" >&2
+  echo "Without arguments and as root, it updates the service of 'omnisql init' or 'omnisql join'." >&2
   exit 2
 fi
 umask 022
-settings=$1
-password=$2
-peer_secret=$3
 package=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 release=$(cat "$package/release")
 changed=no
@@ -62,9 +62,15 @@ if [ "$(readlink /opt/omnisql/current 2>/dev/null)" != "$release" ]; then
   changed=yes
 fi
 
-put 0640 omnisql "$settings" /etc/omnisql/node.env
-put 0640 omnisql "$password" /etc/omnisql/password
-put 0640 omnisql "$peer_secret" /etc/omnisql/peer-secret
+if [ $# -eq 3 ]; then
+  put 0640 omnisql "$1" /etc/omnisql/node.env
+  put 0640 omnisql "$2" /etc/omnisql/password
+  put 0640 omnisql "$3" /etc/omnisql/peer-secret
+else
+  find "$member" -maxdepth 1 -exec chown --no-dereference omnisql: {} +
+  [ -e /etc/omnisql/node.env ] || install -D -m 0640 -g omnisql /dev/stdin /etc/omnisql/node.env <<<"SMALLRYE_CONFIG_LOCATIONS=$member/node.properties"
+  ln -sfn /opt/omnisql/current/bin/omnisql /usr/local/bin/omnisql
+fi
 put 0644 root "$package/omnisql-node.service" /etc/systemd/system/omnisql-node.service
 if ! cmp -s "$package/omnisql-journald.conf" /etc/systemd/journald.conf.d/omnisql.conf; then
   install -D -m 0644 "$package/omnisql-journald.conf" /etc/systemd/journald.conf.d/omnisql.conf

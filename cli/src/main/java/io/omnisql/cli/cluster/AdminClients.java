@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates clients of the admin API whose every error is a {@link Failure}. */
 public final class AdminClients {
+    /** The end of the message if nothing listens at the address. */
+    public static final String NO_CONNECTION = "no connection";
+
     private static final Pattern TOKEN = Pattern.compile("(?:Authorization: Bearer )?([ -~]+)");
 
     private AdminClients() {}
@@ -61,7 +64,7 @@ public final class AdminClients {
     private static String reason(AdminException failed) {
         Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
         return switch (cause) {
-            case ConnectException _, NoRouteToHostException _, UnknownHostException _ -> "no connection";
+            case ConnectException _, NoRouteToHostException _, UnknownHostException _ -> NO_CONNECTION;
             case SocketTimeoutException _ -> "timeout";
             case SSLException _ -> "TLS has failed. Check the address and --ca-file: " + cause.getMessage();
             default -> String.valueOf(cause.getMessage());

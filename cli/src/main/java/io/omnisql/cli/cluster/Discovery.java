@@ -13,10 +13,12 @@ import java.util.Optional;
 /** Finds the cluster outside Kubernetes. It looks only at files and variables, and never scans ports. */
 public record Discovery(Installation installation, Connections connections) {
     /** The name of the systemd service. */
-    static final String SERVICE = "omnisql-node";
+    public static final String SERVICE = "omnisql-node";
 
-    private static final String OWN_NAME = "this-node";
-    private static final Path SERVICE_SETTINGS = Path.of("/etc/omnisql/node.env");
+    static final String OWN_NAME = "this-node";
+
+    /** The environment of the systemd service. */
+    public static final Path SERVICE_SETTINGS = Path.of("/etc/omnisql/node.env");
 
     private record Addresses(String description, List<Node> nodes) implements Cluster {}
 
@@ -38,7 +40,7 @@ public record Discovery(Installation installation, Connections connections) {
         return MachineCluster.ofNode(OWN_NAME, NodeSettings.of(file, installation.environment()), connections);
     }
 
-    /** The cluster of the environment. Otherwise the local cluster, the node of {@code start} or the service: the first that answers. */
+    /** The cluster of the environment. Otherwise the first that answers of those in the usual folders, and the service. */
     public Cluster find() {
         return installation
                 .variable("OMNISQL_DATA")
@@ -57,10 +59,11 @@ public record Discovery(Installation installation, Connections connections) {
 
     private Cluster atUsualPlaces() {
         List<Cluster> found = new ArrayList<>();
+        MachineCluster.in(installation.member(), connections).ifPresent(found::add);
         MachineCluster.in(installation.localCluster(), connections).ifPresent(found::add);
         MachineCluster.in(installation.singleNode(), connections).ifPresent(found::add);
         if (Files.isReadable(SERVICE_SETTINGS) || (found.isEmpty() && Files.exists(SERVICE_SETTINGS))) {
-            found.add(MachineCluster.ofNode(SERVICE, NodeSettings.of(SERVICE_SETTINGS, Map.of()), connections));
+            found.add(MachineCluster.ofNode(SERVICE, serviceSettings(), connections));
         }
         if (found.isEmpty()) {
             throw new Failure(
@@ -72,5 +75,14 @@ public record Discovery(Installation installation, Connections connections) {
                 .filter(cluster -> found.size() == 1 || Survey.of(cluster).hasAnswer())
                 .findFirst()
                 .orElse(found.getFirst());
+    }
+
+    private static NodeSettings serviceSettings() {
+        NodeSettings environment = NodeSettings.of(SERVICE_SETTINGS, Map.of());
+        return environment
+                .path(NodeSettings.FILE_VARIABLE)
+                .filter(_ -> environment.path("omnisql.node.data-folder").isEmpty())
+                .map(file -> NodeSettings.of(file, Map.of()))
+                .orElse(environment);
     }
 }

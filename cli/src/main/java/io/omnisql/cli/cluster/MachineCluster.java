@@ -21,7 +21,9 @@ record MachineCluster(String description, List<MachineNode> members) implements 
     static Optional<Cluster> in(Path folder, Connections connections) {
         Path file = folder.resolve(NodeSettings.FILE);
         if (Files.exists(file)) {
-            var node = new MachineNode("node-1", NodeSettings.of(file, connections.environment()), connections);
+            NodeSettings settings = NodeSettings.of(file, connections.environment());
+            var node =
+                    new MachineNode(settings.hasOwnAuthority() ? Discovery.OWN_NAME : "node-1", settings, connections);
             return Optional.of(new MachineCluster("the node in " + folder, List.of(node)));
         }
         if (Files.isRegularFile(folder.resolve("groups"))) {

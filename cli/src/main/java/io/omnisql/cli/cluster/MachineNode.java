@@ -1,6 +1,7 @@
 package io.omnisql.cli.cluster;
 
 import io.omnisql.admin.client.AdminClient;
+import io.omnisql.certificates.CertificateFolder;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.Program;
@@ -81,6 +82,12 @@ final class MachineNode implements Node {
         if (role.equals(variables.get("PGUSER")) && !given.containsKey("PGPASSWORD")) {
             readable("omnisql.bootstrap.password-file").ifPresent(password -> variables.put("PGPASSWORD", password));
         }
+        settings.path("omnisql.authority.folder").map(CertificateFolder::new).ifPresent(files -> {
+            variables.put("PGSSLMODE", given.getOrDefault("PGSSLMODE", "verify-full"));
+            variables.put(
+                    "PGSSLROOTCERT",
+                    given.getOrDefault("PGSSLROOTCERT", files.authorityFile().toString()));
+        });
         return new Program(List.of("psql"), variables);
     }
 

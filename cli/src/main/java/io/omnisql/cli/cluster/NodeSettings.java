@@ -49,6 +49,22 @@ public final class NodeSettings {
         return SettingsFile.value(values.get(SettingsFile.variableName(key)));
     }
 
+    /** The environment that makes a node read this file. */
+    public static Map<String, String> environmentFor(Path file) {
+        // The node expects a list of URIs, in which a dollar sign begins an expression.
+        return Map.of(FILE_VARIABLE, file.toUri().toString().replace(",", "%2C").replace("$", "%24"));
+    }
+
+    /** The value as it must stand in a file. */
+    public static String escape(String value) {
+        return value.replace("\\", "\\\\").replace("\n", "\\n").replace("$", "\\\\$");
+    }
+
+    /** Whether {@code init} or {@code join} has set the node up. */
+    public boolean hasOwnAuthority() {
+        return text("omnisql.authority.folder").isPresent();
+    }
+
     /** The address of the node's web console. */
     public String console() {
         boolean isEncrypted = text("quarkus.http.tls-configuration-name").isPresent();

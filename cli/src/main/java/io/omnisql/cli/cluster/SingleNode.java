@@ -47,8 +47,7 @@ public final class SingleNode {
     }
 
     private static String settings(Path folder, LocalPorts ports) {
-        String path =
-                folder.toString().replace("\\", "\\\\").replace("\n", "\\n").replace("$", "\\\\$");
+        String path = NodeSettings.escape(folder.toString());
         return String.format(
                 Locale.ROOT,
                 """

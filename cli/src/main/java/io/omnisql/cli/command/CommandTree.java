@@ -53,7 +53,11 @@ public final class CommandTree {
     private static List<Object> commands(Invocation invocation, CommandLine root) {
         return List.of(
                 new DemoCommand(invocation),
+                new InitCommand(invocation),
+                new JoinCommand(invocation),
+                new TokenCommand(invocation),
                 new StartCommand(invocation),
+                new StopCommand(invocation),
                 new RouterCommand(invocation),
                 new LoadCommand(invocation),
                 new StatusCommand(invocation),

@@ -2,6 +2,7 @@ package io.omnisql.cli.command;
 
 import io.omnisql.cli.cluster.NodeSettings;
 import io.omnisql.cli.cluster.SingleNode;
+import io.omnisql.cli.machine.MachineFolder;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.Installation;
@@ -27,7 +28,7 @@ final class NodeOptions {
         GlobalOptions options = invocation.options();
         Installation installation = invocation.installation();
         options.checkThisMachine(installation);
-        if (options.config == null && (options.data != null || !hasSettings(installation))) {
+        if (usesFolder(invocation)) {
             Path folder = Objects.requireNonNullElse(options.data, installation.singleNode());
             return Optional.of(SingleNode.prepare(folder.toAbsolutePath(), portOffset, invocation.terminal()));
         }
@@ -44,10 +45,19 @@ final class NodeOptions {
 
     static Program program(Invocation invocation, Optional<Path> file) {
         Program node = invocation.installation().launch("node");
-        // The node expects a list of URIs, in which a dollar sign begins an expression.
-        return file.map(each -> each.toUri().toString().replace(",", "%2C").replace("$", "%24"))
-                .map(uri -> node.with(Map.of(NodeSettings.FILE_VARIABLE, uri)))
-                .orElse(node);
+        return file.map(NodeSettings::environmentFor).map(node::with).orElse(node);
+    }
+
+    /** The folder of {@code init} or {@code join}, unless the options or the environment name another node. */
+    static Optional<MachineFolder> machineFolder(Invocation invocation) {
+        GlobalOptions options = invocation.options();
+        options.checkThisMachine(invocation.installation());
+        return usesFolder(invocation) ? MachineFolder.find(invocation.installation(), options.data) : Optional.empty();
+    }
+
+    private static boolean usesFolder(Invocation invocation) {
+        GlobalOptions options = invocation.options();
+        return options.config == null && (options.data != null || !hasSettings(invocation.installation()));
     }
 
     private static boolean hasSettings(Installation installation) {

@@ -1,5 +1,7 @@
 package io.omnisql.cli.command;
 
+import io.omnisql.cli.machine.MachineFolder;
+import io.omnisql.cli.machine.NodeProcess;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import java.nio.file.Path;
@@ -15,7 +17,7 @@ import picocli.CommandLine.Parameters;
         abbreviateSynopsis = true,
         description = {
             "Run one node until it is stopped.",
-            "It has the settings of --config or of the environment. Without any it is a cluster of one, for this machine only."
+            "It has the settings of --config, of the environment, or of 'init' or 'join'. Without any it is a cluster of one, for this machine only."
         })
 final class StartCommand implements Runnable {
     private final Invocation invocation;
@@ -38,7 +40,21 @@ final class StartCommand implements Runnable {
                 && !List.of("print-config", "recover-from-quorum-loss").contains(arguments.getFirst())) {
             throw new Failure(ExitCode.USAGE, "The node has no command '" + arguments.getFirst() + "'");
         }
-        Optional<Path> file = node.settingsFile(invocation);
+        NodeOptions.machineFolder(invocation)
+                .ifPresentOrElse(this::startMember, () -> start(node.settingsFile(invocation)));
+    }
+
+    private void startMember(MachineFolder folder) {
+        if (arguments.isEmpty()) {
+            invocation.handOver(
+                    NodeProcess.of(folder, invocation.installation()).starter());
+        } else {
+            folder.checkOwner();
+            start(Optional.of(folder.settingsFile()));
+        }
+    }
+
+    private void start(Optional<Path> file) {
         if (arguments.isEmpty()) {
             invocation.terminal().note("Starting the node. Ctrl-C stops it.");
             invocation

@@ -36,6 +36,11 @@ public record Installation(
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
     }
 
+    /** The default folder of {@code omnisql init} and {@code omnisql join}. */
+    public Path member() {
+        return singleNode.resolveSibling("member");
+    }
+
     /** Whether kubectl has started this program. */
     public boolean isKubectlPlugin() {
         return command.startsWith("kubectl");

@@ -1,0 +1,91 @@
+package io.omnisql.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.cli.output.Terminal;
+import io.omnisql.cli.system.Installation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What {@code init}, {@code join} and {@code token} refuse before they start a node. */
+class MachineCommandsTest {
+    private static final String TOKEN = "a".repeat(64) + "." + "b".repeat(32);
+
+    private final StringWriter err = new StringWriter();
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            init --address 0.0.0.0                              | Use that with --listen
+            init --address localhost:7000                       | is not a DNS name
+            init --address localhost --alias a,b                | is not a DNS name
+            init --address localhost --port-offset 60000        | must be at most
+            init --address localhost --set work_mem=1MB         | is not the key of a setting
+            init --address localhost --set omnisql.sql.port=1   | decides omnisql.sql.port itself
+            init --address localhost --service                  | needs the unpacked archive
+            init --service --data x                             | the service keeps its data
+            init --config x                                     | Use --set
+            join localhost --token TOKEN                        | must be HOST:PORT
+            join https://localhost:9000 --token TOKEN           | must be HOST:PORT
+            join localhost:9000 --token abc                     | not a whole join token
+            join localhost:9000 --token -                       | not a whole join token
+            token --valid 604801                                | must be at most
+            """)
+    void wrongArgumentsLeaveNoFile(String arguments, String message) {
+        assertThat(run(arguments.replace("TOKEN", TOKEN))).isEqualTo(2);
+        assertThat(err.toString()).contains(message);
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"notes, is not empty", "node.properties, has a node already"})
+    void folderInUseIsLeftAlone(String file, String message) throws IOException {
+        Path member = Files.createDirectory(folder.resolve("member"));
+        Files.createFile(member.resolve(file));
+
+        assertThat(run("init --address localhost")).isEqualTo(2);
+        assertThat(err.toString()).contains(message);
+        assertThat(member.toFile().list()).containsExactly(file);
+    }
+
+    @Test
+    void initDoesNotContinueAJoin() throws IOException {
+        Path member = Files.createDirectory(folder.resolve("member"));
+        Files.createFile(member.resolve("unfinished"));
+        Files.writeString(member.resolve("node.properties"), "omnisql.peer.address=localhost:7000");
+
+        assertThat(run("init --address localhost")).isEqualTo(2);
+        assertThat(err.toString()).contains("has an unfinished setup");
+    }
+
+    @Test
+    void portInUseLeavesNoFile() throws IOException {
+        try (var taken = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+            assertThat(run("init --address 127.0.0.1 --port-offset " + (taken.getLocalPort() - 5432)))
+                    .isEqualTo(1);
+            assertThat(err.toString()).contains("Cannot listen on 127.0.0.1:" + taken.getLocalPort());
+        }
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    private int run(String arguments) {
+        var installation = new Installation(
+                "omnisql", folder.resolve("lib"), folder.resolve("demo"), folder.resolve("single"), Map.of());
+        var terminal = new Terminal(
+                InputStream.nullInputStream(), new PrintWriter(new StringWriter()), new PrintWriter(err), false);
+        return CommandTree.execute(installation, terminal, arguments.split(" ", -1));
+    }
+}
