@@ -96,7 +96,12 @@ final class Unpacked {
     }
 
     Started start(String line) throws IOException {
-        List<String> command = new ArrayList<>();
+        return start(List.of(), line);
+    }
+
+    /** Starts the line through a program that still has the privileges of the test. */
+    Started start(List<String> wrapper, String line) throws IOException {
+        List<String> command = new ArrayList<>(wrapper);
         if (isRoot) {
             command.addAll(List.of("setpriv", "--reuid=" + NOBODY, "--regid=" + NOBODY, "--clear-groups"));
         }
