@@ -21,6 +21,7 @@ CLUSTER_TURNS = (
 )
 CLUSTER_BY_FOLDER = {
     "libs/admin/": "MembershipIT MigrationIT",
+    "libs/admin/": "MembershipIT DisasterIT",
     "libs/omnipaxos/": "PartialPartitionIT MembershipIT",
     "/backup/": "BackupIT BackupStoreIT BackupAlertsIT",
     "/restore/": "RestoreIT",
@@ -46,7 +47,7 @@ KUBERNETES_BY_FOLDER = {
     "libs/admin/": "CommandLineIT RolesIT",
     "manifests/helm/": "HelmIT",
     "/operator/api/": "EdgeCasesIT ParameterIT",
-    "/operator/certificate/": "CertificateIT ClientCertificateIT",
+    "libs/certificates/": "CertificateIT ClientCertificateIT",
     "/operator/dependent/": "LeaderServiceIT StorageIT",
     "/operator/plan/": "ScaleIT LostVolumeIT",
     "/operator/reconcile/": "OperatorIT RolesIT",
