@@ -98,8 +98,8 @@ record ServerSettings(
         values.put("synchronous_standby_names", PostgresServer.SYNCHRONOUS_STANDBY);
         values.put("wal_keep_size", "32MB"); // Covers the moment between a promotion and the creation of the slot.
         values.put("wal_sender_timeout", "0"); // Without a majority the node stops reading, for any length of time.
-        // By default it grows with shared_buffers, and large writes could not be slowed down (WalThrottle).
-        values.put("wal_buffers", isSmall ? "2MB" : "4MB");
+        // WalThrottle cannot slow a large write to less than ten times this much a second.
+        values.put("wal_buffers", "1MB");
         values.put("primary_conninfo", connection(socketFolder, PostgresServer.SOURCE_PORT));
         values.put("wal_retrieve_retry_interval", "20ms");
         values.put("wal_receiver_status_interval", "1s");

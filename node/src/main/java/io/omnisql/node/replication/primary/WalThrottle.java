@@ -25,14 +25,18 @@ final class WalThrottle {
     static final Duration LAG_MAX = Duration.ofSeconds(2);
 
     /** A pause is shorter than the time that a fast log needs for the backlog, so that the log never waits for WAL. */
-    private static final Duration PAUSE_PER_MIB = Duration.ofMillis(2);
+    private static final Duration PAUSE_PER_MIB = Duration.ofMillis(4);
 
-    /** If the sessions write less between two pauses, another one would only delay their commits. */
-    private static final long GROWTH_BYTES_MIN = 1 << 20;
+    /** Half of wal_buffers. If the sessions write less between two pauses, another one would only delay their commits. */
+    private static final long GROWTH_BYTES_MIN = 512 << 10;
+
+    /** Between two statements of the node, the sessions write at full speed. On a busy machine that takes as long as a pause. */
+    private static final int PAUSES_IN_A_ROW = 4;
 
     private static final String FLUSH_AFTER_PAUSE = """
-            SELECT pg_logical_emit_message(false, $1, ''::text, true)
-            FROM set_config('commit_delay', $2, true) AS delay, set_config('commit_siblings', '0', true) AS siblings""";
+            SELECT count(pg_logical_emit_message(false, $1, ''::text, true))
+            FROM set_config('commit_delay', $2, true) AS delay, set_config('commit_siblings', '0', true) AS siblings,
+                 generate_series(1, $3::int)""";
 
     /** The sender of a new epoch releases no commit until it has once sent all WAL, so it tolerates no backlog. */
     private static final String IS_CATCHING_UP =
@@ -58,7 +62,7 @@ final class WalThrottle {
 
     /** Whether {@link #run} is needed now that the primary has flushed its WAL up to this position. */
     boolean isDue(long flushed) {
-        return flushed - lastPausedAt >= GROWTH_BYTES_MIN
+        return flushed - lastPausedAt >= 2 * GROWTH_BYTES_MIN
                 && pauseAt.apply(flushed).isPositive();
     }
 
@@ -71,7 +75,8 @@ final class WalThrottle {
             }
             lastPausedAt = end;
             String micros = Long.toString(TimeUnit.MICROSECONDS.convert(pause));
-            String _ = session.single(FLUSH_AFTER_PAUSE, WatchedWrite.PREFIX, micros);
+            int pauses = pause.equals(PAUSE_MAX) ? PAUSES_IN_A_ROW : 1;
+            String _ = session.single(FLUSH_AFTER_PAUSE, WatchedWrite.PREFIX, micros, Integer.toString(pauses));
         }
     }
 

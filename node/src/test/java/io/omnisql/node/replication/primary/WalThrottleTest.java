@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class WalThrottleTest {
     @ParameterizedTest
-    @CsvSource({"0, 0, 0", "16, 2000, 0", "17, 0, 34", "40, 0, 80", "1000000, 0, 100", "0, 2001, 100"})
+    @CsvSource({"0, 0, 0", "16, 2000, 0", "17, 0, 68", "24, 0, 96", "1000000, 0, 100", "0, 2001, 100"})
     void pauseGrowsWithTheBacklog(long backlogMib, long lagMillis, long pauseMillis) {
         assertThat(WalThrottle.pause(backlogMib << 20, Duration.ofMillis(lagMillis)))
                 .hasMillis(pauseMillis);
