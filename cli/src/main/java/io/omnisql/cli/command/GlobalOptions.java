@@ -150,10 +150,7 @@ final class GlobalOptions {
     /** The data folder of the local cluster, which need not exist. */
     Path localCluster(Installation installation) {
         checkThisMachine(installation);
-        return Optional.ofNullable(data)
-                .or(() -> installation.variable("OMNISQL_DATA").map(Path::of))
-                .orElse(installation.localCluster())
-                .toAbsolutePath();
+        return namedFolder(installation).orElse(installation.localCluster()).toAbsolutePath();
     }
 
     /** Fails if the options name a cluster that is not on this machine. */
@@ -188,5 +185,11 @@ final class GlobalOptions {
 
     private static Optional<String> option(String name, @Nullable Object value) {
         return Optional.ofNullable(value).map(given -> "--" + name + "=" + given);
+    }
+
+    /** The folder of {@code --data}, or else of the environment. */
+    Optional<Path> namedFolder(Installation installation) {
+        return Optional.ofNullable(data)
+                .or(() -> installation.variable("OMNISQL_DATA").map(Path::of));
     }
 }

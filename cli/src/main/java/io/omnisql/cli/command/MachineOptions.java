@@ -65,7 +65,7 @@ final class MachineOptions {
         }
         MachineFolder folder = isService
                 ? MachineFolder.OF_SERVICE
-                : new MachineFolder(Objects.requireNonNullElse(options.data, installation.member()));
+                : new MachineFolder(options.namedFolder(installation).orElse(installation.member()));
         String host = Objects.requireNonNullElseGet(address, detectedAddress);
         var endpoints = new Endpoints(host, Objects.requireNonNullElse(listen, host), aliases, portOffset);
         return new Setup(new MachineSettings(folder, endpoints, isFirst, chosen), installation, invocation.terminal());

@@ -52,7 +52,8 @@ final class NodeOptions {
     static Optional<MachineFolder> machineFolder(Invocation invocation) {
         GlobalOptions options = invocation.options();
         options.checkThisMachine(invocation.installation());
-        return usesFolder(invocation) ? MachineFolder.find(invocation.installation(), options.data) : Optional.empty();
+        Path named = options.namedFolder(invocation.installation()).orElse(null);
+        return usesFolder(invocation) ? MachineFolder.find(invocation.installation(), named) : Optional.empty();
     }
 
     private static boolean usesFolder(Invocation invocation) {

@@ -55,6 +55,12 @@ final class RestoreCommand implements Runnable {
         if (time != null && point != null) {
             throw new Failure(ExitCode.USAGE, "Use only one of --until and --point");
         }
+        if (invocation.options().data == null
+                && NodeOptions.machineFolder(invocation).isPresent()) {
+            throw new Failure(
+                    ExitCode.USAGE,
+                    "On this machine 'start' runs the node of 'init' or 'join'. Name a folder for the restored one with --data");
+        }
         Map<String, String> settings = new HashMap<>();
         set(
                 settings,

@@ -121,7 +121,7 @@ public final class Load {
                 .with(
                         profiles.isEmpty()
                                 ? List.of(config + "/client-1.properties", config + "/client-2.properties")
-                                : profiles)
+                                : profiles.stream().map(Load::forChild).toList())
                 .with(variables)
                 .runInForeground();
         if (exitCode == 0) {
@@ -129,6 +129,12 @@ public final class Load {
                     + ". It has a folder for each client; the plots next to these folders show all clients together");
         }
         return exitCode;
+    }
+
+    /** A child inherits no open files, such as the pipe of a shell's process substitution. */
+    private static String forChild(String path) {
+        return path.replaceFirst(
+                "^/(dev|proc/self)/fd/", "/proc/" + ProcessHandle.current().pid() + "/fd/");
     }
 
     /** The router or the first members, repeated if they are fewer than the profiles expect. */

@@ -1,18 +1,23 @@
 package io.omnisql.cli.machine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.omnisql.cli.cluster.NodeSettings;
 import io.omnisql.cli.system.BackgroundProcess;
 import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.Installation;
 import io.omnisql.cli.system.Program;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Map;
+import java.util.UUID;
 
 /** A node that runs as the user of the command. Nothing restarts it. */
 record UserProcess(MachineFolder folder, Installation installation) implements NodeProcess {
     private static final Duration STOP_MAX = Duration.ofMinutes(2);
+    private static final String JAVA_OPTIONS = "OMNISQL_JAVA_OPTS";
     private static final String PID_FILE = "pid";
     private static final String OUTPUT_FILE = "errors.log";
 
@@ -31,7 +36,7 @@ record UserProcess(MachineFolder folder, Installation installation) implements N
             folder.write(OUTPUT_FILE, "");
             // The whole log is in a file that the node rotates.
             Program node = installation.launchInBackground("node").with(Map.of("QUARKUS_LOG_CONSOLE_LEVEL", "ERROR"));
-            process().start(node.with(NodeSettings.environmentFor(folder.settingsFile())), folder.path());
+            process().start(forFolder(node), folder.path());
         }
     }
 
@@ -53,7 +58,7 @@ record UserProcess(MachineFolder folder, Installation installation) implements N
                     ExitCode.FAILED, "The node in " + folder.path() + " runs already. 'omnisql stop' stops it");
         }
         folder.write(PID_FILE, Long.toString(ProcessHandle.current().pid()));
-        return installation.launch("node").with(NodeSettings.environmentFor(folder.settingsFile()));
+        return forFolder(installation.launch("node"));
     }
 
     @Override
@@ -66,6 +71,22 @@ record UserProcess(MachineFolder folder, Installation installation) implements N
 
     private BackgroundProcess process() {
         return new BackgroundProcess(
-                folder.path().resolve(PID_FILE), folder.path().resolve(OUTPUT_FILE), "quarkus-run.jar");
+                folder.path().resolve(PID_FILE), folder.path().resolve(OUTPUT_FILE), marker());
+    }
+
+    private Program forFolder(Program node) {
+        String options = installation.variable(JAVA_OPTIONS).orElse("") + " " + marker();
+        return node.with(NodeSettings.environmentFor(folder.settingsFile())).with(Map.of(JAVA_OPTIONS, options));
+    }
+
+    /** An option that only the node of this folder has. After a reboot, another node may have the process id of the file. */
+    private String marker() {
+        try {
+            return "-Dmember.folder="
+                    + UUID.nameUUIDFromBytes(
+                            folder.path().toRealPath().toString().getBytes(UTF_8));
+        } catch (IOException e) {
+            throw Failure.cannot("read " + folder.path(), e);
+        }
     }
 }

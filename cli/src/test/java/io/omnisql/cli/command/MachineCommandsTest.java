@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MachineCommandsTest {
     private static final String TOKEN = "a".repeat(64) + "." + "b".repeat(32);
 
+    private final Map<String, String> environment = new HashMap<>();
     private final StringWriter err = new StringWriter();
 
     @TempDir
@@ -81,9 +83,46 @@ class MachineCommandsTest {
         assertThat(folder).isEmptyDirectory();
     }
 
+    @Test
+    void restoreNeedsAFolderWhereStartWouldRunAnotherNode() throws IOException {
+        createMember();
+
+        assertThat(run("restore backups")).isEqualTo(2);
+        assertThat(err.toString()).contains("--data");
+        assertThat(folder.resolve("single")).doesNotExist();
+    }
+
+    @Test
+    void stopLooksWhereStatusDoes() throws IOException {
+        createMember();
+        environment.put("OMNISQL_DATA", folder.resolve("other").toString());
+
+        assertThat(run("stop")).isNotZero();
+        assertThat(err.toString()).contains("No node of 'init' or 'join' was found");
+    }
+
+    @Test
+    void stopSparesAnotherNodeThatHasGotTheProcessId() throws IOException {
+        createMember();
+        Process other = new ProcessBuilder("sh", "-c", "read line", "quarkus-run.jar").start();
+        try {
+            Files.writeString(folder.resolve("member/pid"), other.pid() + "\n");
+
+            assertThat(run("stop")).isZero();
+            assertThat(other.isAlive()).isTrue();
+        } finally {
+            other.destroyForcibly();
+        }
+    }
+
+    private void createMember() throws IOException {
+        Path member = Files.createDirectory(folder.resolve("member"));
+        Files.writeString(member.resolve("node.properties"), "omnisql.authority.folder=" + member);
+    }
+
     private int run(String arguments) {
         var installation = new Installation(
-                "omnisql", folder.resolve("lib"), folder.resolve("demo"), folder.resolve("single"), Map.of());
+                "omnisql", folder.resolve("lib"), folder.resolve("demo"), folder.resolve("single"), environment);
         var terminal = new Terminal(
                 InputStream.nullInputStream(), new PrintWriter(new StringWriter()), new PrintWriter(err), false);
         return CommandTree.execute(installation, terminal, arguments.split(" ", -1));

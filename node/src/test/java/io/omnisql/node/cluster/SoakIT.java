@@ -3,6 +3,7 @@ package io.omnisql.node.cluster;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.admin.client.AdminException;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.testkit.Program;
@@ -215,7 +216,10 @@ class SoakIT {
 
     /** A request is refused while the leader changes, which a busy machine can cause at any time. */
     private static void untilAccepted(ThrowingRunnable request) {
-        Awaitility.await().atMost(TIMEOUT).untilAsserted(request);
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .ignoreExceptionsInstanceOf(AdminException.Refused.class)
+                .untilAsserted(request);
     }
 
     /** Injects faults while the request runs. It may fail or get no answer. */
