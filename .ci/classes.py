@@ -14,6 +14,7 @@ ADDED_MAX = 2
 
 CLUSTER_TURNS = (
     "DamageIT PartialFailureIT BackupIT SingleNodeIT",
+    "MachinesIT OperatorMemoryIT RewindWithShortLogIT",
     "CrashPointsIT BackupStoreIT EncryptionIT RangesIT",
     "RejoinIT BackupAlertsIT MigrationIT BoundedStalenessIT",
     "MembershipIT RestoreIT LogicalReplicationIT AtomicCommitIT",
@@ -22,7 +23,11 @@ CLUSTER_TURNS = (
 CLUSTER_BY_FOLDER = {
     "libs/admin/": "MembershipIT MigrationIT",
     "libs/admin/": "MembershipIT DisasterIT",
+    "libs/certificates/": "MachinesIT",
     "libs/omnipaxos/": "PartialPartitionIT MembershipIT",
+    "/cli/machine/": "MachinesIT",
+    "/join/": "MachinesIT",
+    "operator/": "OperatorMemoryIT",
     "/backup/": "BackupIT BackupStoreIT BackupAlertsIT",
     "/restore/": "RestoreIT",
     "/migration/": "MigrationIT",
@@ -35,7 +40,7 @@ CLUSTER_BY_FOLDER = {
     "/replication/engine/": "PartialFailureIT CrashPointsIT",
     "/replication/primary/": "PartialFailureIT",
     "/replication/reads/": "BoundedStalenessIT",
-    "/replication/role/": "CrashPointsIT RejoinIT",
+    "/replication/role/": "CrashPointsIT RejoinIT RewindWithShortLogIT",
     "/replication/snapshot/": "SnapshotIT",
     "/router/change/": "RangesIT",
     "/router/commit/": "AtomicCommitIT",
