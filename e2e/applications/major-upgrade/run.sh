@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the manual's commands for a major upgrade while pgbench writes: from PostgreSQL 15 to the cluster, and from there to PostgreSQL 18.
-# Prints the downtime of each switch. UPGRADE_SCALE is the scale of pgbench.
+# Prints the downtime of each switch. UPGRADE_SCALE is the scale of pgbench, and UPGRADE_RATE its transactions per second.
+# A subscription commits one transaction at a time, so the default rate is one that it reaches on a busy machine.
 set -euo pipefail
 
 # shellcheck source=scripts/postgresql.sh
@@ -65,7 +66,7 @@ upgrade() {
   export OLD=$1 NEW=$2 PUBLISHER="$1 password=$password"
   local load last first
   # This application is not stopped: the switch must end it without the loss of a commit.
-  pgbench --no-vacuum --client 2 --rate 100 --time 170 --builtin tpcb-like --file load.sql "$OLD" >load.log 2>&1 &
+  pgbench --no-vacuum --client 2 --rate "${UPGRADE_RATE:-20}" --time 170 --builtin tpcb-like --file load.sql "$OLD" >load.log 2>&1 &
   load=$!
   manual 2
   kill -0 "$load" || fail "The copy has stopped the application: $(cat load.log)"
