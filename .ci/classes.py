@@ -21,8 +21,7 @@ CLUSTER_TURNS = (
     "SnapshotIT PartialPartitionIT DisasterIT MonitoringIT ReadReplicaIT",
 )
 CLUSTER_BY_FOLDER = {
-    "libs/admin/": "MembershipIT MigrationIT",
-    "libs/admin/": "MembershipIT DisasterIT",
+    "libs/admin/": "MembershipIT MigrationIT DisasterIT",
     "libs/certificates/": "MachinesIT",
     "libs/omnipaxos/": "PartialPartitionIT MembershipIT",
     "/cli/machine/": "MachinesIT",
