@@ -5,6 +5,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,9 @@ final class Records {
     private static final int OPERATION_MASK = 0x70;
     private static final int COMMIT = 0x00;
     private static final int COMMIT_PREPARED = 0x30;
+    private static final int PREPARE = 0x10;
+    private static final int ABORT = 0x20;
+    private static final int ABORT_PREPARED = 0x40;
     private static final int HAS_PARTS = 0x80;
 
     private static final int HAS_DATABASE = 0x1;
@@ -40,6 +45,12 @@ final class Records {
     private static final int TRUNCATE_RECORD_BYTES_MAX = 256;
     private static final int COMMIT_RECORD_BYTES_MAX = 16 << 20;
     private static final byte[] PREFIX = (WatchedWrite.PREFIX + "\0").getBytes(StandardCharsets.US_ASCII);
+
+    private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
+    private static final int PREPARED_AT_OFFSET = 16;
+
+    /** The time is within so many bytes after the header, however large the record is. */
+    private static final int TIME_BYTES = 64;
 
     private Records() {}
 
@@ -68,8 +79,32 @@ final class Records {
                 || (operation(header) == COMMIT && (header.get(16) & HAS_PARTS) != 0);
     }
 
-    /** Whether {@link #decode} needs the bytes after this header. */
-    static boolean needsBody(ByteBuffer header) {
+    /** A buffer for as many bytes after this header as this listener needs; null if it needs none. */
+    static @Nullable ByteBuffer bodyFor(ByteBuffer header, RecordListener listener) {
+        if (listener instanceof TimeListener) {
+            return resourceManager(header) == TRANSACTION ? ByteBuffer.allocate(TIME_BYTES) : null;
+        }
+        return needsBody(header) ? ByteBuffer.allocate(length(header) - header.capacity()) : null;
+    }
+
+    /** Tells the listener the time of a verified record, if it has one. Throws {@link InvalidWal} if the body is too short for that. */
+    static void reportTime(long start, ByteBuffer header, ByteBuffer body, TimeListener listener) throws InvalidWal {
+        switch (operation(header)) {
+            case COMMIT, ABORT, COMMIT_PREPARED, ABORT_PREPARED -> listener.ended(time(start, body, 0));
+            case PREPARE -> listener.prepared(time(start, body, PREPARED_AT_OFFSET));
+            default -> {} // Assignments and invalidations have no time.
+        }
+    }
+
+    private static Instant time(long start, ByteBuffer body, int offset) throws InvalidWal {
+        try {
+            return POSTGRES_EPOCH.plus(mainData(body).getLong(offset), ChronoUnit.MICROS);
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException outsideTheBody) {
+            throw new InvalidWal(start, "wrong record body");
+        }
+    }
+
+    private static boolean needsBody(ByteBuffer header) {
         return switch (resourceManager(header)) {
             case LOGICAL_MESSAGE -> transaction(header) != 0 && length(header) <= MESSAGE_RECORD_BYTES_MAX;
             case STORAGE -> operation(header) == TRUNCATE && length(header) <= TRUNCATE_RECORD_BYTES_MAX;

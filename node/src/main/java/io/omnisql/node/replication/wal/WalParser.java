@@ -132,7 +132,7 @@ public final class WalParser {
             ByteBuffer piece = bytes.slice(from, bytes.position() - from);
             recordRead += piece.remaining();
             if (body != null) {
-                body.put(piece.duplicate());
+                body.put(piece.slice(0, Math.min(piece.remaining(), body.remaining())));
             }
             checksum.update(piece);
         }
@@ -147,7 +147,7 @@ public final class WalParser {
             throw new InvalidWal(recordStart, "wrong record header");
         }
         checksum.reset();
-        body = Records.needsBody(header) ? ByteBuffer.allocate(length - RECORD_HEADER_BYTES) : null;
+        body = Records.bodyFor(header, listener);
     }
 
     private void verifyRecord() throws InvalidWal {
@@ -160,12 +160,16 @@ public final class WalParser {
     }
 
     private void completeRecord() throws InvalidWal {
-        Consumer<RecordListener> report = Records.decode(recordStart, header, body);
+        Consumer<RecordListener> report =
+                listener instanceof TimeListener ? _ -> {} : Records.decode(recordStart, header, body);
         end = position;
         lastRecord = recordStart;
         paddingEnd = 0;
         recordRead = 0;
         report.accept(listener);
+        if (body != null && listener instanceof TimeListener times) {
+            Records.reportTime(lastRecord, header, body, times);
+        }
         body = null;
     }
 }
