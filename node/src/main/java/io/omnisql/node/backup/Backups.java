@@ -24,7 +24,11 @@ public final class Backups implements AutoCloseable {
     private static final Duration SUMMARY_PERIOD = Duration.ofSeconds(1);
     private static final Duration SUMMARY_AGE_MAX = Duration.ofSeconds(30);
 
+    /** A full log is trimmed to half of its limit, and a write goes on for a moment before it is slowed down. */
+    private static final int LOG_BYTES_PER_LAG_BYTE = 4;
+
     private final BackupParts parts;
+    private final long lagBytesMax;
     private final Policy policy;
     private final Worker worker;
     private final BackupCalls calls;
@@ -38,8 +42,9 @@ public final class Backups implements AutoCloseable {
 
     private record Fetched(Report.Summary summary, long nanos) {}
 
-    /** Does nothing before {@link #start}. */
-    public Backups(BackupParts parts, Policy policy) {
+    /** Does nothing before {@link #start}. The log keeps at most {@code logBytesMax} for the archive. */
+    public Backups(BackupParts parts, Policy policy, long logBytesMax) {
+        this.lagBytesMax = logBytesMax / LOG_BYTES_PER_LAG_BYTE;
         this.parts = parts;
         this.policy = policy;
         this.worker = new Worker(parts, policy);
@@ -62,6 +67,10 @@ public final class Backups implements AutoCloseable {
         }
         if (leading == null && primary != null) {
             leading = new Leading(primary, new Coordinator(new LedCluster(parts, primary, calls), policy));
+        }
+        Leading current = leading;
+        if (current != null) {
+            current.primary.throttleBeyond(current.coordinator.walLimit(lagBytesMax));
         }
     }
 

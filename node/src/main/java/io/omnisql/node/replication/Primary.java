@@ -32,4 +32,7 @@ public interface Primary {
      * data waits for it, so that the commits of other sessions do not queue behind its WAL.
      */
     CompletionStage<Void> awaitCapacity();
+
+    /** Slows down large writes while the WAL is beyond this position, so that the archive keeps up. {@link Long#MAX_VALUE} lifts that. */
+    void throttleBeyond(long position);
 }

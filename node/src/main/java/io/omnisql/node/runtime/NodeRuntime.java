@@ -201,7 +201,11 @@ final class NodeRuntime implements AutoCloseable {
                 watch,
                 new HandOver(watch, peers, new Primaries(replicator)),
                 new Progress(watch, peers, replicator::appliedIndex, replicator::hasUsableData),
-                settings.backup().map(policy -> new Backups(backupParts(replication, replicator, watch), policy)));
+                settings.backup()
+                        .map(policy -> new Backups(
+                                backupParts(replication, replicator, watch),
+                                policy,
+                                settings.trimPolicy().retainedBytesMax())));
     }
 
     private BackupParts backupParts(Replicator.Parts replication, Replicator replicator, StatusWatch watch) {

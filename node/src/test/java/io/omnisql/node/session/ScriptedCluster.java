@@ -195,6 +195,11 @@ final class ScriptedCluster implements AutoCloseable {
         }
 
         @Override
+        public void throttleBeyond(long position) {
+            throw new AssertionError("Sessions do not throttle the WAL");
+        }
+
+        @Override
         public CompletionStage<Void> awaitCapacity() {
             return capacity;
         }

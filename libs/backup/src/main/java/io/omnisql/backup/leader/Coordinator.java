@@ -44,6 +44,11 @@ public final class Coordinator implements AutoCloseable {
         Thread.ofPlatform().name("backup-jobs").daemon().start(runner::run);
     }
 
+    /** The position beyond which the archive would lag by more than this; {@link Long#MAX_VALUE} while the store takes no WAL. */
+    public long walLimit(long lagBytesMax) {
+        return archiver.isWorking() ? archiver.stored() + lagBytesMax : Long.MAX_VALUE;
+    }
+
     /** The figures and the most urgent problem. */
     public Report.Summary summary() {
         return summary(runner.inventory());

@@ -31,6 +31,7 @@ final class WalArchiver {
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration COMPLETENESS_PERIOD = Duration.ofSeconds(3);
     private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration FAILING_MAX = Duration.ofSeconds(10);
     private static final int DELETIONS_MAX = 64;
 
     private final Cluster cluster;
@@ -55,6 +56,7 @@ final class WalArchiver {
     private volatile long newRunStart;
     private volatile Instant caughtUpAt = Instant.now();
     private volatile Instant completeAt = Instant.EPOCH;
+    private volatile Instant advancedAt = Instant.EPOCH;
     private volatile Instant awaited = Instant.EPOCH;
     private volatile @Nullable Problem problem;
     private @Nullable Stream stream; // Null after a failure. Only for the thread that archives.
@@ -89,6 +91,11 @@ final class WalArchiver {
     @Nullable
     Problem problem() {
         return problem;
+    }
+
+    /** Whether the store takes WAL, if perhaps slowly or with single failures. */
+    boolean isWorking() {
+        return stored > 0 && (problem == null || Instant.now().isBefore(advancedAt.plus(FAILING_MAX)));
     }
 
     /** Lists the archive. */
@@ -228,6 +235,7 @@ final class WalArchiver {
             }
             writer.flush(timeline);
             stored = writer.stored();
+            advancedAt = Instant.now();
         }
     }
 }

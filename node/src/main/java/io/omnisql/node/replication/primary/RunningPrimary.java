@@ -51,6 +51,7 @@ public final class RunningPrimary implements AutoCloseable {
     private volatile @Nullable WalStream stream;
     private volatile long end;
     private volatile StandbyLag lag = StandbyLag.NONE;
+    private volatile long archiveLimit = Long.MAX_VALUE;
     private volatile long waitsCutShort;
     private volatile boolean hasEnded;
     private @Nullable CompletableFuture<Void> preparation; // Guarded by this.
@@ -123,6 +124,9 @@ public final class RunningPrimary implements AutoCloseable {
     }
 
     private Duration pauseAt(long walEnd) {
+        if (walEnd > archiveLimit) {
+            return WalThrottle.PAUSE_MAX;
+        }
         WalStream current = stream;
         return current == null ? Duration.ZERO : WalThrottle.pause(current.backlogBytes(walEnd), lag.time());
     }
@@ -296,6 +300,11 @@ public final class RunningPrimary implements AutoCloseable {
         @Override
         public long decidedPosition() {
             return RunningPrimary.this.decidedPosition();
+        }
+
+        @Override
+        public void throttleBeyond(long position) {
+            archiveLimit = position;
         }
 
         @Override

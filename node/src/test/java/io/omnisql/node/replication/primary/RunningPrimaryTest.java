@@ -367,6 +367,15 @@ class RunningPrimaryTest {
     }
 
     @Test
+    void writerOfWalPausesWhileTheArchiveIsBehind() throws Exception {
+        primary.throttleBeyond(running.decidedPosition());
+
+        awaitPausedWriter(StandbyLag.NONE);
+
+        assertThat(running.failure()).isNull();
+    }
+
+    @Test
     void undecidedCheckpointKeepsTheLastDecidedOneForARewind() throws Exception {
         String segment = segmentOfADistantCheckpoint();
 
