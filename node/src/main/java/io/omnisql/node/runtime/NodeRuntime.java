@@ -172,6 +172,7 @@ final class NodeRuntime implements AutoCloseable {
                 initialLeader().map(NodeId::new),
                 bootstrap(),
                 settings.snapshotRateKib(),
+                config.earlyWalRead(),
                 settings.checks(),
                 new ProcessHalt());
         Replicator replicator = closing(new Replicator(replication, stored));

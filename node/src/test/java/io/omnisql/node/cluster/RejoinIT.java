@@ -91,8 +91,13 @@ class RejoinIT {
         changeAPageWithoutItsImage();
         cluster.execute("CREATE TABLE slows_the_checkpoint AS SELECT generate_series(1, 200000)");
         TestNode promoted = handOver();
+        String readEarly = readEarly(promoted);
+        cluster.execute("CREATE TABLE fills_the_wal_buffers AS SELECT generate_series(1, 50000)");
         cluster.execute("TRUNCATE item", "INSERT INTO item VALUES (1)");
         cluster.awaitReady();
+        assertThat(readEarly(promoted))
+                .as("the log never gets ahead of such data")
+                .isEqualTo(readEarly);
         assertThat(promoted.queryPostgres("SELECT min_recovery_end_lsn > '0/0' FROM pg_control_recovery()"))
                 .as("the checkpoint of the promotion still runs")
                 .containsExactly("t");
@@ -125,6 +130,14 @@ class RejoinIT {
             }
             cluster.execute("DELETE FROM item WHERE id = 5000");
         }
+    }
+
+    private static String readEarly(TestNode node) {
+        return node.get("/q/metrics")
+                .lines()
+                .filter(line -> line.startsWith("omnisql_wal_read_early"))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static TestNode handOver() {

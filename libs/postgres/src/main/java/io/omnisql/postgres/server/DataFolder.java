@@ -30,6 +30,7 @@ public final class DataFolder {
     private static final int PID_FILE_BYTES_MAX = 8 << 10;
     private static final int LABEL_BYTES_MAX = 8 << 10;
     private static final int HISTORY_BYTES_MAX = 16 << 20;
+    private static final int ZEROS_BYTES = 128 << 10;
     private static final int STATUS_LINE = 7;
     private static final Pattern WAL_FILE = Pattern.compile("[0-9A-F]{8}([0-9A-F]{16}|\\.history)");
 
@@ -95,6 +96,13 @@ public final class DataFolder {
         return ControlFile.decode(head(data().resolve("global/pg_control"), ControlFile.BYTES));
     }
 
+    /** Makes sure that what {@link #control} has returned survives a power cut. */
+    public void forceControl() throws IOException {
+        try (var file = FileChannel.open(data().resolve("global/pg_control"), LinkOption.NOFOLLOW_LINKS)) {
+            file.force(false);
+        }
+    }
+
     /** Whether the control file is missing or has a wrong checksum. Other failures, such as too many open files, prove nothing. */
     public boolean isControlDamaged() {
         try {
@@ -138,10 +146,33 @@ public final class DataFolder {
                 data().resolve("pg_wal").resolve(name), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
     }
 
+    /** Reports writes to the files of {@code pg_wal}. */
+    public FolderWatch watchWal() throws IOException {
+        return new FolderWatch(data().resolve("pg_wal"));
+    }
+
+    /** Durably replaces the bytes of a segment from this offset on by zeros. PostgreSQL must not run. */
+    public void eraseWal(String name, int offset) throws IOException {
+        try (FileChannel file = openWal(name)) {
+            replaceWal(name, file, offset);
+        }
+    }
+
     /** Durably adds a file to {@code pg_wal}. PostgreSQL must not run. */
     void writeWal(String name, FileChannel content) throws IOException {
+        replaceWal(name, content, Long.MAX_VALUE);
+    }
+
+    private void replaceWal(String name, FileChannel content, long keptBytes) throws IOException {
         Path fresh = folder.resolve("segment.new");
-        Files.copy(Channels.newInputStream(content), fresh, StandardCopyOption.REPLACE_EXISTING);
+        long size = Files.copy(Channels.newInputStream(content), fresh, StandardCopyOption.REPLACE_EXISTING);
+        try (FileChannel copy = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
+            ByteBuffer zeros = ByteBuffer.allocate(ZEROS_BYTES);
+            long position = keptBytes;
+            while (position < size) {
+                position += copy.write(zeros.slice(0, (int) Math.min(ZEROS_BYTES, size - position)), position);
+            }
+        }
         user.give(fresh);
         DurableFile.force(fresh);
         Folders.moveInto(fresh, data(), "pg_wal", name);

@@ -37,11 +37,23 @@ public final class Posix {
         }
     }
 
+    /** A function of the C library that returns an int. */
+    static MethodHandle function(String name, MemoryLayout... arguments) {
+        return function(name, FunctionDescriptor.of(ValueLayout.JAVA_INT, arguments));
+    }
+
     @SuppressWarnings("restricted")
-    private static MethodHandle function(String name, MemoryLayout... arguments) {
+    static MethodHandle function(String name, FunctionDescriptor type) {
         Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(ValueLayout.JAVA_INT, arguments));
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type);
+    }
+
+    static void close(int descriptor) {
+        try {
+            int _ = (int) CLOSE.invokeExact(descriptor);
+        } catch (Throwable e) { // The function reports errors by its result.
+            throw new IllegalStateException("close cannot be called", e);
+        }
     }
 
     /** Sends a signal. Does nothing if the process has ended. */
@@ -63,7 +75,7 @@ public final class Posix {
                 return false;
             }
             int result = (int) SYNCFS.invokeExact(descriptor);
-            int _ = (int) CLOSE.invokeExact(descriptor);
+            close(descriptor);
             return result == 0;
         } catch (Throwable e) { // The functions report errors by their results.
             throw new IllegalStateException("syncfs cannot be called", e);

@@ -162,6 +162,10 @@ final class NodeMetrics {
                 "omnisql.wal.applied.bytes",
                 "Position up to which PostgreSQL has applied the decided WAL",
                 replicator.report()::appliedPosition);
+        counter(
+                "omnisql.wal.read.early.bytes",
+                "WAL that this node has appended before its primary sent it",
+                replicator.report()::earlyWalBytes);
         gauge(
                 "omnisql.applied.index",
                 "Entries whose WAL this node's PostgreSQL has applied",

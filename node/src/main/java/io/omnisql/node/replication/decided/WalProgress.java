@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Follows the decided log through three stages: decided, durable in this node's log, and applied by its PostgreSQL. A standby gets only
- * the second stage, and the log keeps everything after the third. Thread-safe; no method waits for a disk.
+ * Follows the decided log through four stages: decided, durable in this node's log, applied by its PostgreSQL, and flushed by that. A standby
+ * gets only the second stage, and the log keeps everything after the last. Thread-safe; no method waits for a disk.
  */
 public final class WalProgress {
     /** Beyond this many stages in a queue, every second one is dropped. The others only make the reported progress coarser. */
@@ -22,13 +22,16 @@ public final class WalProgress {
     private volatile Stage decided;
     private volatile Stage durable;
     private volatile Stage applied;
+    private volatile Stage flushed;
     private volatile LogPoint base;
 
     // Guarded by this.
     private final Deque<Stage> notDurable = new ArrayDeque<>();
     private final Deque<Stage> notApplied = new ArrayDeque<>();
+    private final Deque<Stage> notFlushed = new ArrayDeque<>();
     private DecidedWal wal;
     private long appliedPosition;
+    private long flushedPosition;
 
     /** The first {@code index} entries, what they amount to, and the end of their WAL including an incomplete record. */
     public record Stage(long index, LogPoint point, long received) {}
@@ -64,6 +67,7 @@ public final class WalProgress {
         this.decided = new Stage(base.slot(), base, base.end());
         this.durable = decided;
         this.applied = decided;
+        this.flushed = decided;
     }
 
     /** Takes decided entries, and skips those that it knows. Throws {@link IllegalStateException} at a gap. */
@@ -84,23 +88,35 @@ public final class WalProgress {
             durable = notDurable.remove();
             enqueue(notApplied, durable);
         }
-        appliedUntil(appliedPosition);
+        advance(appliedPosition, flushedPosition);
     }
 
-    /** This node's PostgreSQL has the decided WAL up to this position durably, and shows it. */
+    /** This node's standby has the decided WAL up to this position durably, and shows it. */
     public synchronized void appliedUntil(long position) {
+        advance(position, position);
+    }
+
+    private void advance(long position, long flushedUntil) {
         appliedPosition = position;
+        flushedPosition = flushedUntil;
         while (!notApplied.isEmpty() && notApplied.element().point().end() <= position) {
             applied = notApplied.remove();
+            enqueue(notFlushed, applied);
+        }
+        while (!notFlushed.isEmpty() && notFlushed.element().point().end() <= flushedUntil) {
+            flushed = notFlushed.remove();
         }
     }
 
     /**
      * This node's primary is the source of this epoch, so it has all WAL that counts in it. That holds after the epoch too: its last WAL
      * may be decided together with a change of members, and a new member then needs a snapshot that covers both.
+     *
+     * @param flushedUntil the primary would lose its later WAL in a power cut
      */
-    public synchronized void appliedByPrimary(long epoch) {
-        appliedUntil(Math.max(appliedPosition, countsUntil(epoch, decided.point())));
+    public synchronized void appliedByPrimary(long epoch, long flushedUntil) {
+        long position = Math.max(appliedPosition, countsUntil(epoch, decided.point()));
+        advance(position, Math.min(position, flushedUntil));
     }
 
     private static void enqueue(Deque<Stage> queue, Stage stage) {
@@ -120,9 +136,11 @@ public final class WalProgress {
             wal = new DecidedWal(point, new Forwarder());
             notDurable.clear();
             notApplied.clear();
+            notFlushed.clear();
             decided = new Stage(point.slot(), point, point.end());
             durable = decided;
             applied = decided;
+            flushed = decided;
             rebase(point);
         }
     }
@@ -150,12 +168,17 @@ public final class WalProgress {
         return applied;
     }
 
+    /** The applied entries whose records this node's PostgreSQL still has after a power cut. */
+    public Stage flushed() {
+        return flushed;
+    }
+
     /**
      * The latest point from which this node could keep its log. A node that has applied no WAL keeps everything: the creator of a new
      * cluster's only data may need the first entries, and nobody could give it a snapshot.
      */
     public LogPoint trimmable() {
-        LogPoint point = applied.point();
+        LogPoint point = flushed.point();
         return point.timelines().isEmpty() ? base : point;
     }
 

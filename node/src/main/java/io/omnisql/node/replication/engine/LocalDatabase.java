@@ -7,6 +7,7 @@ import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.damage.DamageMark;
 import io.omnisql.node.replication.decided.Timeline;
+import io.omnisql.node.replication.primary.DivergedWal;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.role.Copy;
 import io.omnisql.node.replication.role.Database;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,7 @@ final class LocalDatabase implements Database {
     private final Snapshots snapshots;
     private final Listener listener;
     private final DamageMark damage;
+    private final LongAdder earlyWalBytes = new LongAdder();
     private volatile Copy copy;
     private volatile @Nullable WalSource source;
     private volatile @Nullable RunningPrimary running;
@@ -98,6 +101,10 @@ final class LocalDatabase implements Database {
     @Nullable
     RewindTunnel lastRewind() {
         return lastRewind;
+    }
+
+    long earlyWalBytes() {
+        return earlyWalBytes.sum();
     }
 
     DamageMark damage() {
@@ -180,6 +187,11 @@ final class LocalDatabase implements Database {
     }
 
     @Override
+    public void eraseAfterWalEnd() throws IOException {
+        new WalFiles(server.files()).eraseAfter(walEnd());
+    }
+
+    @Override
     public void undoPromotion(int timeline) throws IOException {
         server.files().deleteTimelinesAfter(timeline);
     }
@@ -204,6 +216,10 @@ final class LocalDatabase implements Database {
         }
         RunningPrimary current = running;
         IOException failure = current == null ? null : current.failure();
+        if (failure instanceof DivergedWal) {
+            record(Copy.MISSING);
+            throw failure;
+        }
         if (failure != null) {
             throw new IOException("A session of the node on its primary has ended: " + failure.getMessage(), failure);
         }
@@ -362,7 +378,7 @@ final class LocalDatabase implements Database {
     public void stream(Ballot ballot, long epoch, long from) throws IOException {
         RunningPrimary current = running;
         if (current == null) {
-            current = new RunningPrimary(server);
+            current = new RunningPrimary(server, parts.readsWalEarly() ? earlyWalBytes::add : null);
             running = current;
         }
         current.stream(epoch, from, entry -> log.append(ballot, entry));

@@ -63,7 +63,12 @@ public final class ReplicationReport {
 
     /** Number of log entries that this node's PostgreSQL no longer needs after a power failure. */
     public long durableAppliedIndex() {
-        return progress.applied().index();
+        return progress.flushed().index();
+    }
+
+    /** Bytes of WAL that this node has appended from its primary's files, before the stream had them. */
+    public long earlyWalBytes() {
+        return database.earlyWalBytes();
     }
 
     /** Number of watched writes that wait for their result. */

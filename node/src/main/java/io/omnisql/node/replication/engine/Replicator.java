@@ -107,6 +107,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
      * @param askedMembers returns the members that a read replica asks for read indexes; null on a member
      * @param initialLeader the member that should lead a new cluster
      * @param snapshotRateKib maximum rate at which a snapshot is taken and sent, in KiB/s
+     * @param readsWalEarly whether the leader appends WAL while its primary still flushes it
      */
     public record Parts(
             NodeId self,
@@ -120,6 +121,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             Optional<NodeId> initialLeader,
             Bootstrap bootstrap,
             int snapshotRateKib,
+            boolean readsWalEarly,
             CheckSettings checks,
             FatalError fatalError) {}
 
@@ -171,6 +173,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             idleness.end();
         }
         leadership.tick(isHealthy);
+        releaseDecided(); // The primary's last flush may have ended after the last decision.
     }
 
     /** Makes the next step of the role begin now. */
@@ -224,7 +227,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         if (primary == null) {
             return;
         }
-        primary.epoch().ifPresent(progress::appliedByPrimary);
+        primary.epoch().ifPresent(epoch -> progress.appliedByPrimary(epoch, primary.flushedPosition()));
         if (primary.owns(decided)) {
             // First the index: a session that learns of its commit must find it covered.
             appliedIndex.advance(decided.index());

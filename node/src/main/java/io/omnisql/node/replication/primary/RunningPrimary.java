@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class RunningPrimary implements AutoCloseable {
     private static final long COPY_BACKLOG_BYTES_MAX = 4L << 20;
 
     private final PostgresServer server;
+    private final @Nullable LongConsumer earlyBytes;
     private final CommitVisibility visibility = new CommitVisibility();
     private final GroupCommit groupCommit = new GroupCommit();
     private final Periodic tuning = new Periodic();
@@ -49,6 +51,7 @@ public final class RunningPrimary implements AutoCloseable {
     private final AtomicReference<@Nullable CompletableFuture<Void>> capacity = new AtomicReference<>();
     private final Object endChanged = new Object();
     private volatile @Nullable WalStream stream;
+    private volatile @Nullable EarlyReader reader;
     private volatile long end;
     private volatile StandbyLag lag = StandbyLag.NONE;
     private volatile long archiveLimit = Long.MAX_VALUE;
@@ -59,9 +62,14 @@ public final class RunningPrimary implements AutoCloseable {
     /** Only the thread that tunes uses this; 0 while unknown. */
     private long flushedAtLastTuning;
 
-    /** Opens the node's sessions on a PostgreSQL that has ended its recovery. */
-    public RunningPrimary(PostgresServer server) {
+    /**
+     * Opens the node's sessions on a PostgreSQL that has ended its recovery.
+     *
+     * @param earlyBytes counts what the {@link EarlyReader} appends; null for a primary without one
+     */
+    public RunningPrimary(PostgresServer server, @Nullable LongConsumer earlyBytes) {
         this.server = server;
+        this.earlyBytes = earlyBytes;
         this.barriers = new Rounds("barrier", server, Duration.ZERO, this::runBarrier);
         this.visibilityChecks = new Rounds("commit-visibility", server, VISIBILITY_PERIOD, visibility::await);
         this.throttling = new Rounds("wal-throttle", server, Duration.ZERO, throttle::run);
@@ -106,12 +114,21 @@ public final class RunningPrimary implements AutoCloseable {
 
     /** Appends the WAL from this position on in this epoch, instead of the previous one. */
     public void stream(long epoch, long from, Consumer<LogEntry> log) throws IOException {
+        WalStream previous = stream;
         closeStream();
-        WalStream opened = WalStream.open(server, epoch, from, wal -> {
+        var appender = new WalAppender(epoch, from, wal -> {
             groupCommit.appended(wal.end(), System.nanoTime());
             log.accept(wal);
             throttleIfDue();
         });
+        // The last epoch may have decided WAL that the primary has not flushed, and no stream can begin there.
+        WalStream opened =
+                WalStream.open(server, previous == null ? from : Math.min(from, previous.flushed()), appender);
+        if (earlyBytes != null) {
+            var early = new EarlyReader(server.files(), appender, earlyBytes);
+            reader = early;
+            early.start();
+        }
         stream = opened;
         opened.start();
     }
@@ -161,6 +178,12 @@ public final class RunningPrimary implements AutoCloseable {
         return current == null ? end : current.decided();
     }
 
+    /** A position up to which the primary has flushed its WAL. It can be before the end of the log. */
+    public long flushedPosition() {
+        WalStream current = stream;
+        return current == null ? 0 : current.flushed();
+    }
+
     /** A commit in the log is decided. Must be called before {@link #decided} covers it. */
     public void committed(int transaction) {
         if (!hasEnded) {
@@ -195,6 +218,10 @@ public final class RunningPrimary implements AutoCloseable {
             synchronized (endChanged) {
                 end = Math.max(end, stage.point().end());
                 endChanged.notifyAll();
+            }
+            EarlyReader early = reader;
+            if (early != null) {
+                early.decided(stage.point());
             }
             acknowledge(current);
         }
@@ -331,10 +358,10 @@ public final class RunningPrimary implements AutoCloseable {
     }
 
     private void closeStream() {
-        WalStream current = stream;
-        stream = null;
-        if (current != null) {
-            current.close();
+        try (WalStream _ = stream;
+                EarlyReader _ = reader) {
+            stream = null;
+            reader = null;
         }
     }
 

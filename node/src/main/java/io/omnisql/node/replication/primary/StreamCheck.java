@@ -49,7 +49,8 @@ final class StreamCheck {
             return;
         }
         long before = lastDecided;
-        lastDecided = stream == null ? 0 : stream.decided();
+        // The early reader makes progress without the WAL sender, but only that releases commits.
+        lastDecided = stream == null ? 0 : Math.min(stream.decided(), stream.streamed());
         int failed = failedChecks;
         if (stream == null
                 || lastDecided != before

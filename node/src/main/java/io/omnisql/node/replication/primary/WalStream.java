@@ -1,6 +1,5 @@
 package io.omnisql.node.replication.primary;
 
-import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.client.PostgresSession;
@@ -10,7 +9,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,42 +16,40 @@ import org.jspecify.annotations.Nullable;
  * waits in the primary's {@code pg_wal}, where a replication slot keeps it.
  */
 final class WalStream implements AutoCloseable {
-    private static final long UNDECIDED_BYTES_MAX = 4L << 20;
     private static final Duration SESSION_MAX = Duration.ofSeconds(30);
     private static final Duration SLOT_POLL = Duration.ofMillis(5);
     private static final String DUPLICATE_OBJECT = "42710";
     private static final String OBJECT_IN_USE = "55006";
 
     private final ReplicationConnection connection;
-    private final long epoch;
-    private final Consumer<LogEntry.Wal> log;
+    private final WalAppender appender;
     private final Thread thread =
             Thread.ofPlatform().name("wal-stream").daemon().unstarted(this::run);
-    private volatile long decided;
-    private volatile long appended;
     private volatile long flushed;
     private volatile boolean awaitsReply;
     private volatile boolean isClosed;
     private volatile @Nullable IOException failure;
     private long acknowledged; // Guarded by this.
 
-    private WalStream(ReplicationConnection connection, long epoch, long from, Consumer<LogEntry.Wal> log) {
+    private WalStream(ReplicationConnection connection, WalAppender appender, long flushed) {
         this.connection = connection;
-        this.epoch = epoch;
-        this.log = log;
-        this.decided = from;
-        this.appended = from;
+        this.appender = appender;
+        this.flushed = flushed;
     }
 
-    /** Connects to the primary. Nothing is appended before {@link #start}. */
-    static WalStream open(PostgresServer server, long epoch, long from, Consumer<LogEntry.Wal> log) throws IOException {
+    /**
+     * Connects to the primary. Nothing is appended before {@link #start}.
+     *
+     * @param from a position that the primary has flushed, at or before the first one of the appender
+     */
+    static WalStream open(PostgresServer server, long from, WalAppender appender) throws IOException {
         String slot = PostgresServer.SYNCHRONOUS_STANDBY;
         PostgresSession session = server.replicationSession(PostgresServer.SYNCHRONOUS_STANDBY, SESSION_MAX);
         try {
             session.deadline(SESSION_MAX);
             createSlot(session, slot);
             return new WalStream(
-                    startWhenFree(session, "START_REPLICATION SLOT " + slot + " " + Lsn.text(from)), epoch, from, log);
+                    startWhenFree(session, "START_REPLICATION SLOT " + slot + " " + Lsn.text(from)), appender, from);
         } catch (IOException | RuntimeException e) {
             session.close();
             throw e;
@@ -90,7 +86,7 @@ final class WalStream implements AutoCloseable {
     }
 
     long epoch() {
-        return epoch;
+        return appender.epoch();
     }
 
     /** Why the stream has ended; null while it runs. */
@@ -106,23 +102,28 @@ final class WalStream implements AutoCloseable {
 
     /** The position up to which the bytes are decided, also those of an incomplete record. */
     long decided() {
-        return decided;
+        return appender.decided();
     }
 
-    /** Whether it has appended WAL that is not decided yet. */
+    /** The position up to which the WAL sender has delivered the bytes. The log can be ahead of it. */
+    long streamed() {
+        return appender.streamed();
+    }
+
+    /** Whether it has delivered WAL that is not decided yet. */
     boolean waitsForLog() {
-        return appended > decided;
+        return streamed() > decided();
     }
 
     /** The bytes before this position that are not decided yet. */
     long backlogBytes(long position) {
-        return position - decided;
+        return position - decided();
     }
 
     /** The bytes before this position are decided, also those of an incomplete record. */
     void decidedUntil(long position) {
         boolean wasFull = isFull();
-        decided = Math.max(decided, position);
+        appender.decidedUntil(position);
         if (wasFull || isFull()) {
             LockSupport.unpark(thread);
         }
@@ -130,7 +131,7 @@ final class WalStream implements AutoCloseable {
 
     /** Whether it has stopped reading. */
     boolean isFull() {
-        return appended - decided > UNDECIDED_BYTES_MAX;
+        return appender.isFull();
     }
 
     /** Releases the commits up to this position, or repeats a later acknowledgement. Does not block. */
@@ -183,21 +184,20 @@ final class WalStream implements AutoCloseable {
     }
 
     /** Keepalives need no answer of their own, because acknowledgements are repeated regularly. */
-    private void append(ByteBuffer message) {
+    private void append(ByteBuffer message) throws DivergedWal {
         awaitsReply = false;
         if (message.get() == 'w') {
             long start = message.getLong();
             flushed = message.getLong();
             long _ = message.getLong(); // PostgreSQL's clock.
-            var entry = new LogEntry.Wal(epoch, start, System.currentTimeMillis(), message);
-            appended = entry.end();
-            log.accept(entry);
+            appender.fromStream(start, message);
         }
     }
 
     @Override
     public void close() {
         isClosed = true;
+        appender.end();
         connection.close();
     }
 }

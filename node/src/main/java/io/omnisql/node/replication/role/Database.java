@@ -32,6 +32,9 @@ public interface Database {
      */
     boolean lacksCheckpointSincePromotion() throws IOException;
 
+    /** Erases records of the stopped primary that a power cut may have left behind a hole in its WAL. They may be undecided. */
+    void eraseAfterWalEnd() throws IOException;
+
     /** Deletes the files that an unfinished promotion from this timeline has created. */
     void undoPromotion(int timeline) throws IOException;
 

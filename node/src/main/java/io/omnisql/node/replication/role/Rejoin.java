@@ -95,6 +95,7 @@ final class Rejoin {
         Optional<Timeline> next = point.after(own.timeline());
         boolean hasLostWal = own.position() < next.map(Timeline::start).orElse(point.end());
         if (hasLostWal || !database.lacksCheckpointSincePromotion()) {
+            database.eraseAfterWalEnd();
             database.record(Copy.STANDBY);
             steps.accept(Step.REJOINED_DIRECTLY);
         } else if (next.isPresent()) {

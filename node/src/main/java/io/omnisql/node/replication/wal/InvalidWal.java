@@ -4,7 +4,16 @@ package io.omnisql.node.replication.wal;
 public final class InvalidWal extends Exception {
     private static final long serialVersionUID = 1;
 
+    private final long position;
+
+    /** Cheap, because each read of a running primary's file ends with one. */
     InvalidWal(long position, String problem) {
-        super(problem + " at " + Lsn.text(position));
+        super(problem, null, false, false);
+        this.position = position;
+    }
+
+    @Override
+    public String getMessage() {
+        return super.getMessage() + " at " + Lsn.text(position);
     }
 }

@@ -39,6 +39,17 @@ public final class WalFiles {
         return scan(segments(), new WalEnd(0, end), lastRecord).position() > end;
     }
 
+    /**
+     * Erases what follows the {@link #end} in its segment. A power cut can lose one page and keep later ones. When a standby has filled
+     * the hole, their records would be valid again.
+     */
+    public void eraseAfter(WalEnd end) throws IOException {
+        String name = Lsn.fileName(end.timeline(), end.position());
+        if (!files.control().isShutDown() && segments().contains(name)) {
+            files.eraseWal(name, (int) (end.position() % Lsn.SEGMENT_BYTES));
+        }
+    }
+
     /** The highest timeline that has a segment; 0 if there is none. */
     public int lastTimeline() throws IOException {
         List<String> names = segments();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * constant memory for records of any size. The layouts are those of PostgreSQL's {@code xlog_internal.h} and {@code xlogrecord.h}.
  */
 public final class WalParser {
-    private static final int PAGE_BYTES = 8 << 10;
+    static final int PAGE_BYTES = 8 << 10;
     private static final int PAGE_HEADER_BYTES = 24;
     private static final int SEGMENT_HEADER_BYTES = 40;
     private static final short PAGE_MAGIC = (short) 0xD116;

@@ -23,6 +23,10 @@ public interface NodeConfig {
     /** Identity and data folder of this node. */
     Node node();
 
+    /** Whether the leader reads WAL from its file, and replicates it while PostgreSQL still flushes it. */
+    @WithDefault("true")
+    boolean earlyWalRead();
+
     /** The cluster of this node. */
     Cluster cluster();
 

@@ -57,7 +57,7 @@ class WalProgressTest implements WalProgress.Events {
         log.entries.add(new Entry.StopSign(Configuration.ofMajorities(2, List.of(LogBuilder.LEADER))));
         WalProgress together = log.durable();
 
-        together.appliedByPrimary(1);
+        together.appliedByPrimary(1, Long.MAX_VALUE);
 
         assertThat(together.applied().point().slot()).isEqualTo(log.entries.size());
     }
@@ -73,7 +73,7 @@ class WalProgressTest implements WalProgress.Events {
         addOneByOne();
         progress.durableUntil(log.entries.size());
 
-        progress.appliedByPrimary(1);
+        progress.appliedByPrimary(1, Long.MAX_VALUE);
 
         assertThat(progress.decided().point().end()).isEqualTo(promoted.end());
         assertThat(progress.applied().point().end()).isEqualTo(end);

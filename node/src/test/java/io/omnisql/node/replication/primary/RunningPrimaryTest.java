@@ -13,6 +13,7 @@ import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.standby.WalSource;
 import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.node.replication.wal.WalFiles;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.client.PostgresError;
@@ -21,7 +22,11 @@ import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PrimaryTuning;
 import io.omnisql.postgres.server.TestPostgres;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +37,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +54,7 @@ class RunningPrimaryTest {
 
     private final List<Entry> undecided = new ArrayList<>();
     private final ExecutorService clients = Executors.newCachedThreadPool();
+    private final LongAdder earlyBytes = new LongAdder();
     private boolean hasMajority = true;
     private TestPostgres postgres;
     private PostgresSession observer;
@@ -60,7 +67,7 @@ class RunningPrimaryTest {
         postgres = TestPostgres.start();
         observer = postgres.session();
         observer.execute("CREATE TABLE t (n int)");
-        running = new RunningPrimary(postgres.server());
+        running = new RunningPrimary(postgres.server(), earlyBytes::add);
         progress = new WalProgress(LogPoint.ORIGIN, new WalProgress.Events() {
             @Override
             public void committed(int transaction, long index) {
@@ -164,6 +171,90 @@ class RunningPrimaryTest {
 
         assertThat(commit).succeedsWithin(SOON);
         assertThat(rows()).isEqualTo("1");
+    }
+
+    /** Writes more than wal_buffers without asking for a flush, until the log is ahead of the primary's disk. */
+    private void decideUnflushedWal() {
+        await().atMost(SOON).pollInterval(Duration.ofMillis(10)).until(() -> {
+            observer.execute(
+                    "SELECT count(pg_logical_emit_message(false, 'test', repeat('x', 1000))) FROM generate_series(1, 1500)");
+            return progress.decided().point().end() > Lsn.parse(observer.single("SELECT pg_current_wal_flush_lsn()"));
+        });
+    }
+
+    @Test
+    void walIsDecidedBeforeItsFlushAndANewEpochContinuesThere() throws Exception {
+        decideUnflushedWal();
+
+        append(new LogEntry.Epoch(EPOCH + 1, SELF));
+        running.stream(EPOCH + 1, progress.decided().point().end(), this::append);
+
+        assertThat(running.barrier()).succeedsWithin(SOON);
+        assertThat(running.failure()).isNull();
+        assertThat(earlyBytes.sum()).isPositive();
+    }
+
+    @Test
+    void progressOfTheEarlyReaderHidesNoHungWalSender() throws Exception {
+        decideUnflushedWal();
+        String sender = observer.single("SELECT pid FROM pg_stat_replication");
+        signal("STOP", sender);
+        try {
+            await().atMost(SOON).until(() -> {
+                var _ = running.barrier();
+                return running.stalledFor().compareTo(StreamCheck.PERIOD.multipliedBy(3)) >= 0;
+            });
+        } finally {
+            signal("CONT", sender);
+        }
+    }
+
+    private static void signal(String name, String pid) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("kill", "-" + name, pid).start().waitFor())
+                .isZero();
+    }
+
+    @Test
+    void streamDeliversAllWalOfAFolderThatCannotBeWatched() throws Exception {
+        running.close();
+        Path wal = postgres.server().files().data().resolve("pg_wal");
+        Files.createSymbolicLink(wal, Files.move(wal, wal.resolveSibling("linked_wal")));
+        var ofThisRun = new LongAdder();
+        running = new RunningPrimary(postgres.server(), ofThisRun::add);
+        append(new LogEntry.Epoch(EPOCH + 1, SELF));
+        running.stream(EPOCH + 1, progress.decided().point().end(), this::append);
+
+        writeWal(observer);
+
+        assertThat(running.barrier()).succeedsWithin(SOON);
+        assertThat(ofThisRun.sum()).isZero();
+    }
+
+    @Test
+    void recordsAfterAHoleStayErasedWhenTheHoleIsFilled() throws Exception {
+        String message = "SELECT pg_logical_emit_message(false, 'test', repeat('x', 20000), true)";
+        observer.execute("SELECT pg_switch_wal()");
+        long hole = Lsn.parse(observer.single(message));
+        long filled = Lsn.parse(observer.single(message));
+        observer.execute(message);
+        running.close();
+        postgres.server().kill();
+        Path segment = postgres.server().files().data().resolve("pg_wal").resolve(Lsn.fileName(1, hole));
+        int offset = (int) (hole % Lsn.SEGMENT_BYTES);
+        ByteBuffer lost = ByteBuffer.wrap(Files.readAllBytes(segment), offset, (int) (filled - hole));
+        overwrite(segment, offset, ByteBuffer.allocate(512));
+        var files = new WalFiles(postgres.server().files());
+
+        files.eraseAfter(files.end());
+        overwrite(segment, offset, lost);
+
+        assertThat(files.end().position()).isEqualTo(filled);
+    }
+
+    private static void overwrite(Path segment, int offset, ByteBuffer bytes) throws IOException {
+        try (var file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.write(bytes, offset);
+        }
     }
 
     @Test
@@ -418,7 +509,7 @@ class RunningPrimaryTest {
         postgres.server().startPrimary(PrimaryTuning.UNDECIDED);
         postgres.server().awaitSessions(SOON);
         observer = postgres.session();
-        running = new RunningPrimary(postgres.server());
+        running = new RunningPrimary(postgres.server(), earlyBytes::add);
         assertThat(postgres.server().files().walFiles()).contains(segment);
 
         append(new LogEntry.Epoch(EPOCH + 1, SELF));

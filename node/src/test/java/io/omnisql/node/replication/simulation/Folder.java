@@ -25,6 +25,9 @@ final class Folder {
     /** No checkpoint has finished since the promotion. */
     boolean lacksCheckpoint;
 
+    /** A power cut has lost the record after {@link #last}, and kept later ones. */
+    boolean hasRecordsAfterHole;
+
     /** A rewind has begun and not ended. */
     boolean isHalfRewound;
 
@@ -41,6 +44,7 @@ final class Folder {
     void endWith(WalRecord record) {
         last = record;
         present = record;
+        hasRecordsAfterHole = false;
         torn = new byte[0];
     }
 

@@ -54,6 +54,7 @@ class MutantsTest {
                         inPromotions(),
                         inTerms(),
                         inRejoins(),
+                        afterPowerCuts(),
                         inSnapshots(),
                         inOutcomes())
                 .flatMap(List::stream);
@@ -205,6 +206,25 @@ class MutantsTest {
                         "a rewind is not recorded before it begins",
                         "role/Rejoin",
                         "database.record(Copy.MISSING); steps.accept(Step.REWIND_RECORDED);",
+                        ""));
+    }
+
+    private static List<Mutant> afterPowerCuts() {
+        return List.of(
+                new Mutant(
+                        "data that lack decided WAL continue their timeline",
+                        "role/RoleMachine",
+                        "database.walEnd().position() < decided.point().end()",
+                        "false"),
+                new Mutant(
+                        "the log is trimmed ahead of the primary's flush",
+                        "decided/WalProgress",
+                        "Math.min(position, flushedUntil)",
+                        "position"),
+                new Mutant(
+                        "a former primary keeps the records after a hole",
+                        "role/Rejoin",
+                        "database.eraseAfterWalEnd();",
                         ""));
     }
 

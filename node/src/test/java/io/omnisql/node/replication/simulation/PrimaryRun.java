@@ -1,5 +1,7 @@
 package io.omnisql.node.replication.simulation;
 
+import static io.omnisql.node.replication.simulation.SafetyChecker.check;
+
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogEntry;
 import io.omnisql.node.replication.decided.WalProgress;
@@ -27,6 +29,10 @@ final class PrimaryRun implements PostgresRun {
     private final Deque<Waiter> barriers = new ArrayDeque<>();
     private WalRecord inserted;
     private long flushed;
+
+    /** The end of the records that the node has found in the file. They need not be flushed. */
+    private long written;
+
     private @Nullable WalRecord recovered;
     private @Nullable Stream stream;
     private @Nullable Term term;
@@ -71,11 +77,22 @@ final class PrimaryRun implements PostgresRun {
         if (!openTransactions.isEmpty() && cluster.random.nextBoolean()) {
             openTransactions.remove().run();
         }
-        flushSome();
+        boolean readsEarly = stream != null && !folder.lacksCheckpoint && cluster.random.nextInt(4) != 0;
+        if (readsEarly) {
+            written = inserted.end();
+        }
+        if (!readsEarly || !cluster.faults.strikes(0.9)) {
+            flushSome();
+            decided(process.log.progress().decided());
+        }
         Stream current = stream;
-        while (current != null && current.sent < flushed && current.sent - current.decided <= UNDECIDED_BYTES_MAX) {
+        while (current != null && current.sent < readable() && current.sent - current.decided <= UNDECIDED_BYTES_MAX) {
             sendPiece(current);
         }
+    }
+
+    private long readable() {
+        return Math.max(flushed, written);
     }
 
     private void endRecovery() {
@@ -122,7 +139,7 @@ final class PrimaryRun implements PostgresRun {
     }
 
     private void sendPiece(Stream to) {
-        long until = Math.min(flushed, to.sent + 1 + cluster.random.nextInt(12 << 10));
+        long until = Math.min(readable(), to.sent + 1 + cluster.random.nextInt(12 << 10));
         byte[] bytes = inserted.read(to.sent, until);
         long checksum = inserted.containing(until - 1).start() + 20;
         boolean hasChecksum = checksum >= to.sent && checksum < until && checksum % WalWriter.PAGE_BYTES > 40;
@@ -138,10 +155,26 @@ final class PrimaryRun implements PostgresRun {
 
     @Override
     public void crash() {
+        if (written > flushed && cluster.faults.strikes(0.7)) {
+            loseUnflushedWal();
+            return;
+        }
+        flush(written);
         if (recovered != null && !folder.isShutDown && cluster.random.nextInt(3) == 0) {
             insert(0, wal -> wal.change(WalWriter.PAGE_BYTES)); // A large record is half written.
             flushSome();
         }
+    }
+
+    /** As in a power cut, or after a flush has failed. The lost records may be decided. */
+    private void loseUnflushedWal() {
+        flush(inserted.completeAt(cluster.random.nextLong(flushed, written)).end());
+        folder.hasRecordsAfterHole = cluster.random.nextBoolean();
+        cluster.scheduler.trace(process.node, "loses the WAL after " + folder.last);
+        check(
+                process.node.base.end() <= folder.last.end(),
+                "%s has trimmed WAL that its primary has lost",
+                process.node);
     }
 
     Database.@Nullable Identity identify() {
@@ -163,7 +196,7 @@ final class PrimaryRun implements PostgresRun {
         if (stream == null) {
             return;
         }
-        process.log.progress().appliedByPrimary(stream.epoch);
+        process.log.progress().appliedByPrimary(stream.epoch, flushed);
         if (stream.epoch != stage.point().epoch()) {
             return;
         }
@@ -179,8 +212,9 @@ final class PrimaryRun implements PostgresRun {
         release(commits, Math.min(decidedEnd, lag.commitLimit()));
     }
 
+    /** A session flushes its WAL before it looks at the acknowledgement. */
     private void release(Deque<Waiter> waiters, long limit) {
-        while (!waiters.isEmpty() && waiters.element().position <= limit) {
+        while (!waiters.isEmpty() && waiters.element().position <= Math.min(limit, flushed)) {
             waiters.remove().release.run();
         }
     }

@@ -155,6 +155,11 @@ final class SimulatedDatabase implements Database {
     }
 
     @Override
+    public void eraseAfterWalEnd() throws IOException {
+        change(() -> stoppedFolder().endWith(folder().last));
+    }
+
+    @Override
     public void undoPromotion(int timeline) throws IOException {
         change(() -> {
             Folder folder = stoppedFolder();

@@ -36,6 +36,7 @@ final class StandbyRun implements PostgresRun {
                 !folder.lacksCheckpoint || cluster.faults.hasDamaged(),
                 "The standby of %s counts as consistent too early",
                 process.node);
+        check(!folder.hasRecordsAfterHole, "The standby of %s will replay records that follow a hole", process.node);
         folder.lacksCheckpoint = false;
         folder.torn = new byte[0];
         folder.isShutDown = false;
