@@ -1,6 +1,7 @@
 package io.omnisql.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.omnisql.e2e.support.Installation;
 import io.omnisql.e2e.support.OnKubernetes;
@@ -33,6 +34,7 @@ class InstallIT {
             assertThat(psql.refusal("PGSSLROOTCERT=system"))
                     .as("a client that trusts other authorities")
                     .contains("certificate");
+            assertWalIsReadAcrossContainers(cluster);
             for (String pod : cluster.pods()) {
                 assertThat(cluster.nodes().exec(pod, "node", "sh", "-c", "grep -hs node.aot /proc/[0-9]*/maps || true"))
                         .as("the JVM ignores an ahead-of-time cache that does not fit")
@@ -45,5 +47,13 @@ class InstallIT {
                 }
             }
         }
+    }
+
+    /** After an election the early read begins with the first checkpoint. */
+    private static void assertWalIsReadAcrossContainers(Installation cluster) {
+        await().atMost(Duration.ofMinutes(6)).untilAsserted(() -> {
+            cluster.psql().query("UPDATE item SET name = name WHERE id <= 200");
+            assertThat(cluster.walReadEarly(cluster.leader())).isPositive();
+        });
     }
 }

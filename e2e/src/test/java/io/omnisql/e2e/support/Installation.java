@@ -230,6 +230,11 @@ public final class Installation implements AutoCloseable {
         return at(leader(), ADMIN_PORT, node -> node.adminField("/admin/v1/backups/summary", token, "archivedLsn"));
     }
 
+    /** Returns how much WAL the node of this pod has read from the files of its primary. */
+    public double walReadEarly(String pod) throws IOException, InterruptedException {
+        return Double.parseDouble(at(pod, ADMIN_PORT, node -> node.metric("omnisql_wal_read_early_bytes_total")));
+    }
+
     /** Creates an {@code OmniSqlBackup} for this cluster, and returns its status when it has ended. */
     public Map<String, Object> backUp(String name) {
         apply("""

@@ -44,6 +44,16 @@ final class NodeClient implements AutoCloseable {
         return found.group(1);
     }
 
+    /** Returns the value of one of the node's metrics that has no labels. */
+    String metric(String name) throws IOException, InterruptedException {
+        return answer(request("/q/metrics").build())
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .map(line -> line.substring(name.length() + 1))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** Reads metrics with USER:PASSWORD. */
     String metrics(String login) throws IOException, InterruptedException {
         String encoded = Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
