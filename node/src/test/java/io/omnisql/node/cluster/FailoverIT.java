@@ -66,6 +66,7 @@ class FailoverIT {
     }
 
     @Test
+    @Tag("long")
     void sessionsAtFollowersSurviveTheLeaderButItsOpenTransactionsDoNot() throws SQLException {
         TestNode leader = cluster.leader();
         List<TestNode> followers = cluster.followers();

@@ -35,12 +35,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP, JSON, token and errors of the admin API. The requests are only recorded. */
 @QuarkusTest
 @TestProfile(StartingNodeProfile.class)
+@Tag("long")
 class AdminApiTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ROOT = "/admin/v1/";

@@ -18,11 +18,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the admin API in docs/openapi.yaml with the routes of the management port. */
 @QuarkusTest
 @TestProfile(StartingNodeProfile.class)
+@Tag("long")
 class DocumentedRoutesTest {
     private static final String ROOT = "/admin/v1/";
 

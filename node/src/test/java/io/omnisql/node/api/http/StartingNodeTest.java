@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Responses of the HTTP port before the node has started, and the OpenAPI document. */
 @QuarkusTest
 @TestProfile(StartingNodeProfile.class)
+@Tag("long")
 class StartingNodeTest {
     private static final Path OPENAPI = Path.of("../docs/openapi.yaml");
 
