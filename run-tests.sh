@@ -178,10 +178,8 @@ test_programs() {
   step "applications and the commands of the documents"
   scripts/build.sh node router cli client # The checks would build at the same time.
   side_by_side check-applications.sh tour.sh
-  step "compatibility with the last release"
-  scripts/check-compatibility.py
-  step "web console"
-  scripts/check-console.sh test
+  step "compatibility with the last release, and the web console"
+  side_by_side check-compatibility.py "check-console.sh test"
 }
 
 test_deployment() {
@@ -197,7 +195,8 @@ side_by_side() {
   logs=$(mktemp -d)
   for check in "$@"; do
     # Their nodes end before the optimising compiler pays off.
-    OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} "scripts/$check" >"$logs/$check" 2>&1 &
+    # shellcheck disable=SC2086 # A check may have an argument.
+    OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} scripts/$check >"$logs/$check" 2>&1 &
     processes[$check]=$!
   done
   for check in "$@"; do

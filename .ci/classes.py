@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Chooses the slow test classes of one run of continuous integration. Usage: classes.py waiting|kubernetes TURN|all < CHANGED_FILES
 
-A run has the classes of its turn, and a few that test the changed folders. `waiting` prints the cluster classes that it leaves to other
+A run has the classes of its turn, and a few that test the changed folders. `waiting` prints the Java classes that it leaves to other
 runs, and `kubernetes` the classes of e2e/ that it has.
 """
 
@@ -12,34 +12,49 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 ADDED_MAX = 2
 
-CLUSTER_TURNS = (
-    "DamageIT PartialFailureIT BackupIT SingleNodeIT",
-    "MachinesIT OperatorMemoryIT RewindWithShortLogIT",
-    "CrashPointsIT BackupStoreIT EncryptionIT RangesIT",
-    "RejoinIT BackupAlertsIT MigrationIT BoundedStalenessIT",
-    "MembershipIT RestoreIT LogicalReplicationIT AtomicCommitIT",
-    "SnapshotIT PartialPartitionIT DisasterIT MonitoringIT ReadReplicaIT",
+# A turn takes about four minutes on two cores. The classes that are not named here are in every run.
+JAVA_TURNS = (
+    "DamageIT PartialFailureIT SingleNodeIT ReadersTest ClientMessagesFuzzTest",
+    "MachinesIT OperatorMemoryIT RecoveryTimeTest",
+    "CrashPointsIT EncryptionIT NameConflictTest HarmfulClientsIT",
+    "RejoinIT BackupAlertsIT IdleClusterTest SettingsIT",
+    "MembershipIT AtomicCommitIT CertificatesTest UnauthenticatedClientsIT",
+    "SnapshotIT PartialPartitionIT MonitoringIT OperatorLeaseIT",
+    "ArchiveIT RewindWithShortLogIT ConsistencyRunTest",
+    "RoutingIT BackupIT RouterEncryptionIT ConvergenceTest",
+    "ConsistencyIT BackupStoreIT UnreachableWalSourceIT ReadinessIT",
+    "PowerCutIT RestoreIT MutantsTest",
+    "RangesIT MigrationIT BoundedStalenessIT",
+    "LogicalReplicationIT DisasterIT ReadReplicaIT EvaluationTest",
 )
-CLUSTER_BY_FOLDER = {
+JAVA_BY_FOLDER = {
     "libs/admin/": "MembershipIT MigrationIT DisasterIT",
     "libs/certificates/": "MachinesIT",
-    "libs/omnipaxos/": "PartialPartitionIT MembershipIT",
+    "libs/omnipaxos/": "PartialPartitionIT MembershipIT MutantsTest RecoveryTimeTest",
     "/cli/machine/": "MachinesIT",
     "/join/": "MachinesIT",
-    "operator/": "OperatorMemoryIT",
+    "cli/": "ArchiveIT",
+    "client/": "ConsistencyRunTest ConsistencyIT",
+    "router/": "RoutingIT",
+    "/operator/dependent/": "IdleClusterTest NameConflictTest",
+    "/operator/plan/": "ConvergenceTest",
+    "/operator/reconcile/": "ReadersTest CertificatesTest OperatorMemoryIT",
+    "/runtime/settings/": "SettingsIT",
+    "/session/": "ConsistencyIT HarmfulClientsIT UnauthenticatedClientsIT ClientMessagesFuzzTest",
     "/backup/": "BackupIT BackupStoreIT BackupAlertsIT",
     "/restore/": "RestoreIT",
     "/migration/": "MigrationIT",
     "/membership/": "MembershipIT DisasterIT ReadReplicaIT",
     "/transport/": "EncryptionIT PartialPartitionIT",
-    "/tls/": "EncryptionIT",
+    "/tls/": "EncryptionIT RouterEncryptionIT",
     "/guard/": "LogicalReplicationIT",
     "/postgres/server/": "RejoinIT SingleNodeIT",
     "/replication/damage/": "DamageIT",
+    "/replication/decided/": "MutantsTest",
     "/replication/engine/": "PartialFailureIT CrashPointsIT",
-    "/replication/primary/": "PartialFailureIT",
+    "/replication/primary/": "PartialFailureIT PowerCutIT",
     "/replication/reads/": "BoundedStalenessIT",
-    "/replication/role/": "CrashPointsIT RejoinIT RewindWithShortLogIT",
+    "/replication/role/": "CrashPointsIT RejoinIT RewindWithShortLogIT MutantsTest",
     "/replication/snapshot/": "SnapshotIT",
     "/router/change/": "RangesIT",
     "/router/commit/": "AtomicCommitIT",
@@ -77,11 +92,11 @@ def added(others: set[str], by_folder: dict[str, str], changed: list[str], turn:
 
 
 def waiting(changed: list[str], turn: int | None) -> set[str]:
-    """The slow cluster classes that do not run."""
+    """The slow Java classes that do not run."""
     if turn is None:
         return set()
-    others = set(" ".join(CLUSTER_TURNS).split()) - set(CLUSTER_TURNS[turn % len(CLUSTER_TURNS)].split())
-    return others - added(others, CLUSTER_BY_FOLDER, changed, turn)
+    others = set(" ".join(JAVA_TURNS).split()) - set(JAVA_TURNS[turn % len(JAVA_TURNS)].split())
+    return others - added(others, JAVA_BY_FOLDER, changed, turn)
 
 
 def kubernetes(changed: list[str], turn: int | None) -> set[str]:

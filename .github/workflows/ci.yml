@@ -5,6 +5,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule: # With all slow classes.
+    - cron: "17 2 * * *"
   workflow_dispatch:
     inputs:
       turn:
@@ -30,7 +32,7 @@ jobs:
   stage:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.turn == 'all' && 360 || 90 }}
+    timeout-minutes: ${{ (inputs.turn == 'all' || github.event_name == 'schedule') && 360 || 90 }}
     strategy:
       fail-fast: false
       matrix:
@@ -55,7 +57,7 @@ jobs:
       - name: Run the stage
         env:
           STAGE: ${{ matrix.stage }}
-          TURN: ${{ inputs.turn }}
+          TURN: ${{ github.event_name == 'schedule' && 'all' || inputs.turn }}
           BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: |
           settings=(CI=true LANG=C.UTF-8 "PATH=$PATH" "JAVA_HOME=$JAVA_HOME")
