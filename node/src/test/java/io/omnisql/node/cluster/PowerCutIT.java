@@ -27,7 +27,7 @@ class PowerCutIT {
             "SELECT count(pg_logical_emit_message(false, 'test', repeat('x', 1000))) FROM generate_series(1, 1100)";
 
     /** A process of PostgreSQL, or the kernel, may flush just before the cut. */
-    private static final int CUTS_MAX = 6;
+    private static final int CUTS_MAX = 10;
 
     @TempDir
     Path folder;
@@ -101,6 +101,7 @@ class PowerCutIT {
             });
             long decided = decided(leader);
             disks.cutPower(victims);
+            session.abort(Runnable::run);
             return decided;
         }
     }

@@ -151,28 +151,23 @@ public final class DataFolder {
         return new FolderWatch(data().resolve("pg_wal"));
     }
 
-    /** Durably replaces the bytes of a segment from this offset on by zeros. PostgreSQL must not run. */
+    /** Durably overwrites a segment with zeros from this offset on, which needs no free space. PostgreSQL must not run. */
     public void eraseWal(String name, int offset) throws IOException {
-        try (FileChannel file = openWal(name)) {
-            replaceWal(name, file, offset);
+        try (FileChannel file = Folders.openIn(data(), "pg_wal", name)) {
+            ByteBuffer zeros = ByteBuffer.allocate(ZEROS_BYTES);
+            long size = file.size();
+            long position = offset;
+            while (position < size) {
+                position += file.write(zeros.slice(0, (int) Math.min(ZEROS_BYTES, size - position)), position);
+            }
+            file.force(false);
         }
     }
 
     /** Durably adds a file to {@code pg_wal}. PostgreSQL must not run. */
     void writeWal(String name, FileChannel content) throws IOException {
-        replaceWal(name, content, Long.MAX_VALUE);
-    }
-
-    private void replaceWal(String name, FileChannel content, long keptBytes) throws IOException {
         Path fresh = folder.resolve("segment.new");
-        long size = Files.copy(Channels.newInputStream(content), fresh, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel copy = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-            ByteBuffer zeros = ByteBuffer.allocate(ZEROS_BYTES);
-            long position = keptBytes;
-            while (position < size) {
-                position += copy.write(zeros.slice(0, (int) Math.min(ZEROS_BYTES, size - position)), position);
-            }
-        }
+        Files.copy(Channels.newInputStream(content), fresh, StandardCopyOption.REPLACE_EXISTING);
         user.give(fresh);
         DurableFile.force(fresh);
         Folders.moveInto(fresh, data(), "pg_wal", name);

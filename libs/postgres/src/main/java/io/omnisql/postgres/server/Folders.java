@@ -1,13 +1,16 @@
 package io.omnisql.postgres.server;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Creates and deletes folders to which PostgreSQL's user has access, so that it cannot redirect a node that runs as root. */
@@ -70,6 +73,15 @@ public final class Folders {
         try (SecureDirectoryStream<Path> outer = open(parent);
                 var inner = outer.newDirectoryStream(Path.of(child), LinkOption.NOFOLLOW_LINKS)) {
             outer.move(file.toAbsolutePath(), inner, Path.of(name));
+        }
+    }
+
+    /** Opens the existing file {@code parent/child/name} for writing. Does not follow a link at {@code child} or {@code name}. */
+    static FileChannel openIn(Path parent, String child, String name) throws IOException {
+        try (SecureDirectoryStream<Path> outer = open(parent);
+                var inner = outer.newDirectoryStream(Path.of(child), LinkOption.NOFOLLOW_LINKS)) {
+            return (FileChannel)
+                    inner.newByteChannel(Path.of(name), Set.of(StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS));
         }
     }
 

@@ -122,8 +122,8 @@ public final class RunningPrimary implements AutoCloseable {
             throttleIfDue();
         });
         // The last epoch may have decided WAL that the primary has not flushed, and no stream can begin there.
-        WalStream opened =
-                WalStream.open(server, previous == null ? from : Math.min(from, previous.flushed()), appender);
+        WalStream opened = WalStream.open(
+                server, previous == null ? from : Math.min(from, previous.flushed()), appender, this::wakeBarrier);
         if (earlyBytes != null) {
             var early = new EarlyReader(server.files(), appender, earlyBytes);
             reader = early;
@@ -131,6 +131,7 @@ public final class RunningPrimary implements AutoCloseable {
         }
         stream = opened;
         opened.start();
+        wakeBarrier();
     }
 
     private void throttleIfDue() {
@@ -257,11 +258,17 @@ public final class RunningPrimary implements AutoCloseable {
         long position = Lsn.parse(
                 session.single("SELECT pg_logical_emit_message(false, $1, ''::text, true)", WatchedWrite.PREFIX));
         synchronized (endChanged) {
-            while (end < position) {
+            while (end < position || flushedPosition() < position) { // A barrier also proves that the WAL sender works.
                 endChanged.wait();
             }
         }
         waitsCutShort = known;
+    }
+
+    private void wakeBarrier() {
+        synchronized (endChanged) {
+            endChanged.notifyAll();
+        }
     }
 
     /** Completes when the commits that are decided now are visible. */

@@ -49,8 +49,7 @@ final class StreamCheck {
             return;
         }
         long before = lastDecided;
-        // The early reader makes progress without the WAL sender, but only that releases commits.
-        lastDecided = stream == null ? 0 : Math.min(stream.decided(), stream.streamed());
+        lastDecided = stream == null ? 0 : stream.decided();
         int failed = failedChecks;
         if (stream == null
                 || lastDecided != before

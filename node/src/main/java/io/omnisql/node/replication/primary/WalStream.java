@@ -23,6 +23,7 @@ final class WalStream implements AutoCloseable {
 
     private final ReplicationConnection connection;
     private final WalAppender appender;
+    private final Runnable onFlush;
     private final Thread thread =
             Thread.ofPlatform().name("wal-stream").daemon().unstarted(this::run);
     private volatile long flushed;
@@ -31,25 +32,30 @@ final class WalStream implements AutoCloseable {
     private volatile @Nullable IOException failure;
     private long acknowledged; // Guarded by this.
 
-    private WalStream(ReplicationConnection connection, WalAppender appender, long flushed) {
+    private WalStream(ReplicationConnection connection, WalAppender appender, long flushed, Runnable onFlush) {
         this.connection = connection;
         this.appender = appender;
         this.flushed = flushed;
+        this.onFlush = onFlush;
     }
 
     /**
      * Connects to the primary. Nothing is appended before {@link #start}.
      *
      * @param from a position that the primary has flushed, at or before the first one of the appender
+     * @param onFlush runs when {@link #flushed} may have grown
      */
-    static WalStream open(PostgresServer server, long from, WalAppender appender) throws IOException {
+    static WalStream open(PostgresServer server, long from, WalAppender appender, Runnable onFlush) throws IOException {
         String slot = PostgresServer.SYNCHRONOUS_STANDBY;
         PostgresSession session = server.replicationSession(PostgresServer.SYNCHRONOUS_STANDBY, SESSION_MAX);
         try {
             session.deadline(SESSION_MAX);
             createSlot(session, slot);
             return new WalStream(
-                    startWhenFree(session, "START_REPLICATION SLOT " + slot + " " + Lsn.text(from)), appender, from);
+                    startWhenFree(session, "START_REPLICATION SLOT " + slot + " " + Lsn.text(from)),
+                    appender,
+                    from,
+                    onFlush);
         } catch (IOException | RuntimeException e) {
             session.close();
             throw e;
@@ -100,24 +106,22 @@ final class WalStream implements AutoCloseable {
         return flushed;
     }
 
-    /** The position up to which the bytes are decided, also those of an incomplete record. */
+    /**
+     * The position up to which the delivered bytes are decided, also those of an incomplete record. The log can be ahead of it, but that
+     * is no progress for a commit: only a working WAL sender releases it.
+     */
     long decided() {
-        return appender.decided();
+        return Math.min(appender.decided(), appender.streamed());
     }
 
-    /** The position up to which the WAL sender has delivered the bytes. The log can be ahead of it. */
-    long streamed() {
-        return appender.streamed();
-    }
-
-    /** Whether it has delivered WAL that is not decided yet. */
+    /** Whether it has delivered WAL that is not decided yet, or may deliver no more. */
     boolean waitsForLog() {
-        return streamed() > decided();
+        return appender.streamed() > appender.decided() || isFull();
     }
 
     /** The bytes before this position that are not decided yet. */
     long backlogBytes(long position) {
-        return position - decided();
+        return position - appender.decided();
     }
 
     /** The bytes before this position are decided, also those of an incomplete record. */
@@ -191,6 +195,7 @@ final class WalStream implements AutoCloseable {
             flushed = message.getLong();
             long _ = message.getLong(); // PostgreSQL's clock.
             appender.fromStream(start, message);
+            onFlush.run();
         }
     }
 

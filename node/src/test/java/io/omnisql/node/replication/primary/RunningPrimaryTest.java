@@ -23,6 +23,7 @@ import io.omnisql.postgres.server.PrimaryTuning;
 import io.omnisql.postgres.server.TestPostgres;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -200,10 +201,12 @@ class RunningPrimaryTest {
         String sender = observer.single("SELECT pid FROM pg_stat_replication");
         signal("STOP", sender);
         try {
+            CompletableFuture<Void> barrier = running.barrier();
             await().atMost(SOON).until(() -> {
-                var _ = running.barrier();
+                observer.execute("SELECT pg_logical_emit_message(false, 'test', '', true)");
                 return running.stalledFor().compareTo(StreamCheck.PERIOD.multipliedBy(3)) >= 0;
             });
+            assertThat(barrier).isNotDone();
         } finally {
             signal("CONT", sender);
         }
@@ -216,18 +219,45 @@ class RunningPrimaryTest {
 
     @Test
     void streamDeliversAllWalOfAFolderThatCannotBeWatched() throws Exception {
-        running.close();
         Path wal = postgres.server().files().data().resolve("pg_wal");
         Files.createSymbolicLink(wal, Files.move(wal, wal.resolveSibling("linked_wal")));
-        var ofThisRun = new LongAdder();
-        running = new RunningPrimary(postgres.server(), ofThisRun::add);
+
+        assertThat(bytesReadEarlyInANewRun()).isZero();
+    }
+
+    @Test
+    void streamDeliversThePagesThatAnEarlierRunMayHaveWritten() throws Exception {
+        observer.execute("SELECT pg_switch_wal()");
+        observer.execute("CHECKPOINT");
+        int offset = Lsn.SEGMENT_BYTES - 8192;
+        long page = Lsn.segmentStart(postgres.server().files().control().checkpoint()) + offset;
+        overwrite(
+                segment(page),
+                offset,
+                ByteBuffer.allocate(16)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .putInt(4, 1)
+                        .putLong(8, page));
+
+        assertThat(bytesReadEarlyInANewRun()).isZero();
+    }
+
+    private long bytesReadEarlyInANewRun() throws IOException {
+        assertThat(running.barrier()).succeedsWithin(SOON);
+        running.close();
+        var bytes = new LongAdder();
+        running = new RunningPrimary(postgres.server(), bytes::add);
         append(new LogEntry.Epoch(EPOCH + 1, SELF));
         running.stream(EPOCH + 1, progress.decided().point().end(), this::append);
+        for (int flush = 0; flush < 100; flush++) {
+            observer.execute("SELECT pg_logical_emit_message(false, 'test', repeat('x', 8000))");
+            assertThat(running.barrier()).succeedsWithin(SOON);
+        }
+        return bytes.sum();
+    }
 
-        writeWal(observer);
-
-        assertThat(running.barrier()).succeedsWithin(SOON);
-        assertThat(ofThisRun.sum()).isZero();
+    private Path segment(long position) {
+        return postgres.server().files().data().resolve("pg_wal").resolve(Lsn.fileName(1, position));
     }
 
     @Test
@@ -239,7 +269,7 @@ class RunningPrimaryTest {
         observer.execute(message);
         running.close();
         postgres.server().kill();
-        Path segment = postgres.server().files().data().resolve("pg_wal").resolve(Lsn.fileName(1, hole));
+        Path segment = segment(hole);
         int offset = (int) (hole % Lsn.SEGMENT_BYTES);
         ByteBuffer lost = ByteBuffer.wrap(Files.readAllBytes(segment), offset, (int) (filled - hole));
         overwrite(segment, offset, ByteBuffer.allocate(512));
