@@ -27,6 +27,7 @@ public final class Demo {
             "add-node",
             "remove-node",
             "replace-node");
+    private static final Set<String> STARTING_COMMANDS = Set.of("start", "add-node", "replace-node");
 
     private final Caller caller;
     private final Place place;
@@ -66,6 +67,9 @@ public final class Demo {
         options.check(place.folder());
         int _ = caller.readySeconds(); // Refuses a wrong value before anything changes.
         ShardedDatabase database = place.database(caller);
+        if (STARTING_COMMANDS.contains(options.command()) && !options.fresh) {
+            (database.exists() ? database.group(1) : place.cluster(caller)).checkPortsAreUnchanged();
+        }
         if (options.groups != null || (database.exists() && !(options.fresh && options.startsAll()))) {
             switch (options.target()) {
                 case "" -> forDatabase(database);

@@ -61,6 +61,19 @@ record LocalCluster(Caller caller, DataFolder folder, LocalPorts ports, Map<Stri
         readers.forEach(node -> node.folder().write(LocalNode.READER, ""));
     }
 
+    /** Fails if the cluster was created with other ports. Its members have stored these, and would not find each other. */
+    void checkPortsAreUnchanged() {
+        LocalPorts original = nodes().stream()
+                .flatMap(node -> node.portsAtCreation().stream())
+                .findFirst()
+                .orElse(ports);
+        if (!original.equals(ports)) {
+            throw Caller.failure(
+                    "the cluster in %s cannot change its ports. Use --port-offset %d instead of %d, or delete its data with --fresh"
+                            .formatted(folder.path(), original.offset(), ports.offset()));
+        }
+    }
+
     /** Starts all nodes, and waits until they are ready. */
     void start() {
         folder.createPassword();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.MembershipView;
 import io.omnisql.admin.client.AdminClient;
+import io.omnisql.admin.client.Json;
 import io.omnisql.admin.client.UrlTransport;
 import io.omnisql.cli.cluster.AdminClients;
 import io.omnisql.cli.cluster.LocalPorts;
@@ -20,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** One node of the local cluster: its folder, its process and its answers. */
@@ -31,6 +34,8 @@ record LocalNode(int number, DataFolder folder, LocalPorts ports) {
     static final String JOINED_LATER = "joined-later";
 
     static final Duration STOP_MAX = Duration.ofSeconds(30);
+
+    private static final Pattern PEER_ADDRESS = Pattern.compile(".+:(\\d{1,5})");
 
     BackgroundProcess process() {
         return new BackgroundProcess(folder.file("node.pid"), folder.file("node.log"), "quarkus-run.jar");
@@ -50,6 +55,18 @@ record LocalNode(int number, DataFolder folder, LocalPorts ports) {
 
     String peerAddress() {
         return Loopback.address(ports.peer());
+    }
+
+    /** The cluster's ports when this node helped to create it. Empty for a new node, and for one that has joined later. */
+    Optional<LocalPorts> portsAtCreation() {
+        JsonNode identity = folder.read("identity.json").flatMap(Json::parse).orElseGet(Json::object);
+        for (JsonNode member : identity.at("/beginning/configuration/members")) {
+            Matcher address = PEER_ADDRESS.matcher(member.path("address").asText());
+            if (member.path("memberId").equals(identity.path("memberId")) && address.matches()) {
+                return Optional.of(new LocalPorts(Integer.parseInt(address.group(1)) - new LocalPorts(number).peer()));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Fails with the end of the log if the node does not run. */

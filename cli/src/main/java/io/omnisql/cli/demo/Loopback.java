@@ -52,7 +52,7 @@ final class Loopback {
         for (int port : ports) {
             if (isOpen(port)) {
                 throw Caller.failure("port " + port + ", which " + server + " needs, is in use by another program."
-                        + " Stop that program, or choose other ports with --port-offset 100");
+                        + " Stop that program, or give a new cluster other ports with --port-offset 100");
             }
         }
     }

@@ -82,6 +82,34 @@ class DemoTest {
         assertThat(run("demo --group 3 http 3")).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"., start", "., start 2", "., add-node 4", "., replace-node 2", "group-1, start"})
+    void existingClusterRefusesOtherPorts(String cluster, String command) {
+        var data = new DataFolder(folder);
+        data.write("port-offset", 7);
+        createSecondNode(data.child(cluster), 17009);
+        if (cluster.equals("group-1")) {
+            data.write("groups", 1);
+        }
+
+        assertThat(run("demo --port-offset 100 " + command)).isEqualTo(1);
+        assertThat(err.toString()).contains("Use --port-offset 7 instead of 100");
+        assertThat(data.read("port-offset")).contains("7");
+        assertThat(run("demo --port-offset 100 stop")).isZero();
+    }
+
+    @Test
+    void clusterMayReturnToItsOriginalPorts() {
+        var data = new DataFolder(folder);
+        data.write("port-offset", 100);
+        createSecondNode(data, 17009);
+
+        assertThat(run("demo")).isEqualTo(1);
+        assertThat(err.toString()).contains("Use --port-offset 7 instead of 100");
+        assertThat(run("demo --port-offset 7 start 9")).isEqualTo(1);
+        assertThat(err.toString()).contains("'start' needs the number of a node: 2");
+    }
+
     @Test
     void stopSparesProgramThatHasTheIdOfFormerNode() throws IOException {
         Process other = new ProcessBuilder("cat").start();
@@ -107,6 +135,13 @@ class DemoTest {
 
         assertThat(folder.toFile().list()).containsExactly("mine");
         assertThat(folder.resolve("mine/notes")).hasContent("keep");
+    }
+
+    private static void createSecondNode(DataFolder cluster, int peerPort) {
+        cluster.child("node-2").write("identity.json", """
+                {"memberId": 2, "beginning": {"configuration": {"members": [
+                  {"memberId": 1, "address": "127.0.0.1:%d"}, {"memberId": 2, "address": "127.0.0.1:%d"}]}}}
+                """.formatted(peerPort - 1, peerPort));
     }
 
     private int run(String line) {
