@@ -29,6 +29,11 @@ public interface Cluster extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Says how to start the nodes, if the command line can do that. */
+    default Optional<String> startAdvice() {
+        return Optional.empty();
+    }
+
     /** Fails with advice if something else than the user manages the members. */
     default void checkMembersAreUnmanaged() {}
 

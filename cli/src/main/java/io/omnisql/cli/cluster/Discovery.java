@@ -68,7 +68,7 @@ public record Discovery(Installation installation, Connections connections) {
         if (found.isEmpty()) {
             throw new Failure(
                     ExitCode.UNREACHABLE,
-                    "No cluster was found on this machine. Start one with 'omnisql demo', or name one with --data,"
+                    "No cluster was found on this machine. Start one with 'omnisql demo' or 'omnisql init', or name one with --data,"
                             + " --config, --url or --kubernetes");
         }
         return found.stream()

@@ -22,6 +22,11 @@ record LocalGroups(Path folder, Cluster first, Optional<Node> router) implements
     }
 
     @Override
+    public Optional<String> startAdvice() {
+        return first.startAdvice();
+    }
+
+    @Override
     public List<String> secrets() {
         return first.secrets();
     }

@@ -105,8 +105,14 @@ public record Survey(Cluster cluster, List<Answer> answers) {
 
     private Failure noAnswer() {
         Failure first = ((Missed) answers.getFirst()).failure();
+        String advice = cluster.startAdvice()
+                .filter(_ -> first.getMessage().endsWith(AdminClients.NO_CONNECTION))
+                .map(". "::concat)
+                .orElse("");
         return new Failure(
-                first.exitCode(), first.code(), "Cannot use " + cluster.description() + ". " + first.getMessage());
+                first.exitCode(),
+                first.code(),
+                "Cannot use " + cluster.description() + ". " + first.getMessage() + advice);
     }
 
     private static Answer ask(Node node) {

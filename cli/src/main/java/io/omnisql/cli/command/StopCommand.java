@@ -26,6 +26,8 @@ final class StopCommand implements Runnable {
                                 ExitCode.UNREACHABLE,
                                 "No node of 'init' or 'join' was found. Name its folder with --data, or use sudo for the service. For the local cluster use: omnisql demo stop"));
         NodeProcess.of(folder, invocation.installation()).stop();
-        invocation.print(Map.of("stopped", true), "The node is stopped. 'omnisql start' runs it again.");
+        // Without the option, start would create another cluster.
+        String options = invocation.options().data == null ? "" : " with the same --data";
+        invocation.print(Map.of("stopped", true), "The node is stopped. 'omnisql start'" + options + " runs it again.");
     }
 }

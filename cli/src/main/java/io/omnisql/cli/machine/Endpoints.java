@@ -120,7 +120,8 @@ public record Endpoints(String host, String listen, List<String> aliases, int po
 
     private static void checkHost(String host) {
         if (!HOST.matcher(host).matches()) {
-            throw new Failure(ExitCode.USAGE, "'" + host + "' is not a DNS name or an IPv4 address");
+            String advice = host.matches("[^:]+:\\d+") ? ". Leave the port out; --port-offset chooses other ports" : "";
+            throw new Failure(ExitCode.USAGE, "'" + host + "' is not a DNS name or an IPv4 address" + advice);
         }
     }
 }

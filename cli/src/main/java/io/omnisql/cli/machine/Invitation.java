@@ -15,7 +15,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
-import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLException;
 
 /** A join token, and the management port of the member that has issued it. Nothing is sent to a server of another cluster. */
 public record Invitation(URI member, JoinToken token) {
@@ -66,7 +66,7 @@ public record Invitation(URI member, JoinToken token) {
         Transport explained = (target, headers, json, timeout) -> {
             try {
                 return pinned.send(target, headers, json, timeout);
-            } catch (SSLHandshakeException e) {
+            } catch (SSLException e) {
                 if (e.getCause() instanceof CertificateException) {
                     throw new Failure(
                             ExitCode.FAILED,
@@ -74,7 +74,11 @@ public record Invitation(URI member, JoinToken token) {
                             "Cannot verify that %s belongs to the cluster of this token: %s"
                                     .formatted(member.getAuthority(), e.getMessage()));
                 }
-                throw e;
+                // The usual advice names --ca-file, which join does not use.
+                throw new Failure(
+                        ExitCode.UNREACHABLE,
+                        "%s does not answer with TLS: %s. Use the address and port that were printed with the token"
+                                .formatted(member.getAuthority(), e.getMessage()));
             }
         };
         return AdminClients.of(explained, member, () -> bearer).within(CALL_MAX);

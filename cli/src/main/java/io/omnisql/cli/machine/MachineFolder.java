@@ -102,7 +102,9 @@ public record MachineFolder(Path path) {
         if (hasSettings()) {
             throw new Failure(
                     ExitCode.USAGE,
-                    path + " has a node already. 'omnisql start' runs it, and 'omnisql token' admits another machine");
+                    path
+                            + " has a node already. 'omnisql status' shows it, and 'omnisql token' admits another machine.\n"
+                            + "If you ran 'init' here by mistake, run 'omnisql stop' and delete that folder, with its database");
         }
         try (Stream<Path> files = Files.list(path)) {
             if (files.anyMatch(file -> !file.endsWith("lost+found") && !file.endsWith(UNFINISHED + ".tmp"))) {

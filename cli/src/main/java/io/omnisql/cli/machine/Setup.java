@@ -105,7 +105,9 @@ public final class Setup {
         Endpoints at = settings.endpoints();
         var table = new Table("SQL", at.host() + ":" + at.port(Endpoints.Port.SQL));
         table.add("Web console", "https://" + at.host() + ":" + at.port(Endpoints.Port.HTTP) + "/console/");
-        table.add("Password", folder.path().resolve(MachineFolder.PASSWORD));
+        table.add("Database", "omnisql");
+        table.add("Role", folder.settings().text("omnisql.bootstrap.role").orElse("app"));
+        table.add("Password file", folder.path().resolve(MachineFolder.PASSWORD));
         table.add("CA certificate", folder.certificates().authorityFile());
         return table;
     }

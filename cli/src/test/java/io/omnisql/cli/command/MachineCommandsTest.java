@@ -9,7 +9,9 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -19,11 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code init}, {@code join} and {@code token} refuse before they start a node. */
+/** What the commands for a machine do without a running node. */
 class MachineCommandsTest {
     private static final String TOKEN = "a".repeat(64) + "." + "b".repeat(32);
 
     private final Map<String, String> environment = new HashMap<>();
+    private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
     @TempDir
@@ -32,7 +35,7 @@ class MachineCommandsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             init --address 0.0.0.0                              | Use that with --listen
-            init --address localhost:7000                       | is not a DNS name
+            init --address localhost:7000                       | Leave the port out
             init --address localhost --alias a,b                | is not a DNS name
             init --address localhost --port-offset 60000        | must be at most
             init --address localhost --set work_mem=1MB         | is not the key of a setting
@@ -53,7 +56,7 @@ class MachineCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"notes, is not empty", "node.properties, has a node already"})
+    @CsvSource({"notes, is not empty", "node.properties, has a node already", "node.properties, here by mistake"})
     void folderInUseIsLeftAlone(String file, String message) throws IOException {
         Path member = Files.createDirectory(folder.resolve("member"));
         Files.createFile(member.resolve(file));
@@ -83,6 +86,35 @@ class MachineCommandsTest {
         assertThat(folder).isEmptyDirectory();
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, ''", "true, ''", "true, group-1"})
+    void statusOfAStoppedLocalClusterSaysHowToStartIt(boolean isSharded, String chosen) throws IOException {
+        Path cluster = isSharded ? folder.resolve("group-1") : folder;
+        Files.writeString(Files.createDirectories(cluster.resolve("node-1")).resolve("admin-header"), "secret");
+        if (isSharded) {
+            Files.writeString(folder.resolve("groups"), "1");
+        }
+        try (Socket closed = portWithoutServer()) {
+            Files.writeString(cluster.resolve("port-offset"), Integer.toString(closed.getLocalPort() - 19081));
+
+            assertThat(run("status --data " + folder.resolve(chosen))).isEqualTo(3);
+        }
+        assertThat(err.toString()).contains("If it is stopped, run: omnisql demo --data '" + folder + "'");
+    }
+
+    @Test
+    void statusOfAStoppedNodeSaysHowToStartIt() throws IOException {
+        Files.writeString(folder.resolve("admin-header"), "secret");
+        try (Socket closed = portWithoutServer()) {
+            Files.writeString(
+                    folder.resolve("node.properties"),
+                    "omnisql.node.data-folder=" + folder + "\nomnisql.admin.port=" + closed.getLocalPort());
+
+            assertThat(run("status --data " + folder)).isEqualTo(3);
+        }
+        assertThat(err.toString()).contains("If it is stopped, run: omnisql start --data '" + folder + "'");
+    }
+
     @Test
     void restoreNeedsAFolderWhereStartWouldRunAnotherNode() throws IOException {
         createMember();
@@ -90,6 +122,14 @@ class MachineCommandsTest {
         assertThat(run("restore backups")).isEqualTo(2);
         assertThat(err.toString()).contains("--data");
         assertThat(folder.resolve("single")).doesNotExist();
+    }
+
+    @Test
+    void stopSaysThatStartNeedsTheSameFolder() throws IOException {
+        createMember();
+
+        assertThat(run("stop --data " + folder.resolve("member"))).isZero();
+        assertThat(out.toString()).contains("'omnisql start' with the same --data");
     }
 
     @Test
@@ -115,6 +155,12 @@ class MachineCommandsTest {
         }
     }
 
+    private static Socket portWithoutServer() throws IOException {
+        var socket = new Socket();
+        socket.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+        return socket;
+    }
+
     private void createMember() throws IOException {
         Path member = Files.createDirectory(folder.resolve("member"));
         Files.writeString(member.resolve("node.properties"), "omnisql.authority.folder=" + member);
@@ -123,8 +169,7 @@ class MachineCommandsTest {
     private int run(String arguments) {
         var installation = new Installation(
                 "omnisql", folder.resolve("lib"), folder.resolve("demo"), folder.resolve("single"), environment);
-        var terminal = new Terminal(
-                InputStream.nullInputStream(), new PrintWriter(new StringWriter()), new PrintWriter(err), false);
+        var terminal = new Terminal(InputStream.nullInputStream(), new PrintWriter(out), new PrintWriter(err), false);
         return CommandTree.execute(installation, terminal, arguments.split(" ", -1));
     }
 }
