@@ -44,6 +44,38 @@ record() {
 
 machine() { echo "$(nproc) cores, $(awk '/MemTotal/ { print int($2 / 1048576) }' /proc/meminfo) GiB, $(uname -sr), $(postgres --version | cut -d ' ' -f 2- | tr -d '()')"; }
 
+# slow_down_flushes MICROSECONDS: for all databases that start afterwards. They follow the number in $work/flush-micros.
+slow_down_flushes() {
+  command -v cc >/dev/null || fail "slow flushes need a C compiler (Debian: apt-get install gcc libc6-dev)"
+  cc -shared -fPIC -O2 -o "$work/slow-flush.so" "$root/benchmarks/slow-flush.c" -ldl
+  echo "$1" >"$work/flush-micros"
+  slowly=(env "LD_PRELOAD=$work/slow-flush.so" "FLUSH_MICROS_FILE=$work/flush-micros")
+  # A node does not pass its environment on to its PostgreSQL, so it gets a script in place of that program.
+  mkdir "$work/bin"
+  ln -s "$postgresql_17"/{initdb,pg_rewind} "$work/bin"
+  printf '#!/usr/bin/env bash\nexec %s "$@"\n' "${slowly[*]@Q} ${postgresql_17@Q}/postgres" >"$work/bin/postgres"
+  chmod 755 "$work/bin" "$work/bin/postgres" "$work/slow-flush.so"
+  chmod 644 "$work/flush-micros"
+  postgresql_17=$work/bin
+}
+
+check_slow_flushes() {
+  local file
+  while read -r file; do
+    grep -q slow-flush.so "/proc/$(head -n 1 "$file")/maps" || fail "the process of $file flushes at full speed"
+  done < <(find "$work" -name postmaster.pid -o -name node.pid)
+}
+
+# One transaction with 1,000 statements.
+print_migration() {
+  local n
+  echo 'BEGIN;'
+  for ((n = 1; n <= 250; n++)); do
+    echo "CREATE TABLE t$n (id serial PRIMARY KEY); ALTER TABLE t$n ADD v text; CREATE INDEX ON t$n (v); INSERT INTO t$n (v) VALUES ('a');"
+  done
+  echo 'COMMIT;'
+}
+
 cluster() { "${slowly[@]}" "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset "${port_offset:?}" "$@"; }
 
 start_cluster() {
@@ -72,7 +104,7 @@ init_postgres() {
 
 # run_postgres NAME PORT [SETTING...]
 run_postgres() {
-  printf '%s\n' "port = $2" "listen_addresses = '127.0.0.1'" "unix_socket_directories = '$work'" "max_connections = 200" "${@:3}" \
+  printf '%s\n' "port = $2" "listen_addresses = '127.0.0.1'" "unix_socket_directories = '$work'" "max_connections = ${plain_connections_max:-200}" "${@:3}" \
     >>"$work/postgres-$1/postgresql.conf"
   "${slowly[@]}" "${as_postgres[@]}" pg_ctl -s -D "$work/postgres-$1" -l "$work/$1.log" start || fail "$(tail "$work/$1.log")"
 }

@@ -78,13 +78,7 @@ for url in "$plain" "$(address "$(node_of_role leader)")"; do
   sql "$url" -c "CREATE TABLE other (n int); CREATE TABLE copied $columns; CREATE TABLE inserted $columns"
 done
 head -c $((copied_rows * 744)) /dev/urandom | base64 -w 992 | awk '{ print NR "\t" $0 }' >"$work/input"
-{
-  echo 'BEGIN;'
-  for ((n = 1; n <= 250; n++)); do
-    echo "CREATE TABLE t$n (id serial PRIMARY KEY); ALTER TABLE t$n ADD v text; CREATE INDEX ON t$n (v); INSERT INTO t$n (v) VALUES ('a');"
-  done
-  echo 'COMMIT;'
-} >"$work/migration.sql"
+print_migration >"$work/migration.sql"
 
 echo "| statement | primary with standbys, s | OmniSQL, s | ratio | until all nodes have it, s | longest other write: PostgreSQL, ms | OmniSQL, ms |"
 echo "|---|--:|--:|--:|--:|--:|--:|"

@@ -1,33 +1,43 @@
 /*
- * A library for LD_PRELOAD. It makes each fsync and fdatasync of a database take FLUSH_MICROS microseconds longer, to simulate a disk behind a
- * network.
+ * A library for LD_PRELOAD. It makes each fsync and fdatasync of a database take longer, to simulate a disk behind a network. The file
+ * FLUSH_MICROS_FILE has the microseconds as text. It may be overwritten, but not truncated, while the database runs.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <time.h>
+#include <unistd.h>
 
 static int (*real_fsync)(int);
 static int (*real_fdatasync)(int);
-static struct timespec more;
+static const char *micros_text;
 
 __attribute__((constructor)) static void begin(void) {
-    const char *micros = getenv("FLUSH_MICROS");
-    long long nanos = micros == NULL ? 0 : atoll(micros) * 1000;
-    more.tv_sec = (time_t) (nanos / 1000000000);
-    more.tv_nsec = (long) (nanos % 1000000000);
+    const char *path = getenv("FLUSH_MICROS_FILE");
+    int file = path == NULL ? -1 : open(path, O_RDONLY);
+    micros_text = mmap(NULL, getpagesize(), PROT_READ, MAP_SHARED, file, 0);
+    if (micros_text == MAP_FAILED) {
+        fputs("slow-flush: FLUSH_MICROS_FILE must name a readable file\n", stderr);
+        exit(EXIT_FAILURE);
+    }
+    close(file);
     real_fsync = (int (*)(int)) dlsym(RTLD_NEXT, "fsync");
     real_fdatasync = (int (*)(int)) dlsym(RTLD_NEXT, "fdatasync");
 }
 
-int fsync(int file) {
-    int result = real_fsync(file);
-    nanosleep(&more, NULL);
+/* A signal would not shorten a real flush either. */
+static int delayed(int result) {
+    long micros = atol(micros_text);
+    struct timespec left = {micros / 1000000, micros % 1000000 * 1000};
+    while (micros > 0 && clock_nanosleep(CLOCK_MONOTONIC, 0, &left, &left) == EINTR) {
+    }
     return result;
 }
 
-int fdatasync(int file) {
-    int result = real_fdatasync(file);
-    nanosleep(&more, NULL);
-    return result;
-}
+int fsync(int file) { return delayed(real_fsync(file)); }
+
+int fdatasync(int file) { return delayed(real_fdatasync(file)); }

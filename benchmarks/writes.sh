@@ -43,27 +43,11 @@ done
 command -v python3 >/dev/null || fail "python3 is needed"
 if [ -n "${FLUSH_MICROS:-}" ]; then
   [[ "$FLUSH_MICROS" =~ ^[0-9]{1,7}$ ]] || { echo "FLUSH_MICROS is a number of microseconds below ten million, not '$FLUSH_MICROS'" >&2 && exit 2; }
-  command -v cc >/dev/null || fail "FLUSH_MICROS needs a C compiler (Debian: apt-get install gcc libc6-dev)"
-  cc -shared -fPIC -O2 -o "$work/slow-flush.so" "$root/benchmarks/slow-flush.c" -ldl
-  slowly=(env "LD_PRELOAD=$work/slow-flush.so" "FLUSH_MICROS=$FLUSH_MICROS")
-  # A node does not pass its environment on to its PostgreSQL, so it gets a script in place of that program.
-  mkdir "$work/bin"
-  ln -s "$postgresql_17"/{initdb,pg_rewind} "$work/bin"
-  printf '#!/usr/bin/env bash\nexec %s "$@"\n' "${slowly[*]@Q} ${postgresql_17@Q}/postgres" >"$work/bin/postgres"
-  chmod 755 "$work/bin" "$work/bin/postgres" "$work/slow-flush.so"
-  postgresql_17=$work/bin
+  slow_down_flushes "$FLUSH_MICROS"
 fi
 
-check_slow_flushes() {
-  local file
-  while read -r file; do
-    grep -q slow-flush.so "/proc/$(head -n 1 "$file")/maps" || fail "the process of $file flushes at full speed"
-  done < <(find "$work" -name postmaster.pid -o -name node.pid)
-}
-
-upsert='INSERT INTO bench_table (k, v) VALUES (:k, :k) ON CONFLICT (k) DO UPDATE SET v = EXCLUDED.v;'
-printf '%s\n' '\set k random(1, 100000)' "$upsert" >"$work/upserts.sql"
-printf '%s\n' '\set k random(1, 100000)' 'BEGIN;' "$upsert" 'COMMIT;' >"$work/transactions.sql"
+cp "$root/benchmarks/upserts.sql" "$work"
+printf '%s\n' 'BEGIN;' "$(cat "$work/upserts.sql")" 'COMMIT;' >"$work/transactions.sql"
 
 # load URL CONNECTIONS SECONDS [OPTION...]
 load() {
