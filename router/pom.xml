@@ -60,6 +60,11 @@
         </dependency>
         <dependency>
           <groupId>io.omnisql</groupId>
+          <artifactId>omnisql-certificates</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.omnisql</groupId>
           <artifactId>omnisql-testkit</artifactId>
           <scope>test</scope>
         </dependency>

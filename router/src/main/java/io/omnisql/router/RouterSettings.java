@@ -2,6 +2,7 @@ package io.omnisql.router;
 
 import io.omnisql.base.file.SettingsFile;
 import io.omnisql.base.file.TextFile;
+import io.omnisql.base.hba.HbaFile;
 import io.omnisql.base.settings.SettingException;
 import io.omnisql.base.settings.Settings;
 import io.omnisql.postgres.login.RouterSecret;
@@ -66,15 +67,8 @@ record RouterSettings(
     }
 
     private static RouterSettings of(Settings values, Map<Integer, List<InetSocketAddress>> groups) throws IOException {
-        Optional<Path> certificate = values.path("tls.certificate-file");
         Optional<Path> authorities = values.path("groups-tls.authority-file");
-        var access = new SqlPort.Access(
-                new InetSocketAddress(values.text("sql.host", "127.0.0.1"), values.port("sql.port")),
-                certificate.isEmpty() ? null : Tls.ofServer(certificate.get(), values.requiredPath("tls.key-file")),
-                values.flag("tls.required", false),
-                RouterSecret.read(values.requiredPath("secret-file"), PREFIX + "secret-file"));
-        require(!access.isTlsRequired() || certificate.isPresent(), "tls.required", "it needs a certificate");
-        require(!access.address().isUnresolved(), "sql.host", "unknown host");
+        SqlPort.Access access = access(values);
         if (!values.flag("insecure", false)) {
             String advice = "other machines could read the traffic; use TLS, or set " + PREFIX + "insecure";
             require(access.isTlsRequired() || access.address().getAddress().isLoopbackAddress(), "sql.host", advice);
@@ -109,6 +103,28 @@ record RouterSettings(
                         values.integer("rebalance.range-bytes-max", 4L << 30, BYTES_MIN, BYTES_MAX),
                         values.integer("rebalance.imbalance-bytes-min", 256L << 20, BYTES_MIN, BYTES_MAX)),
                 values.flag("rebalance.automatic", true));
+    }
+
+    private static SqlPort.Access access(Settings values) throws IOException {
+        Optional<Path> certificate = values.path("tls.certificate-file");
+        Optional<Path> clients = values.path("tls.client-authority-file");
+        var access = new SqlPort.Access(
+                new InetSocketAddress(values.text("sql.host", "127.0.0.1"), values.port("sql.port")),
+                certificate.isEmpty()
+                        ? null
+                        : Tls.ofServer(certificate.get(), values.requiredPath("tls.key-file"), clients.orElse(null)),
+                values.flag("tls.required", false),
+                RouterSecret.read(values.requiredPath("secret-file"), PREFIX + "secret-file"),
+                values.path("sql.hba-file")
+                        .map(file -> new HbaFile(file, PREFIX + "sql.hba-file", clients.isPresent())));
+        require(!access.isTlsRequired() || certificate.isPresent(), "tls.required", "it needs a certificate");
+        require(
+                clients.isEmpty()
+                        || (certificate.isPresent() && access.hbaFile().isPresent()),
+                "tls.client-authority-file",
+                "it has no effect without tls.certificate-file and sql.hba-file");
+        require(!access.address().isUnresolved(), "sql.host", "unknown host");
+        return access;
     }
 
     private static Map<Integer, List<InetSocketAddress>> groups(Settings values, Set<String> keys) {

@@ -48,6 +48,8 @@ class RouterSettingsTest {
             sql.host=0.0.0.0                 | sql.host: other machines could read
             sql.port=70000                   | sql.port: '70000' is not a port
             tls.required=true                | tls.required: it needs a certificate
+            tls.client-authority-file=ca.crt | tls.client-authority-file: it has no effect
+            sql.hba-file=/missing            | sql.hba-file: /missing cannot be read
             retired-groups=1                 | retired-groups: '1' is not
             rebalance.automatic=yes          | rebalance.automatic: 'yes' is not true or false
             rebalance.range-bytes-max=1GB    | rebalance.range-bytes-max: '1GB' is not a whole number

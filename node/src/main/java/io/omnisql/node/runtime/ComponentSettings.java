@@ -1,6 +1,7 @@
 package io.omnisql.node.runtime;
 
 import io.omnisql.backup.leader.Policy;
+import io.omnisql.base.hba.HbaFile;
 import io.omnisql.node.backup.BackupSettings;
 import io.omnisql.node.cluster.transport.TransportSettings;
 import io.omnisql.node.log.replica.TrimPolicy;
@@ -63,6 +64,13 @@ record ComponentSettings(
                         .routerSecretFile()
                         .map(file -> RouterSecret.read(file, "omnisql.sql.router-secret-file"))
                         .orElse(null));
+    }
+
+    /** Reads the rules for logins. Throws {@link IllegalArgumentException} with the key's name if one cannot be enforced. */
+    static Optional<HbaFile> hbaFile(NodeConfig config, Certificates certificates) {
+        return config.sql()
+                .hbaFile()
+                .map(file -> new HbaFile(file, "omnisql.sql.hba-file", certificates.canVerifyClients()));
     }
 
     /** A standby gets the folder in a connection string, where no quoting keeps a comma from separating two hosts. */

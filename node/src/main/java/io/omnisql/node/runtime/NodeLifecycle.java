@@ -59,6 +59,7 @@ public final class NodeLifecycle implements AutoCloseable {
         this.settings = ClusterSettings.of(parts.config());
         this.componentSettings = ComponentSettings.of(parts.config());
         parts.certificates().check();
+        var _ = ComponentSettings.hbaFile(parts.config(), parts.certificates());
         TransportSettings _ = ComponentSettings.transport(parts.config(), parts.certificates());
         IdentityFile.checkFormat(parts.folder());
         PrivateFiles.close(parts.folder());

@@ -3,6 +3,8 @@ package io.omnisql.node.runtime;
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.file.TextFile;
+import io.omnisql.base.hba.HbaFile;
+import io.omnisql.base.hba.HbaRules;
 import io.omnisql.node.api.admin.NodeFacts;
 import io.omnisql.node.api.admin.NodeWatch;
 import io.omnisql.node.api.http.SqlService;
@@ -240,6 +242,8 @@ final class NodeRuntime implements AutoCloseable {
         NodeConfig.Sql sql = config.sql();
         int clientsMax =
                 PostgresParameters.connectionsMax(settings.postgresParameters()).orElse(Limits.CLIENTS_MAX);
+        Optional<HbaFile> rules = ComponentSettings.hbaFile(config, parts.certificates());
+        rules.ifPresent(file -> file.watch(closing(new Periodic())));
         var port = new PgServer.Settings(
                 sql.host(),
                 sql.port(),
@@ -247,7 +251,8 @@ final class NodeRuntime implements AutoCloseable {
                 sql.timeout(),
                 clientsMax,
                 Math.max(clientsMax, Limits.UNAUTHENTICATED_MAX),
-                settings.routerSecret());
+                settings.routerSecret(),
+                () -> rules.map(HbaFile::get).orElse(HbaRules.DEFAULT));
         return new PgServer(
                 parts.vertx(), port, parts.certificates().ofSqlPort().orElse(null), replication);
     }

@@ -2,8 +2,10 @@ package io.omnisql.node.session;
 
 import static java.util.Objects.requireNonNull;
 
+import io.omnisql.base.hba.HbaRules;
 import io.omnisql.node.session.leader.Control;
-import io.omnisql.node.session.login.LoginVerifiers;
+import io.omnisql.node.session.login.ClientTls;
+import io.omnisql.node.session.login.RoleLookup;
 import io.omnisql.node.session.stream.ReplicationSession;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
@@ -17,6 +19,7 @@ import io.omnisql.postgres.login.LoginAction;
 import io.omnisql.postgres.login.LoginMachine;
 import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.postgres.login.Startup;
+import io.omnisql.postgres.login.TlsSession;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
@@ -28,33 +31,33 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link LoginMachine} for a connection to the SQL port, with the node's rules, and opens the session. Event loop only. */
 final class ClientLogin implements Link.Listener {
-    private static final Logger LOG = Logger.getLogger(ClientLogin.class);
-
     /** What decides who may log in. */
     record Guards(
-            @Nullable Encryption encryption,
+            LoginMachine.TlsMode tlsMode,
+            @Nullable ClientTls tls,
+            Supplier<HbaRules> rules,
             UnauthenticatedConnections unauthenticated,
             PasswordAttempts attempts,
-            LoginVerifiers verifiers,
+            RoleLookup roles,
             @Nullable RouterSecret routerSecret) {}
 
     private final Shared shared;
     private final Guards guards;
     private final Context loop;
-    private final NetSocket socket;
-    private final Link client;
+    private final SocketLink client;
     private final UnauthenticatedConnections.Place place;
     private final LoginMachine login;
     private @Nullable Startup checked;
+    private @Nullable TlsSession encrypted;
     private long timer = -1;
     private boolean isOver;
 
@@ -62,14 +65,14 @@ final class ClientLogin implements Link.Listener {
         this.shared = shared;
         this.guards = guards;
         this.loop = loop;
-        this.socket = socket;
         this.client = new SocketLink(socket);
-        var network = ClientNetwork.of(socket.remoteAddress().hostAddress());
-        this.login = new LoginMachine(tlsMode(guards.encryption), guards.attempts, network);
-        this.place = guards.unauthenticated.add(network, () -> loop.runOnContext(ignored -> refuse(Errors.DISPLACED)));
+        var address = InetAddress.ofLiteral(socket.remoteAddress().hostAddress());
+        this.login = new LoginMachine(guards.tlsMode, guards.attempts, address);
+        this.place = guards.unauthenticated.add(
+                ClientNetwork.of(address), () -> loop.runOnContext(ignored -> refuse(Errors.DISPLACED)));
     }
 
-    private static LoginMachine.TlsMode tlsMode(@Nullable Encryption encryption) {
+    static LoginMachine.TlsMode tlsMode(@Nullable Encryption encryption) {
         if (encryption == null) {
             return new LoginMachine.TlsMode.Off();
         }
@@ -85,7 +88,10 @@ final class ClientLogin implements Link.Listener {
 
     @Override
     public void received(Buffer bytes) {
-        advance(() -> login.received(bytes, socket.isSsl()));
+        if (encrypted == null && guards.tls != null) {
+            encrypted = guards.tls.sessionOf(client.channel());
+        }
+        advance(() -> login.received(bytes, encrypted));
     }
 
     @Override
@@ -112,9 +118,11 @@ final class ClientLogin implements Link.Listener {
     private void perform(LoginAction action) {
         switch (action) {
             case LoginAction.Wait _ -> {}
-            case LoginAction.StartTls _ -> encrypt();
+            case LoginAction.StartTls(Buffer received) ->
+                requireNonNull(guards.tls)
+                        .start(client.channel(), received, guards.rules.get().needCertificates());
             case LoginAction.Cancel(CancelKey key) -> cancel(key);
-            case LoginAction.Check(Map<String, String> parameters) -> check(parameters);
+            case LoginAction.Check check -> check(check.parameters());
             case LoginAction.Delay(Duration time) -> {
                 long _ = Stages.schedule(loop, time, () -> advance(login::admit));
             }
@@ -122,13 +130,6 @@ final class ClientLogin implements Link.Listener {
             case LoginAction.Open open -> open(requireNonNull(checked), open.unread());
             case LoginAction.Refuse(SqlError error) -> refuse(error);
         }
-    }
-
-    private void encrypt() {
-        var _ = socket.upgradeToSsl().onFailure(failure -> {
-            LOG.debugf("TLS of a client failed: cause=%s", failure.getMessage());
-            close();
-        });
     }
 
     /** The protocol defines no answer, so a client cannot find out which keys exist. It waits until the connection closes. */
@@ -166,11 +167,17 @@ final class ClientLogin implements Link.Listener {
         if (isRouter) {
             askForSecret();
         } else {
-            advance(login::admit);
+            authorize(startup.role());
         }
     }
 
-    /** The secret is too long to be guessed, so a router does not wait after the wrong passwords of others. */
+    private void authorize(String role) {
+        var _ = Stages.onLoop(loop, guards.roles.select(guards.rules.get(), role))
+                .onFailure(failure -> refuse(Errors.NO_POSTGRES))
+                .onSuccess(rules -> advance(() -> login.authorize(rules)));
+    }
+
+    /** A router applies its own rules to its clients, and does not wait after the wrong passwords of others. */
     private void askForSecret() {
         if (guards.routerSecret == null) {
             throw new SqlFailure(
@@ -182,7 +189,7 @@ final class ClientLogin implements Link.Listener {
     }
 
     private void findVerifier(String role) {
-        var _ = Stages.onLoop(loop, guards.verifiers.find(role, false))
+        var _ = Stages.onLoop(loop, guards.roles.find(role, false))
                 .onFailure(failure -> refuse(Errors.NO_POSTGRES))
                 .onSuccess(verifier -> advance(() -> login.challenge(verifier)));
     }

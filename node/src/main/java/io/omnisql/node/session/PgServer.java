@@ -1,5 +1,7 @@
 package io.omnisql.node.session;
 
+import io.omnisql.base.hba.HbaRules;
+import io.omnisql.base.hba.RoleRules;
 import io.omnisql.node.replication.ClientSessions;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
@@ -7,7 +9,8 @@ import io.omnisql.node.session.backend.PrimaryQuery;
 import io.omnisql.node.session.backend.Servers;
 import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.node.session.leader.Relay;
-import io.omnisql.node.session.login.LoginVerifiers;
+import io.omnisql.node.session.login.ClientTls;
+import io.omnisql.node.session.login.RoleLookup;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Sockets;
@@ -29,7 +32,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
-import io.vertx.core.net.SSLOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,7 @@ public final class PgServer implements ClientSessions {
      * @param clientConnectionsMax maximum number of authenticated clients; further ones get SQLSTATE 53300, except three superusers
      * @param unauthenticatedConnectionsMax maximum number of connections before authentication; a new one displaces one of them
      * @param routerSecret null unless the cluster is a group of a sharded database
+     * @param rules the current rules of pg_hba.conf; it must not block
      */
     public record Settings(
             String host,
@@ -63,7 +67,8 @@ public final class PgServer implements ClientSessions {
             Duration timeout,
             int clientConnectionsMax,
             int unauthenticatedConnectionsMax,
-            @Nullable RouterSecret routerSecret) {}
+            @Nullable RouterSecret routerSecret,
+            Supplier<HbaRules> rules) {}
 
     private final Vertx vertx;
     private final Settings settings;
@@ -88,10 +93,12 @@ public final class PgServer implements ClientSessions {
                 ClientSettings.defaults(settings.defaultReadLevel(), settings.timeout()),
                 registry);
         this.guards = new ClientLogin.Guards(
-                encryption,
+                ClientLogin.tlsMode(encryption),
+                encryption == null ? null : new ClientTls(vertx, encryption.certificates(), encryption.clients()),
+                settings.rules(),
                 new UnauthenticatedConnections(settings.unauthenticatedConnectionsMax()),
                 new PasswordAttempts(),
-                new LoginVerifiers(replication, new PrimaryQuery(vertx, shared.servers())),
+                new RoleLookup(replication, new PrimaryQuery(vertx, shared.servers())),
                 settings.routerSecret());
         replication.onChange(this::clusterChanged);
     }
@@ -118,26 +125,13 @@ public final class PgServer implements ClientSessions {
 
     /** Vert.x binds a server to the event loop on which it starts to listen. */
     private Future<Void> listen(Context loop) {
-        NetServer server = vertx.createNetServer(options()).connectHandler(this::accept);
+        var options = new NetServerOptions().setAcceptBacklog(BACKLOG).setTcpKeepAlive(true);
+        NetServer server = vertx.createNetServer(options).connectHandler(this::accept);
         listeners.add(server);
         Promise<NetServer> bound = Promise.promise();
         loop.runOnContext(
                 ignored -> server.listen(settings.port(), settings.host()).onComplete(bound));
         return bound.future().mapEmpty();
-    }
-
-    private NetServerOptions options() {
-        var options = new NetServerOptions().setAcceptBacklog(BACKLOG).setTcpKeepAlive(true);
-        Encryption encryption = guards.encryption();
-        if (encryption != null) { // Not setSsl: a connection starts unencrypted.
-            SSLOptions certificates = encryption.certificates();
-            options.setKeyCertOptions(certificates.getKeyCertOptions())
-                    .setTrustOptions(certificates.getTrustOptions())
-                    .setClientAuth(encryption.clients())
-                    .setEnabledSecureTransportProtocols(certificates.getEnabledSecureTransportProtocols());
-            certificates.getEnabledCipherSuites().forEach(options::addEnabledCipherSuite);
-        }
-        return options;
     }
 
     private void accept(NetSocket socket) {
@@ -216,12 +210,17 @@ public final class PgServer implements ClientSessions {
      * PostgresError} 57P03 if this node has no PostgreSQL to ask.
      */
     public CompletionStage<ScramVerifier> verifier(String role) {
-        return guards.verifiers().find(role, true);
+        return guards.roles().find(role, true);
     }
 
     /** The same from what this node knows now, without asking the leader. A recent change of the role may be missing. */
     public CompletionStage<ScramVerifier> localVerifier(String role) {
-        return guards.verifiers().findLocally(role);
+        return guards.roles().findLocally(role);
+    }
+
+    /** The current rules of pg_hba.conf for the role. Can fail like {@link #verifier}. */
+    public CompletionStage<RoleRules> rules(String role) {
+        return guards.roles().select(settings.rules().get(), role);
     }
 
     /** Reports requests to this listener from now on. */
@@ -249,6 +248,6 @@ public final class PgServer implements ClientSessions {
             var _ = server.close();
         });
         shared.servers().sockets().close();
-        guards.verifiers().close();
+        guards.roles().close();
     }
 }

@@ -108,7 +108,7 @@ public class ClientMessagesFuzzTest {
     }
 
     private static void readPassword(Buffer messages) {
-        var exchange = new ScramExchange(VERIFIER);
+        var exchange = new ScramExchange(VERIFIER, null);
         for (Frames frames = Frames.of(messages); frames.next() && frames.isLast(); ) {
             assertFalse(
                     exchange.take(frames.type(), Messages.body(frames.bytes()))

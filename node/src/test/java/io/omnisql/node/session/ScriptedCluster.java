@@ -2,6 +2,7 @@ package io.omnisql.node.session;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.omnisql.base.hba.HbaRules;
 import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
@@ -214,7 +215,14 @@ final class ScriptedCluster implements AutoCloseable {
         Node(int id, @Nullable Encryption encryption) {
             this.id = id;
             var settings = new PgServer.Settings(
-                    "127.0.0.1", port, ReadLevel.LEADER, Duration.ofSeconds(20), CLIENTS_MAX, 4, null);
+                    "127.0.0.1",
+                    port,
+                    ReadLevel.LEADER,
+                    Duration.ofSeconds(20),
+                    CLIENTS_MAX,
+                    4,
+                    null,
+                    () -> HbaRules.DEFAULT);
             server = new PgServer(vertx, settings, encryption, this);
             server.start(List.of(vertx.getOrCreateContext()))
                     .toCompletableFuture()

@@ -2,10 +2,13 @@ package io.omnisql.router.session;
 
 import static java.util.Objects.requireNonNull;
 
-import io.omnisql.postgres.admission.ClientNetwork;
+import io.omnisql.base.hba.HbaRules;
+import io.omnisql.base.hba.RoleRules;
 import io.omnisql.postgres.admission.PasswordAttempts;
 import io.omnisql.postgres.login.LoginAction;
 import io.omnisql.postgres.login.LoginMachine;
+import io.omnisql.postgres.login.Memberships;
+import io.omnisql.postgres.login.TlsSession;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
@@ -17,14 +20,17 @@ import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
+import io.omnisql.router.wire.Tls;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import javax.net.ssl.SSLSocket;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +44,8 @@ final class Login {
 
     /** A superuser's definitions would be replayed in the router's PostgreSQL, so no superuser logs in. */
     private static final String ACCOUNT = """
-            SELECT rolname, rolpassword, version, omnisql.roles(), number, oid FROM omnisql.identity
-            LEFT JOIN pg_authid ON rolname = $1::name AND rolcanlogin AND NOT rolsuper AND (rolvaliduntil IS NULL OR rolvaliduntil >= now())""";
+            SELECT rolname, CASE WHEN rolvaliduntil IS NULL OR rolvaliduntil >= now() THEN rolpassword END, version, omnisql.roles(), number, oid
+            FROM omnisql.identity LEFT JOIN pg_authid ON rolname = $1::name AND rolcanlogin AND NOT rolsuper""";
 
     /** An authenticated client, and the parameters for its control session. */
     record Admitted(Account account, Map<String, String> parameters) {}
@@ -49,12 +55,13 @@ final class Login {
     private final LoginMachine machine;
     private final Map<String, String> parameters = new HashMap<>();
     private Channel client;
+    private @Nullable TlsSession encrypted;
     private @Nullable Row found;
 
-    Login(Services services, SqlPort.Access access, PasswordAttempts attempts, ClientNetwork network, Channel client) {
+    Login(Services services, SqlPort.Access access, PasswordAttempts attempts, InetAddress address, Channel client) {
         this.services = services;
         this.access = access;
-        this.machine = new LoginMachine(tlsMode(access), attempts, network);
+        this.machine = new LoginMachine(tlsMode(access), attempts, address);
         this.client = client;
     }
 
@@ -71,18 +78,17 @@ final class Login {
             client.write(output.answer());
             switch (output.action()) {
                 case LoginAction.Wait _ -> output = receive();
-                case LoginAction.StartTls _ -> {
-                    client.flush();
-                    client = client.encrypted(requireNonNull(access.tls())::accept);
+                case LoginAction.StartTls(Buffer received) -> {
+                    encrypt(requireNonNull(access.tls()), received);
                     output = receive();
                 }
                 case LoginAction.Cancel(CancelKey key) -> {
                     services.cancellations().cancel(key);
                     return null;
                 }
-                case LoginAction.Check check -> { // The router's own rules follow the password.
+                case LoginAction.Check check -> { // The router's own checks follow the authentication.
                     parameters.putAll(check.parameters());
-                    output = machine.admit();
+                    output = machine.authorize(rulesOf(check.role()));
                 }
                 case LoginAction.Delay(Duration time) -> output = admitAfter(time, deadline);
                 case LoginAction.FindVerifier(String role) -> output = machine.challenge(findVerifier(role));
@@ -96,9 +102,27 @@ final class Login {
         }
     }
 
+    private void encrypt(Tls tls, Buffer received) throws IOException {
+        client.flush();
+        client = client.encrypted(plain -> {
+            SSLSocket socket = tls.accept(plain, received, access.rules().needCertificates());
+            encrypted = tls.sessionOf(socket);
+            return socket;
+        });
+    }
+
+    private RoleRules rulesOf(String role) {
+        HbaRules rules = access.rules();
+        if (!rules.needMemberships()) {
+            return rules.forRole(role, Set.of());
+        }
+        Row memberships = services.catalog().ask(system -> system.row(Memberships.query("$1"), role));
+        return rules.forRole(role, Memberships.parse(memberships.optional(0)));
+    }
+
     private LoginMachine.Output receive() throws IOException {
         client.flush();
-        return machine.received(client.readAvailable(), client.isEncrypted());
+        return machine.received(client.readAvailable(), encrypted);
     }
 
     private LoginMachine.Output admitAfter(Duration delay, Deadline deadline) throws IOException {
@@ -117,6 +141,10 @@ final class Login {
     }
 
     private Admitted open(String role, Row account) throws IOException {
+        if (account.optional(0) == null) { // A certificate can name any role.
+            throw new SqlFailure(
+                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION, "role \"" + role + "\" is not permitted to log in");
+        }
         String database = parameters.getOrDefault("database", role);
         if (!database.equals(Names.DATABASE)) {
             throw new SqlFailure("3D000", "database \"" + database + "\" does not exist");

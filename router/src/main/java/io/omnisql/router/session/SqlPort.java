@@ -1,6 +1,9 @@
 package io.omnisql.router.session;
 
 import io.micrometer.core.instrument.Gauge;
+import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.base.hba.HbaFile;
+import io.omnisql.base.hba.HbaRules;
 import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.admission.PasswordAttempts;
 import io.omnisql.postgres.admission.UnauthenticatedConnections;
@@ -16,12 +19,14 @@ import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Tls;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
@@ -40,7 +45,15 @@ public final class SqlPort implements AutoCloseable {
 
     /** Where the port listens, and how clients log in. Without {@code tls} it refuses encryption. */
     public record Access(
-            InetSocketAddress address, @Nullable Tls tls, boolean isTlsRequired, RouterSecret secret) {}
+            InetSocketAddress address,
+            @Nullable Tls tls,
+            boolean isTlsRequired,
+            RouterSecret secret,
+            Optional<HbaFile> hbaFile) {
+        HbaRules rules() {
+            return hbaFile.map(HbaFile::get).orElse(HbaRules.DEFAULT);
+        }
+    }
 
     private final Shared shared;
     private final Access access;
@@ -49,6 +62,7 @@ public final class SqlPort implements AutoCloseable {
     private final ServerSocketChannel server;
     private final PasswordAttempts attempts = new PasswordAttempts();
     private final UnauthenticatedConnections unauthenticated = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);
+    private final Periodic periodic = new Periodic();
     private final Semaphore places = new Semaphore(CLIENTS_MAX);
 
     /** Opens the port. */
@@ -66,6 +80,7 @@ public final class SqlPort implements AutoCloseable {
                 .bind(access.address, BACKLOG);
         Gauge.builder("omnisql.router.connections", () -> CLIENTS_MAX - places.availablePermits())
                 .register(services.metrics());
+        access.hbaFile.ifPresent(file -> file.watch(periodic));
         Thread.ofPlatform().name("sql-port").daemon().start(this::accept);
         LOG.infof("SQL port open: address=%s", access.address);
     }
@@ -84,10 +99,10 @@ public final class SqlPort implements AutoCloseable {
     private void serve(SocketChannel tcp) {
         try (tcp;
                 Channel plain = Channel.overTcp(tcp)) {
-            var network = ClientNetwork.of(tcp.socket().getInetAddress());
-            var login = new Login(shared.services(), access, attempts, network, plain);
+            InetAddress address = tcp.socket().getInetAddress();
+            var login = new Login(shared.services(), access, attempts, address, plain);
             try {
-                Login.Admitted admitted = logIn(login, network);
+                Login.Admitted admitted = logIn(login, ClientNetwork.of(address));
                 if (admitted != null) {
                     run(login.client(), admitted.account(), admitted.parameters());
                 }
@@ -149,6 +164,7 @@ public final class SqlPort implements AutoCloseable {
     /** Takes no more connections. */
     @Override
     public void close() throws IOException {
+        periodic.close();
         server.close();
     }
 }

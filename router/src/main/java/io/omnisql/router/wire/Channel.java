@@ -87,8 +87,7 @@ public final class Channel implements Closeable {
         return new Channel(connection, tls, tls.getInputStream(), tls.getOutputStream());
     }
 
-    /** Whether it uses TLS. */
-    public boolean isEncrypted() {
+    private boolean isEncrypted() {
         return socket instanceof SSLSocket;
     }
 

@@ -11,22 +11,25 @@ public sealed interface LoginAction {
     /** Wait for more bytes, or for the result of an earlier action. */
     record Wait() implements LoginAction {}
 
-    /** Do the TLS handshake, and then wait for more bytes. */
-    record StartTls() implements LoginAction {}
+    /** Do the TLS handshake, which begins with these bytes if the client uses direct TLS. Then wait for more bytes. */
+    record StartTls(Buffer received) implements LoginAction {}
 
     /** Cancel the statement of the session with this key, and close the connection without an answer. */
     record Cancel(CancelKey key) implements LoginAction {}
 
-    /** Apply the server's own rules to the startup parameters. If they pass, call {@link LoginMachine#admit}. */
-    record Check(Map<String, String> parameters) implements LoginAction {}
+    /** Apply the server's own checks to the startup parameters. If they pass, call {@link LoginMachine#authorize}. */
+    record Check(String role, Map<String, String> parameters) implements LoginAction {}
 
-    /** There were many wrong passwords. Call {@link LoginMachine#admit} again after this time. */
+    /** There were many wrong passwords. Call {@link LoginMachine#admit} after this time. */
     record Delay(Duration time) implements LoginAction {}
 
-    /** Call {@link LoginMachine#challenge} with the role's verifier, or with a mock one if the role cannot log in. */
+    /** Look up the role. Call {@link LoginMachine#challenge} with its verifier, or with a mock one if it has no valid password. */
     record FindVerifier(String role) implements LoginAction {}
 
-    /** The client is authenticated. Its session sends AuthenticationOk, and gets the bytes that followed the login. */
+    /**
+     * The client is authenticated, but the role of a certificate may not exist or lack LOGIN. Its session sends AuthenticationOk, and gets
+     * the bytes that followed the login.
+     */
     record Open(String role, Buffer unread) implements LoginAction {}
 
     /** Send this error as FATAL, and close the connection. */

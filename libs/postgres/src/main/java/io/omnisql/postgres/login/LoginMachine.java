@@ -1,5 +1,8 @@
 package io.omnisql.postgres.login;
 
+import io.omnisql.base.hba.Client;
+import io.omnisql.base.hba.Method;
+import io.omnisql.base.hba.RoleRules;
 import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.admission.PasswordAttempts;
 import io.omnisql.postgres.protocol.Frames;
@@ -13,7 +16,10 @@ import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.omnisql.postgres.scram.ScramVerifier;
 import io.vertx.core.buffer.Buffer;
+import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The server's side of a connection, from the first byte until the client is authenticated. It does no I/O: each input returns the bytes
@@ -27,6 +33,10 @@ public final class LoginMachine {
     private static final int PACKETS_MAX = 3;
 
     private static final int PACKET_BYTES_MAX = 10_000;
+
+    /** The first byte of a TLS handshake. No startup packet is long enough to begin with it. */
+    private static final byte TLS_HANDSHAKE = 0x16;
+
     private static final LoginAction WAIT = new LoginAction.Wait();
 
     /** Whether a port uses TLS. */
@@ -48,58 +58,116 @@ public final class LoginMachine {
 
     private record AwaitingPacket(int packets) implements State {}
 
-    private record AwaitingServer(String role) implements State {}
+    private sealed interface AwaitingServer extends State {
+        String role();
+    }
+
+    private record AwaitingRules(String role, Map<String, String> parameters) implements AwaitingServer {}
+
+    private record AwaitingVerifier(String role, boolean needsPassword) implements AwaitingServer {}
 
     private record Authenticating(String role, ScramExchange scram) implements State {}
 
     private record Over() implements State {}
 
+    /** How the client has started TLS. */
+    private enum TlsStart {
+        NONE,
+        REQUESTED,
+        DIRECT
+    }
+
     private final TlsMode tls;
     private final PasswordAttempts attempts;
+    private final InetAddress address;
     private final ClientNetwork network;
     private final Frames input = new Frames();
 
     private State state = new AwaitingPacket(0);
-    private boolean hasStartedTls;
+    private TlsStart tlsStart = TlsStart.NONE;
+    private @Nullable TlsSession session;
 
     /** @param attempts shared by all logins of the server */
-    public LoginMachine(TlsMode tls, PasswordAttempts attempts, ClientNetwork network) {
+    public LoginMachine(TlsMode tls, PasswordAttempts attempts, InetAddress address) {
         this.tls = tls;
         this.attempts = attempts;
-        this.network = network;
+        this.address = address;
+        this.network = ClientNetwork.of(address);
     }
 
-    /** Takes bytes of the client, in pieces of any size, and whether they came through TLS. Ignores them once the login is over. */
-    public Output received(Buffer bytes, boolean isEncrypted) {
-        if (state instanceof Over) {
-            return new Output(Buffer.buffer(), WAIT);
+    /**
+     * Takes bytes of the client, in pieces of any size. Ignores them once the login is over.
+     *
+     * @param through null if the bytes were not encrypted
+     */
+    public Output received(Buffer bytes, @Nullable TlsSession through) {
+        if (state instanceof Over || bytes.length() == 0) {
+            return only(WAIT);
         }
-        if (hasStartedTls && !isEncrypted) {
+        if (tlsStart != TlsStart.NONE && through == null) {
             return refuse(Buffer.buffer(), unexpectedBytes());
+        }
+        // ALPN shows that the client means this protocol, and not another port with the same certificate.
+        if (tlsStart == TlsStart.DIRECT && through != null && !through.hasAlpn()) {
+            return refuse(Buffer.buffer(), new ProtocolViolation("direct TLS needs the ALPN protocol \"postgresql\""));
+        }
+        session = through;
+        boolean isFirst = state.equals(new AwaitingPacket(0)) && input.unread() == 0;
+        if (isFirst && bytes.getByte(0) == TLS_HANDSHAKE && !(tls instanceof TlsMode.Off)) {
+            state = new AwaitingPacket(1);
+            tlsStart = TlsStart.DIRECT;
+            return only(new LoginAction.StartTls(bytes));
         }
         input.add(bytes);
         return advance(Buffer.buffer());
     }
 
-    /** Continues after {@link LoginAction.Check} or {@link LoginAction.Delay}. */
-    public Output admit() {
-        String role = waitingRole();
-        Duration delay = attempts.admit(network, role);
-        return new Output(
-                Buffer.buffer(), delay.isZero() ? new LoginAction.FindVerifier(role) : new LoginAction.Delay(delay));
-    }
-
-    /** Asks the client to prove its password. For a secret that is too long to be guessed, the server may skip {@link #admit}. */
-    public Output challenge(ScramVerifier verifier) {
-        state = new Authenticating(waitingRole(), new ScramExchange(verifier));
-        return advance(Buffer.buffer().appendBuffer(ScramExchange.REQUEST));
-    }
-
-    private String waitingRole() {
-        if (state instanceof AwaitingServer(String role)) {
-            return role;
+    /** Continues after {@link LoginAction.Check}, with the rules for its role. */
+    public Output authorize(RoleRules rules) {
+        AwaitingRules login = expect(AwaitingRules.class);
+        var check =
+                new HbaCheck(rules, new Client(address, session != null), session == null ? null : session.client());
+        try {
+            Method method = Startup.asksForPhysicalReplication(login.parameters)
+                    ? check.physicalReplication()
+                    : check.database(Startup.databaseIn(login.parameters, login.role));
+            state = new AwaitingVerifier(login.role, method != Method.OWN_CERTIFICATE);
+            return admit();
+        } catch (SqlFailure e) {
+            return refuse(Buffer.buffer(), e);
         }
-        throw new IllegalStateException("The login does not wait for the server");
+    }
+
+    /** Continues after {@link LoginAction.Delay}. */
+    public Output admit() {
+        AwaitingVerifier login = expect(AwaitingVerifier.class);
+        Duration delay = login.needsPassword ? attempts.admit(network, login.role) : Duration.ZERO;
+        return only(delay.isZero() ? new LoginAction.FindVerifier(login.role) : new LoginAction.Delay(delay));
+    }
+
+    /**
+     * Asks the client to prove its password, unless its certificate suffices. For the routers' secret, which is too long to be guessed and
+     * to which no rules apply, the server skips {@link #authorize}.
+     */
+    public Output challenge(ScramVerifier verifier) {
+        String role = expect(AwaitingServer.class).role();
+        if (state instanceof AwaitingVerifier login && !login.needsPassword) {
+            return only(end(new LoginAction.Open(role, input.takeUnread())));
+        }
+        var scram = new ScramExchange(verifier, session == null ? null : session.binding());
+        state = new Authenticating(role, scram);
+        return advance(scram.request());
+    }
+
+    private <T extends State> T expect(Class<T> kind) {
+        if (!kind.isInstance(state)) {
+            throw new IllegalStateException("The login is not in the state " + kind.getSimpleName());
+        }
+        return kind.cast(state);
+    }
+
+    private static Output only(LoginAction action) {
+        return new Output(Buffer.buffer(), action);
     }
 
     /** Handles complete messages until one needs an action of the server. */
@@ -145,12 +213,12 @@ public final class LoginMachine {
     }
 
     private LoginAction startTls(Buffer answer) {
-        if (hasStartedTls || input.unread() > 0) {
+        if (tlsStart != TlsStart.NONE || input.unread() > 0) {
             throw unexpectedBytes();
         }
-        hasStartedTls = true;
+        tlsStart = TlsStart.REQUESTED;
         answer.appendString("S");
-        return new LoginAction.StartTls();
+        return new LoginAction.StartTls(Buffer.buffer());
     }
 
     /** Unencrypted bytes, perhaps from an attacker, must not be taken for bytes of the encrypted connection. */
@@ -159,13 +227,13 @@ public final class LoginMachine {
     }
 
     private LoginAction start(StartupMessage message, Buffer answer) {
-        if (tls instanceof TlsMode.Required(SqlError refusal) && !hasStartedTls) {
+        if (tls instanceof TlsMode.Required(SqlError refusal) && session == null) {
             throw new SqlFailure(refusal);
         }
         Startup.negotiation(message).ifPresent(answer::appendBuffer);
         String role = Startup.roleIn(message.parameters());
-        state = new AwaitingServer(role);
-        return new LoginAction.Check(Startup.forSession(message.parameters(), role));
+        state = new AwaitingRules(role, message.parameters());
+        return new LoginAction.Check(role, Startup.forSession(message.parameters(), role));
     }
 
     private LoginAction takeMessage(Authenticating exchange, Buffer answer) {

@@ -11,23 +11,23 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Authenticates a client by SCRAM-SHA-256 without channel binding (RFC 5802), as strictly as PostgreSQL but without it. */
+/** Authenticates a client by SCRAM-SHA-256, with or without channel binding (RFC 5802), as strictly as PostgreSQL. */
 public final class ScramExchange {
     private static final String MECHANISM = "SCRAM-SHA-256";
+    private static final String BOUND_MECHANISM = "SCRAM-SHA-256-PLUS";
+    private static final String BOUND_FLAG = "p=tls-server-end-point";
     private static final int SASL = 10;
     private static final int SASL_CONTINUE = 11;
     private static final int SASL_FINAL = 12;
-
-    /** The first message to the client. */
-    public static final Buffer REQUEST = authentication(SASL, MECHANISM + "\0\0");
 
     private static final int MESSAGE_BYTES_MAX = 1_024;
     private static final int NONCE_BYTES = 18;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** Channel binding flag, no authorization identity, the bare message with its nonce, extensions. */
-    private static final Pattern FIRST = Pattern.compile("([ny],,)(n=[^,]*,r=([!-+\\--~]+)(?:,.*)?)", Pattern.DOTALL);
+    private static final Pattern FIRST = Pattern.compile("([^,]++,,)(n=[^,]*,r=([!-+\\--~]+)(?:,.*)?)", Pattern.DOTALL);
 
     private static final String PROOF = ",p=";
 
@@ -50,13 +50,27 @@ public final class ScramExchange {
     }
 
     private final ScramVerifier verifier;
+    private final @Nullable Buffer binding;
+    private boolean isBound;
     private Step step = Step.MECHANISM;
     private String messages = "";
+    private String expectedBinding = "";
     private String expected = "";
 
-    /** @param verifier the role's verifier, or one that no password satisfies */
-    public ScramExchange(ScramVerifier verifier) {
+    /**
+     * Starts an exchange.
+     *
+     * @param verifier the role's verifier, or one that no password satisfies
+     * @param binding {@link TlsSession#binding}; null if the connection has none
+     */
+    public ScramExchange(ScramVerifier verifier, @Nullable Buffer binding) {
         this.verifier = verifier;
+        this.binding = binding;
+    }
+
+    /** The first message to the client, which lists the mechanisms. */
+    Buffer request() {
+        return authentication(SASL, (binding == null ? "" : BOUND_MECHANISM + "\0") + MECHANISM + "\0\0");
     }
 
     /** Handles the client's next message. Throws {@link SqlFailure} if the message is unexpected or malformed. */
@@ -73,10 +87,12 @@ public final class ScramExchange {
 
     /** SASLInitialResponse has the mechanism, and then the first message with its length. */
     private Verdict chosen(Buffer body) {
-        if (!Messages.text(body, 0).equals(MECHANISM)) {
+        String mechanism = Messages.text(body, 0);
+        isBound = binding != null && mechanism.equals(BOUND_MECHANISM);
+        if (!isBound && !mechanism.equals(MECHANISM)) {
             throw new ProtocolViolation("client selected an invalid SASL authentication mechanism");
         }
-        int start = MECHANISM.length() + 1 + Integer.BYTES;
+        int start = mechanism.length() + 1 + Integer.BYTES;
         if (body.length() < start) {
             throw malformed();
         }
@@ -92,6 +108,7 @@ public final class ScramExchange {
     }
 
     private Verdict first(String text) {
+        checkBindingFlag(text.split(",", 2)[0]);
         Matcher matcher = FIRST.matcher(text);
         if (!matcher.matches()) {
             throw refused(text);
@@ -101,9 +118,28 @@ public final class ScramExchange {
         String nonce = matcher.group(3) + base64(serverNonce);
         String answer = "r=" + nonce + ",s=" + base64(verifier.salt()) + ",i=" + verifier.iterations();
         messages = matcher.group(2) + "," + answer;
-        expected = "c=" + base64(matcher.group(1).getBytes(StandardCharsets.UTF_8)) + ",r=" + nonce;
+        Buffer header = Buffer.buffer(matcher.group(1));
+        expectedBinding = "c=" + base64((isBound ? header.appendBuffer(binding) : header).getBytes()) + ",";
+        expected = expectedBinding + "r=" + nonce;
         step = Step.LAST;
         return new Verdict.Asked(authentication(SASL_CONTINUE, answer));
+    }
+
+    private void checkBindingFlag(String flag) {
+        if (isBound) {
+            if (!flag.equals(BOUND_FLAG)) {
+                throw new ProtocolViolation("SCRAM-SHA-256-PLUS needs the channel binding type tls-server-end-point");
+            }
+        } else if (flag.startsWith("p=")) {
+            throw new ProtocolViolation(
+                    "client selected SCRAM-SHA-256 without channel binding, but the SCRAM message includes channel binding data");
+        } else if (flag.equals("y") && binding != null) {
+            // The client would have bound the channel, so the offer was removed on its way (RFC 5802, section 6).
+            throw new SqlFailure(
+                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION, "SCRAM channel binding negotiation error");
+        } else if (!flag.equals("y") && !flag.equals("n")) {
+            throw malformed();
+        }
     }
 
     private Verdict last(String text) {
@@ -112,6 +148,9 @@ public final class ScramExchange {
             throw malformed();
         }
         String withoutProof = text.substring(0, end);
+        if (isBound && !withoutProof.startsWith(expectedBinding)) {
+            throw new SqlFailure(SqlState.INVALID_AUTHORIZATION_SPECIFICATION, "SCRAM channel binding check failed");
+        }
         if (!withoutProof.equals(expected) && !withoutProof.startsWith(expected + ",")) {
             throw new ProtocolViolation("invalid SCRAM response");
         }
@@ -126,15 +165,12 @@ public final class ScramExchange {
     }
 
     private static SqlFailure refused(String first) {
-        if (first.startsWith("p=")) {
-            return new ProtocolViolation(
-                    "client selected SCRAM-SHA-256 without channel binding, but the SCRAM message includes channel binding data");
-        }
-        if (first.startsWith("n,a=") || first.startsWith("y,a=")) {
+        String afterFlag = first.substring(first.indexOf(',') + 1);
+        if (afterFlag.startsWith("a=")) {
             return new SqlFailure(
                     SqlState.FEATURE_NOT_SUPPORTED, "client uses authorization identity, but it is not supported");
         }
-        if (first.startsWith("n,,m=") || first.startsWith("y,,m=")) {
+        if (afterFlag.startsWith(",m=")) {
             return new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "client requires an unsupported SCRAM extension");
         }
         return malformed();

@@ -75,8 +75,13 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
 
     /** The database; by default that with the name of the role. */
     public String database() {
-        String named = parameters.getOrDefault("database", "");
-        return named.isEmpty() ? role : named;
+        return databaseIn(parameters, role);
+    }
+
+    /** PostgreSQL truncates a long name, so a suffix must not get it past a rule. */
+    static String databaseIn(Map<String, String> given, String role) {
+        String named = given.getOrDefault("database", "");
+        return named.isEmpty() ? role : truncated(named);
     }
 
     /** Whether the client asks for a connection of logical or physical replication. */
@@ -86,7 +91,11 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
 
     /** Whether the client asks for a connection of physical replication, as pg_basebackup does. */
     public boolean isPhysicalReplication() {
-        return TRUE.contains(parameters.getOrDefault("replication", "off"));
+        return asksForPhysicalReplication(parameters);
+    }
+
+    static boolean asksForPhysicalReplication(Map<String, String> given) {
+        return TRUE.contains(given.getOrDefault("replication", "off"));
     }
 
     /** The first answer to a client that requests more than protocol 3.0. Throws {@link SqlFailure} for another major version. */

@@ -1,5 +1,6 @@
 package io.omnisql.node.api.console;
 
+import io.omnisql.base.hba.RoleRules;
 import io.omnisql.node.api.http.Login;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -21,13 +22,15 @@ final class BrowserSession {
     private final RunningScripts scripts = new RunningScripts();
     private final Login login;
     private final long startNanos;
+    private volatile RoleRules rules;
     private volatile long usedNanos;
     private volatile boolean hasEnded;
     private CompletableFuture<Void> check = CompletableFuture.completedFuture(null);
     private long checkNanos;
 
-    BrowserSession(Login login, long nowNanos) {
+    BrowserSession(Login login, RoleRules rules, long nowNanos) {
         this.login = login;
+        this.rules = rules;
         this.startNanos = nowNanos;
         this.usedNanos = nowNanos;
         this.checkNanos = nowNanos;
@@ -43,6 +46,15 @@ final class BrowserSession {
 
     Login login() {
         return login;
+    }
+
+    /** The role's rules of pg_hba.conf at the last check. */
+    RoleRules rules() {
+        return rules;
+    }
+
+    void setRules(RoleRules current) {
+        rules = current;
     }
 
     RunningScripts scripts() {

@@ -1,5 +1,6 @@
 package io.omnisql.node.api.console;
 
+import io.omnisql.base.hba.RoleRules;
 import io.omnisql.node.api.http.Login;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +17,7 @@ final class BrowserSessions {
     /** The most recently used session is the last. */
     private final SequencedMap<String, BrowserSession> byId = new LinkedHashMap<>();
 
-    synchronized BrowserSession open(Login login, long nowNanos) {
+    synchronized BrowserSession open(Login login, RoleRules rules, long nowNanos) {
         byId.values().removeIf(session -> session.isOver(nowNanos));
         List<BrowserSession> ofRole = byId.values().stream()
                 .filter(session -> session.login().role().equals(login.role()))
@@ -26,7 +27,7 @@ final class BrowserSessions {
         } else if (byId.size() >= SESSIONS_MAX) {
             close(byId.sequencedValues().getFirst());
         }
-        var session = new BrowserSession(login, nowNanos);
+        var session = new BrowserSession(login, rules, nowNanos);
         byId.put(session.id(), session);
         return session;
     }

@@ -4,13 +4,13 @@ import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Statement;
 import io.omnisql.node.api.http.ClientPool;
+import io.omnisql.node.api.http.HttpRules;
 import io.omnisql.node.api.http.Login;
 import io.omnisql.node.api.http.RequestBodies;
 import io.omnisql.node.api.http.RequestRefused;
 import io.omnisql.node.api.http.ResultMemory;
 import io.omnisql.node.api.http.SqlService;
 import io.omnisql.node.api.shards.ShardReport;
-import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.server.Names;
 import io.vertx.core.http.HttpServerRequest;
@@ -19,7 +19,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Answers the calls of the page while the node runs. Methods block. Thread-safe. */
 final class Console {
@@ -94,10 +96,8 @@ final class Console {
     void login(Call call) throws Refusal, RequestRefused, IOException {
         HttpServerRequest request = call.request();
         Credentials credentials = call.read(Credentials.class, logins);
-        ClientNetwork network =
-                ClientNetwork.of(request.connection().remoteAddress().hostAddress());
-        Login login = service.login(credentials.role, credentials.password, network);
-        BrowserSession session = sessions.open(login, System.nanoTime());
+        var caller = service.login(credentials.role, credentials.password, HttpRules.clientOf(request));
+        BrowserSession session = sessions.open(caller.login(), caller.rules(), System.nanoTime());
         SessionCookie.set(request, session.id());
         Map<String, Object> answer = new HashMap<>(describe(session));
         answer.put("key", session.key());
@@ -105,7 +105,7 @@ final class Console {
     }
 
     /** The session of a call. Refuses the call if it has none, or if the role's password or its right to log in has changed. */
-    BrowserSession authenticate(Call call, Check check) throws Refusal {
+    BrowserSession authenticate(Call call, Check check) throws Refusal, RequestRefused {
         HttpServerRequest request = call.request();
         long now = System.nanoTime();
         String key = request.getHeader(BrowserRules.KEY_HEADER);
@@ -115,7 +115,7 @@ final class Console {
         BrowserSession session =
                 sessions.use(SessionCookie.read(request), key, now).orElseThrow(Refusal::noSession);
         try {
-            Blocking.await(session.check(service::isValid, check.ageMax(), now), check.waitMax(), "No verifier");
+            Blocking.await(session.check(_ -> refresh(session), check.ageMax(), now), check.waitMax(), "No verifier");
         } catch (IOException e) {
             if (check == Check.STRICT) {
                 throw new Refusal(Refusal.Reason.UNAVAILABLE, "this node's PostgreSQL does not answer");
@@ -124,7 +124,25 @@ final class Console {
         if (session.hasEnded()) {
             throw Refusal.noSession();
         }
+        // Each call may come from another address than the login.
+        HttpRules.checkAnyDatabase(session.rules(), HttpRules.clientOf(request));
         return session;
+    }
+
+    /** Gives the session the current rules, and returns whether its login is still valid. */
+    private CompletionStage<Boolean> refresh(BrowserSession session) {
+        return own.facts()
+                .sqlServer()
+                .rules(session.login().role())
+                .thenAccept(session::setRules)
+                .thenCompose(_ -> service.isValid(session.login()));
+    }
+
+    /** The session's login, if the rules admit this call to the database; null means the default one. */
+    private static Login loginTo(@Nullable String database, Call call, BrowserSession session) throws RequestRefused {
+        HttpRules.checkDatabase(
+                session.rules(), HttpRules.clientOf(call.request()), database == null ? Names.DATABASE : database);
+        return session.login();
     }
 
     void session(Call call, BrowserSession session) throws IOException {
@@ -154,13 +172,14 @@ final class Console {
     /** Runs a script in a new SQL session. The memory of its results counts until the browser has read them. */
     void runScript(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
         ScriptRequest request = call.read(ScriptRequest.class, bodies);
+        Login login = loginTo(request.database(), call, session);
         ReadLevel level = request.level().orElse(service.defaultLevel());
         try (SqlService.Place _ = service.admit();
                 ResultMemory.Claim memory = service.claimMemory(RESULT_BYTES_MAX)) {
             Script script = Script.parse(request.sql());
             ScriptAnswer answer;
             try (RunningScripts.Entry running = session.scripts().add(request.id());
-                    LocalClient client = clients.open(session.login(), request.database(), level, OPENING_MAX)) {
+                    LocalClient client = clients.open(login, request.database(), level, OPENING_MAX)) {
                 BooleanSupplier isCancelled = () -> running.isCancelled() || session.hasEnded() || call.isAbandoned();
                 answer = script.run(client, request.rowLimit(), memory::reserve, isCancelled);
             }
@@ -180,14 +199,14 @@ final class Console {
             throw Refusal.badRequest("the query of the address is malformed");
         }
         try (SqlService.Place _ = service.admit()) {
-            call.sendJson(activity.list(session.login(), database));
+            call.sendJson(activity.list(loginTo(database, call, session), database));
         }
     }
 
     void shards(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
         try (SqlService.Place _ = service.admit();
                 ClientPool.Lease lease =
-                        clients.borrow(session.login(), null, ReadLevel.LOCAL, RoleClients.ANSWER_MAX)) {
+                        clients.borrow(loginTo(null, call, session), null, ReadLevel.LOCAL, RoleClients.ANSWER_MAX)) {
             call.send(ShardReport.read(sql -> RoleClients.ask(lease.client(), Statement.of(sql))));
         }
     }
@@ -195,7 +214,7 @@ final class Console {
     void signal(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
         ServerActivity.Signal signal = call.read(ServerActivity.Signal.class, bodies);
         try (SqlService.Place _ = service.admit()) {
-            call.send(Map.of("signalled", activity.signal(session.login(), signal)));
+            call.send(Map.of("signalled", activity.signal(loginTo(signal.database(), call, session), signal)));
         }
     }
 }

@@ -62,6 +62,7 @@ final class RoleClients {
         String name = database == null ? Names.DATABASE : database;
         if (name.isEmpty()
                 || name.indexOf('\0') >= 0
+                || !StandardCharsets.UTF_8.newEncoder().canEncode(name)
                 || name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
             throw Refusal.badRequest("no database can have this name");
         }

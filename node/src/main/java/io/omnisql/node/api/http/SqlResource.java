@@ -1,7 +1,6 @@
 package io.omnisql.node.api.http;
 
 import io.omnisql.node.session.login.HttpConnections;
-import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.protocol.SqlState;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.core.http.HttpServerRequest;
@@ -130,12 +129,10 @@ public class SqlResource {
                 throw new RequestRefused(SqlState.CANNOT_CONNECT_NOW, "the node is starting up or stopping");
             }
             // The body is read only after the login: an unauthenticated client must not use memory.
-            Login login = running.login(
-                    authorization,
-                    ClientNetwork.of(request.connection().remoteAddress().hostAddress()));
+            SqlService.Authenticated caller = running.login(authorization, HttpRules.clientOf(request));
             connections.authenticated(request);
             var headers = new RequestReader.Headers(readLevel, idempotencyKey);
-            return switch (running.execute(login, new BodyStream(request, SILENCE_MAX), length, headers)) {
+            return switch (running.execute(caller, new BodyStream(request, SILENCE_MAX), length, headers)) {
                 case SqlResponse done -> Response.ok(done).build();
                 case ErrorResponse error -> failed(error);
             };

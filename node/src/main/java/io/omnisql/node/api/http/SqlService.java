@@ -1,5 +1,8 @@
 package io.omnisql.node.api.http;
 
+import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.base.hba.Client;
+import io.omnisql.base.hba.RoleRules;
 import io.omnisql.node.api.client.Answer;
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Result;
@@ -10,6 +13,7 @@ import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.ErrorFields;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,12 +30,14 @@ public final class SqlService implements AutoCloseable {
     private static final int BODY_BYTES_MAX = 16 << 20;
     private static final int RESULT_BYTES_MAX = 16 << 20;
     private static final Duration BODY_READ_MAX = Duration.ofMinutes(1);
+    private static final Duration LOOKUP_MAX = Duration.ofSeconds(10);
     private static final Duration SESSION_LIFETIME = Duration.ofSeconds(1);
 
     /** A session keeps its default timeout if that differs no more from the time that is left. It saves most requests a SET. */
     private static final Duration TIMEOUT_TOLERANCE = Duration.ofMillis(100);
 
     private final Semaphore places = new Semaphore(REQUESTS_MAX);
+    private final PgServer server;
     private final Passwords passwords;
     private final RequestBodies bodies;
     private final ClientPool pool;
@@ -46,6 +52,7 @@ public final class SqlService implements AutoCloseable {
      *     One body and one result of the maximum size always fit
      */
     public SqlService(PgServer server, ReadLevel defaultLevel, Duration defaultTimeout, long bytesMax) {
+        this.server = server;
         this.passwords =
                 new Passwords(server::localVerifier, server::verifier, server.passwordAttempts(), new SecureRandom());
         this.bodies = new RequestBodies(Math.max(bytesMax, BODY_BYTES_MAX), BODY_BYTES_MAX, BODY_READ_MAX);
@@ -55,19 +62,38 @@ public final class SqlService implements AutoCloseable {
         this.defaultTimeout = defaultTimeout;
     }
 
+    /** A client with the right password, and the rules that decide which databases it may use. */
+    public record Authenticated(Login login, Client client, RoleRules rules) {}
+
     /** Checks the role and the password of an Authorization header. */
-    Login login(@Nullable String authorization, ClientNetwork client) throws RequestRefused {
+    Authenticated login(@Nullable String authorization, Client client) throws RequestRefused {
         return login(BasicCredentials.parse(authorization), client);
     }
 
-    /** Checks a role's password, within the limits for wrong passwords that all ports share. Fails with 28P01 if it is wrong. */
-    public Login login(String role, String password, ClientNetwork client) throws RequestRefused {
+    /**
+     * Checks a role's password, within the limits for wrong passwords that all ports share. Fails with 28P01 if it is wrong, and with
+     * 28000 if the rules admit the client to no database.
+     */
+    public Authenticated login(String role, String password, Client client) throws RequestRefused {
         return login(BasicCredentials.of(role, password), client);
     }
 
-    private Login login(Optional<BasicCredentials> credentials, ClientNetwork client) throws RequestRefused {
-        Optional<Login> login = credentials.isEmpty() ? Optional.empty() : passwords.login(credentials.get(), client);
-        return login.orElseThrow(() -> new RequestRefused(SqlState.INVALID_PASSWORD, "password authentication failed"));
+    private Authenticated login(Optional<BasicCredentials> given, Client client) throws RequestRefused {
+        BasicCredentials credentials = given.orElseThrow(SqlService::wrongPassword);
+        RoleRules rules;
+        try {
+            rules = Blocking.await(server.rules(credentials.role()), LOOKUP_MAX, "No memberships");
+        } catch (IOException e) {
+            throw RequestRefused.tryAgain(SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not answer");
+        }
+        HttpRules.checkAnyDatabase(rules, client);
+        Login login =
+                passwords.login(credentials, ClientNetwork.of(client.address())).orElseThrow(SqlService::wrongPassword);
+        return new Authenticated(login, client, rules);
+    }
+
+    private static RequestRefused wrongPassword() {
+        return new RequestRefused(SqlState.INVALID_PASSWORD, "password authentication failed");
     }
 
     /** Whether the role can still log in with the same password. Fails if this node has no PostgreSQL to ask. */
@@ -100,12 +126,13 @@ public final class SqlService implements AutoCloseable {
     }
 
     /** Reads a request and executes all its statements as one transaction. */
-    ResponseBody execute(Login login, BodyStream stream, @Nullable Long length, RequestReader.Headers headers)
+    ResponseBody execute(Authenticated caller, BodyStream stream, @Nullable Long length, RequestReader.Headers headers)
             throws RequestRefused {
         try (RequestBodies.Body body = bodies.open()) {
             SqlCall call = new RequestReader(defaultTimeout).read(body.read(stream, length), headers);
+            HttpRules.checkDatabase(caller.rules, caller.client, call.database());
             try (Place _ = admit()) {
-                return execute(login, call);
+                return execute(caller.login, call);
             }
         }
     }

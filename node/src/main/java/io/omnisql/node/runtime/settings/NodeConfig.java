@@ -199,6 +199,9 @@ public interface NodeConfig {
         @WithDefault("false")
         boolean clientCertificateRequired();
 
+        /** File with rules in the syntax of pg_hba.conf, for the SQL and HTTP ports. Without it every role logs in by password. */
+        Optional<Path> hbaFile();
+
         /** File with the secret of the routers, if the cluster is a group of a sharded database. */
         Optional<Path> routerSecretFile();
 

@@ -59,6 +59,14 @@ public class Certificates {
                 sql.clientCertificateRequired() ? ClientAuth.REQUIRED : ClientAuth.NONE));
     }
 
+    /** Whether the SQL port has authorities for client certificates. */
+    public boolean canVerifyClients() {
+        return config.sql()
+                .tlsConfigurationName()
+                .filter(name -> named(name).hasAuthorities())
+                .isPresent();
+    }
+
     /**
      * TLS between nodes; empty if the settings name none. Both sides present a certificate of a trusted authority. The certificate of
      * the node that accepts the connection must contain the host name to which the other node connects.

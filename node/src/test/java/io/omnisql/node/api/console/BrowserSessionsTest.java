@@ -2,7 +2,9 @@ package io.omnisql.node.api.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.base.hba.HbaRules;
 import io.omnisql.node.api.http.Login;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class BrowserSessionsTest {
@@ -11,7 +13,7 @@ class BrowserSessionsTest {
     private final BrowserSessions sessions = new BrowserSessions();
 
     private BrowserSession open(String role) {
-        return sessions.open(new Login(role, "verifier"), 0);
+        return sessions.open(new Login(role, "verifier"), HbaRules.DEFAULT.forRole(role, Set.of()), 0);
     }
 
     private boolean works(BrowserSession session, long nowNanos) {

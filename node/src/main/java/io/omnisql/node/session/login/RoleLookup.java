@@ -1,9 +1,12 @@
 package io.omnisql.node.session.login;
 
+import io.omnisql.base.hba.HbaRules;
+import io.omnisql.base.hba.RoleRules;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.node.session.backend.PrimaryQuery;
 import io.omnisql.postgres.client.PostgresError;
+import io.omnisql.postgres.login.Memberships;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.scram.ScramVerifier;
@@ -12,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -20,9 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the SCRAM verifiers of roles from the node's PostgreSQL, one query at a time. Thread-safe. */
-public final class LoginVerifiers implements AutoCloseable {
-    private static final Logger LOG = Logger.getLogger(LoginVerifiers.class);
+/** Reads the SCRAM verifiers and the memberships of roles from the node's PostgreSQL, one query at a time. Thread-safe. */
+public final class RoleLookup implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(RoleLookup.class);
 
     /** Maximum wait for the queries of earlier clients. It is long, because all clients may reconnect at once to a busy node. */
     private static final Duration QUEUE_MAX = Duration.ofSeconds(20);
@@ -53,7 +57,7 @@ public final class LoginVerifiers implements AutoCloseable {
             Thread.ofPlatform().name("login").daemon().factory());
 
     /** Asks the primary only while the node's own standby cannot accept sessions. */
-    public LoginVerifiers(Replication replication, PrimaryQuery primary) {
+    public RoleLookup(Replication replication, PrimaryQuery primary) {
         this.primary = primary;
         this.replication = replication;
     }
@@ -65,17 +69,28 @@ public final class LoginVerifiers implements AutoCloseable {
      * @param checksLogin whether the same holds for a role without LOGIN. Otherwise PostgreSQL refuses it when the session is opened
      */
     public CompletionStage<ScramVerifier> find(String role, boolean checksLogin) {
-        var lookup = new Lookup(role, checksLogin, System.nanoTime(), new CompletableFuture<>());
-        var current =
-                new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, lookup.startNanos + CURRENT_MAX.toNanos());
-        var _ = replication.awaitRead(current).whenCompleteAsync((grant, failure) -> attempt(lookup), thread);
-        return lookup.found;
+        return whenCurrent(() -> readVerifier(role, checksLogin));
     }
 
     /** The same from what this node knows now. It checks LOGIN. */
     public CompletionStage<ScramVerifier> findLocally(String role) {
-        var lookup = new Lookup(role, true, System.nanoTime(), new CompletableFuture<>());
+        var lookup = new Lookup<>(() -> readVerifier(role, true));
         thread.execute(() -> attempt(lookup));
+        return lookup.found;
+    }
+
+    /** The rules that concern the role. Asks PostgreSQL only if they depend on memberships, and can then fail like {@link #find}. */
+    public CompletionStage<RoleRules> select(HbaRules rules, String role) {
+        return rules.needMemberships()
+                ? whenCurrent(() -> rules.forRole(role, readMemberships(role)))
+                : CompletableFuture.completedFuture(rules.forRole(role, Set.of()));
+    }
+
+    private <T> CompletionStage<T> whenCurrent(Query<T> query) {
+        var lookup = new Lookup<>(query);
+        var current =
+                new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, lookup.startNanos + CURRENT_MAX.toNanos());
+        var _ = replication.awaitRead(current).whenCompleteAsync((grant, failure) -> attempt(lookup), thread);
         return lookup.found;
     }
 
@@ -84,13 +99,21 @@ public final class LoginVerifiers implements AutoCloseable {
         thread.shutdownNow();
     }
 
-    private record Lookup(String role, boolean checksLogin, long startNanos, CompletableFuture<ScramVerifier> found) {
+    private interface Query<T> {
+        T run() throws IOException;
+    }
+
+    private record Lookup<T>(Query<T> query, long startNanos, CompletableFuture<T> found) {
+        Lookup(Query<T> query) {
+            this(query, System.nanoTime(), new CompletableFuture<>());
+        }
+
         boolean isOlderThan(Duration age) {
             return System.nanoTime() - startNanos > age.toNanos();
         }
     }
 
-    private void attempt(Lookup lookup) {
+    private <T> void attempt(Lookup<T> lookup) {
         try {
             lookup.found.complete(ask(lookup));
         } catch (IOException | RuntimeException e) {
@@ -105,25 +128,36 @@ public final class LoginVerifiers implements AutoCloseable {
         }
     }
 
-    private ScramVerifier ask(Lookup lookup) throws IOException {
+    private <T> T ask(Lookup<T> lookup) throws IOException {
         if (lookup.isOlderThan(QUEUE_MAX)) {
             throw new IOException("Too many clients are logging in");
         }
-        if (replication.isForwarding()) {
-            List<@Nullable String> row =
-                    primary.row(QUERY.formatted("$1", "$2"), lookup.role, String.valueOf(lookup.checksLogin));
-            return verifier(lookup.role, row.get(0), row.get(1));
-        }
-        if (replication.primary() == null && replication.standby() == null) {
+        if (!replication.isForwarding() && replication.primary() == null && replication.standby() == null) {
             throw new IOException("This node's PostgreSQL is neither a primary nor a standby now");
+        }
+        return lookup.query.run();
+    }
+
+    private ScramVerifier readVerifier(String role, boolean checksLogin) throws IOException {
+        if (replication.isForwarding()) {
+            List<@Nullable String> row = primary.row(QUERY.formatted("$1", "$2"), role, String.valueOf(checksLogin));
+            return verifier(role, row.get(0), row.get(1));
         }
         return replication
                 .queries()
                 .single(
                         QUERY.formatted("?", "?"),
-                        row -> verifier(lookup.role, row.getString(1), row.getString(2)),
-                        lookup.role,
-                        lookup.checksLogin);
+                        row -> verifier(role, row.getString(1), row.getString(2)),
+                        role,
+                        checksLogin);
+    }
+
+    private Set<String> readMemberships(String role) throws IOException {
+        return replication.isForwarding()
+                ? Memberships.parse(primary.row(Memberships.query("$1"), role).getFirst())
+                : replication
+                        .queries()
+                        .single(Memberships.query("?"), row -> Memberships.parse(row.getString(1)), role);
     }
 
     private static ScramVerifier verifier(String role, @Nullable String stored, @Nullable String secret) {
