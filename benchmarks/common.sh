@@ -156,6 +156,7 @@ end_processes() { :; }
 
 clean_up() {
   local status=$? folder
+  trap : INT TERM PIPE # A second signal would leave servers behind.
   end_processes || true
   [ -z "$bouncer" ] || kill "$bouncer" 2>/dev/null || true
   cluster stop >/dev/null 2>&1 || true
