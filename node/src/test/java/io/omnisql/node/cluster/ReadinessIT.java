@@ -37,6 +37,9 @@ class ReadinessIT {
                     .untilAsserted(() -> assertThat(restarted.get("/q/health/ready"))
                             .containsIgnoringWhitespaces("\"postgres\":true", "\"caughtUp\":true", "\"sqlPort\":true"));
 
+            assertThat(restarted.get("/q/health/ready"))
+                    .containsPattern("\"diskSizeBytes\": *[1-9]")
+                    .containsPattern("\"diskFreeBytes\": *[1-9]");
             boolean isReady = restarted.isReady();
             assumeTrue(System.nanoTime() - start < WAIT_MAX.toNanos(), "SKIPPED: the node took too long to start");
             assertThat(isReady).isFalse();

@@ -80,6 +80,8 @@ public class NodeHealth {
                 .withData("waitsForSnapshot", waits)
                 .withData("agreesWithPeers", true) // Nodes are physical copies. Scripts may still read this name.
                 .withData("activity", StatusReport.text(activity))
+                .withData("diskSizeBytes", facts.watch().files().totalBytes())
+                .withData("diskFreeBytes", facts.watch().files().usableBytes())
                 .status(postgres && sqlPort && caughtUp && !waitsForPeers && !waits && (member || reader) && !draining)
                 .build();
     }
