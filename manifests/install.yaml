@@ -186,7 +186,8 @@ spec:
                   retention:
                     default: "7d"
                     description: "Every moment of this period stays restorable. Older\
-                      \ backups are deleted."
+                      \ backups are deleted. The units are d, h, m (minutes, not months)\
+                      \ and s."
                     maxLength: 7
                     type: "string"
                     x-kubernetes-validations:
@@ -1640,6 +1641,35 @@ spec:
               storage:
                 description: "Volumes of the nodes."
                 properties:
+                  autoGrow:
+                    description: "Enlarges all volumes before one is full. If missing:\
+                      \ they grow only with size."
+                    properties:
+                      limit:
+                        description: "No volume grows beyond this size by itself."
+                        maxLength: 20
+                        type: "string"
+                        x-kubernetes-validations:
+                        - message: "limit must be a quantity from 256Mi to 1Pi"
+                          rule: "isQuantity(self) && quantity(self).isGreaterThan(quantity('255Mi'))\
+                            \ && !quantity(self).isGreaterThan(quantity('1Pi'))"
+                      stepPercent:
+                        default: 25
+                        description: "How much they grow at a time. The new size is\
+                          \ rounded up to whole GiB."
+                        maximum: 400.0
+                        minimum: 10.0
+                        type: "integer"
+                      thresholdPercent:
+                        default: 50
+                        description: "The volumes grow when this much of a member's\
+                          \ volume is in use. Above 50, a snapshot may not fit."
+                        maximum: 95.0
+                        minimum: 1.0
+                        type: "integer"
+                    required:
+                    - "limit"
+                    type: "object"
                   retention:
                     default: {}
                     description: "Whether volumes are kept or deleted when the cluster\
@@ -1678,10 +1708,6 @@ spec:
                 required:
                 - "size"
                 type: "object"
-                x-kubernetes-validations:
-                - message: "storage can only grow"
-                  rule: "quantity(self.size).compareTo(quantity(oldSelf.size)) >=\
-                    \ 0"
               superuser:
                 default: {}
                 description: "The superuser postgres, which exists only on request."
@@ -2025,6 +2051,12 @@ spec:
             \ oldSelf.spec.bootstrap || (has(self.spec.bootstrap.fromImport) && has(oldSelf.spec.bootstrap.fromImport)\
             \ && !oldSelf.status.conditions.exists(c, c.type == 'Imported' && c.status\
             \ == 'True'))))"
+        - message: "storage can only grow, unless the condition VolumesReady says\
+            \ that the volumes did not get their size"
+          rule: "!quantity(self.spec.storage.size).isLessThan(quantity(oldSelf.spec.storage.size))\
+            \ || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,\
+            \ c.type == 'VolumesReady' && c.reason in ['NoVolumes', 'Resizing', 'ExpansionRefused',\
+            \ 'ExpansionFailed']))"
     served: true
     storage: true
     subresources:
@@ -2256,7 +2288,8 @@ spec:
                       retention:
                         default: "7d"
                         description: "Every moment of this period stays restorable.\
-                          \ Older backups are deleted."
+                          \ Older backups are deleted. The units are d, h, m (minutes,\
+                          \ not months) and s."
                         maxLength: 7
                         type: "string"
                         x-kubernetes-validations:
@@ -3089,6 +3122,35 @@ spec:
                   storage:
                     description: "Volumes of the nodes."
                     properties:
+                      autoGrow:
+                        description: "Enlarges all volumes before one is full. If\
+                          \ missing: they grow only with size."
+                        properties:
+                          limit:
+                            description: "No volume grows beyond this size by itself."
+                            maxLength: 20
+                            type: "string"
+                            x-kubernetes-validations:
+                            - message: "limit must be a quantity from 256Mi to 1Pi"
+                              rule: "isQuantity(self) && quantity(self).isGreaterThan(quantity('255Mi'))\
+                                \ && !quantity(self).isGreaterThan(quantity('1Pi'))"
+                          stepPercent:
+                            default: 25
+                            description: "How much they grow at a time. The new size\
+                              \ is rounded up to whole GiB."
+                            maximum: 400.0
+                            minimum: 10.0
+                            type: "integer"
+                          thresholdPercent:
+                            default: 50
+                            description: "The volumes grow when this much of a member's\
+                              \ volume is in use. Above 50, a snapshot may not fit."
+                            maximum: 95.0
+                            minimum: 1.0
+                            type: "integer"
+                        required:
+                        - "limit"
+                        type: "object"
                       retention:
                         default: {}
                         description: "Whether volumes are kept or deleted when the\
@@ -3128,10 +3190,6 @@ spec:
                     required:
                     - "size"
                     type: "object"
-                    x-kubernetes-validations:
-                    - message: "storage can only grow"
-                      rule: "quantity(self.size).compareTo(quantity(oldSelf.size))\
-                        \ >= 0"
                 required:
                 - "storage"
                 type: "object"
@@ -3336,6 +3394,11 @@ spec:
             \ g.stage == 'Starting') || (has(self.spec.template.storage.storageClassName)\
             \ == has(oldSelf.spec.template.storage.storageClassName) && (!has(self.spec.template.storage.storageClassName)\
             \ || self.spec.template.storage.storageClassName == oldSelf.spec.template.storage.storageClassName))"
+        - message: "storage can only grow, unless the condition Reconciled reports\
+            \ a refusal"
+          rule: "!quantity(self.spec.template.storage.size).isLessThan(quantity(oldSelf.spec.template.storage.size))\
+            \ || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,\
+            \ c.type == 'Reconciled' && c.status == 'False'))"
     served: true
     storage: true
     subresources:

@@ -32,7 +32,8 @@ public record BackupSpec(
         @Default("7d")
         @Size(max = 7)
         @ValidationRule(value = IS_INTERVAL, message = "retention must be a period such as 90m, 24h or 7d")
-        @JsonPropertyDescription("Every moment of this period stays restorable. Older backups are deleted.")
+        @JsonPropertyDescription(
+                "Every moment of this period stays restorable. Older backups are deleted. The units are d, h, m (minutes, not months) and s.")
         String retention,
 
         @Size(max = 100)

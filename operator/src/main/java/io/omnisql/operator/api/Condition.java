@@ -41,6 +41,15 @@ public record Condition(
     /** The last reconciliation succeeded. */
     public static final String RECONCILED = "Reconciled";
 
+    /** The volumes have their wanted size, and no member reports a lack of space. */
+    public static final String VOLUMES_READY = "VolumesReady";
+
+    /** No container of a member was recently killed at its memory limit. The condition is present only as long as it is False. */
+    public static final String MEMORY_SUFFICIENT = "MemorySufficient";
+
+    /** The spec has no value that is valid but probably a mistake. The condition is present only as long as it is False. */
+    public static final String SPEC_PLAUSIBLE = "SpecPlausible";
+
     /** The objects for the Prometheus operator exist. The condition is present only if the spec asks for them. */
     public static final String MONITORED = "Monitored";
 

@@ -62,7 +62,7 @@ public record GroupTemplate(
         return new GroupTemplate(
                 replicas,
                 images,
-                new StorageSpec(storage.size(), storage.storageClassName(), retention),
+                storage.withRetention(retention),
                 postgresql,
                 consensus,
                 resources,

@@ -50,6 +50,11 @@ import io.fabric8.kubernetes.model.annotation.Version;
                 "!has(self.spec.bootstrap) || !has(oldSelf.status) || !has(oldSelf.status.conditions) || !oldSelf.status.conditions.exists(c, c.type == 'Initialized' && c.status == 'True') || (has(oldSelf.spec.bootstrap) && (self.spec.bootstrap == oldSelf.spec.bootstrap || (has(self.spec.bootstrap.fromImport) && has(oldSelf.spec.bootstrap.fromImport) && !oldSelf.status.conditions.exists(c, c.type == 'Imported' && c.status == 'True'))))",
         message =
                 "bootstrap can only be removed now, because the cluster has its data: restore or import into a new cluster")
+@ValidationRule(
+        value =
+                "!quantity(self.spec.storage.size).isLessThan(quantity(oldSelf.spec.storage.size)) || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'VolumesReady' && c.reason in ['NoVolumes', 'Resizing', 'ExpansionRefused', 'ExpansionFailed']))",
+        message =
+                "storage can only grow, unless the condition VolumesReady says that the volumes did not get their size")
 public final class OmniSqlCluster extends CustomResource<OmniSqlClusterSpec, OmniSqlClusterStatus>
         implements Namespaced {
     /** API group, and prefix of the labels and annotations that the operator defines. */

@@ -42,6 +42,10 @@ import io.fabric8.kubernetes.model.annotation.Version;
         value =
                 "!has(oldSelf.status) || !has(oldSelf.status.groups) || oldSelf.status.groups.all(g, g.stage == 'Starting') || (has(self.spec.template.storage.storageClassName) == has(oldSelf.spec.template.storage.storageClassName) && (!has(self.spec.template.storage.storageClassName) || self.spec.template.storage.storageClassName == oldSelf.spec.template.storage.storageClassName))",
         message = "storageClassName cannot be changed any more: the volumes have data")
+@ValidationRule(
+        value =
+                "!quantity(self.spec.template.storage.size).isLessThan(quantity(oldSelf.spec.template.storage.size)) || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'Reconciled' && c.status == 'False'))",
+        message = "storage can only grow, unless the condition Reconciled reports a refusal")
 public final class OmniSqlShardedDatabase
         extends CustomResource<OmniSqlShardedDatabaseSpec, OmniSqlShardedDatabaseStatus> implements Namespaced {
     private static final long serialVersionUID = 1L;

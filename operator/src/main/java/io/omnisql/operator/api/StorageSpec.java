@@ -3,16 +3,15 @@ package io.omnisql.operator.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Max;
+import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Required;
+import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The volume of each node. The rules about changes are on this type and not on its fields: a user could bypass a field rule by removing
- * the field and adding it again.
- */
+/** The volume of each node. The rules about changes are on the resources, because they depend on the status. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-@ValidationRule(value = "quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0", message = "storage can only grow")
 public record StorageSpec(
         @Required
         @ValidationRule(
@@ -28,7 +27,40 @@ public record StorageSpec(
 
         @Default("{}")
         @JsonPropertyDescription("Whether volumes are kept or deleted when the cluster no longer needs them.")
-        Retention retention) {
+        Retention retention,
+
+        @JsonPropertyDescription("Enlarges all volumes before one is full. If missing: they grow only with size.")
+        @Nullable
+        AutoGrow autoGrow) {
+
+    /** The same with another retention. */
+    StorageSpec withRetention(Retention other) {
+        return new StorageSpec(size, storageClassName, other, autoGrow);
+    }
+
+    /** When and how far volumes grow without a change of the spec. */
+    public record AutoGrow(
+            @Required
+            @Size(max = 20)
+            @ValidationRule(
+                    value =
+                            "isQuantity(self) && quantity(self).isGreaterThan(quantity('255Mi')) && !quantity(self).isGreaterThan(quantity('1Pi'))",
+                    message = "limit must be a quantity from 256Mi to 1Pi")
+            @JsonPropertyDescription("No volume grows beyond this size by itself.")
+            String limit,
+
+            @Default("50")
+            @Min(1)
+            @Max(95)
+            @JsonPropertyDescription(
+                    "The volumes grow when this much of a member's volume is in use. Above 50, a snapshot may not fit.")
+            int thresholdPercent,
+
+            @Default("25")
+            @Min(10)
+            @Max(400)
+            @JsonPropertyDescription("How much they grow at a time. The new size is rounded up to whole GiB.")
+            int stepPercent) {}
 
     /** When volumes are deleted. */
     public record Retention(

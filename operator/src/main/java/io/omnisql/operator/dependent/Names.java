@@ -190,6 +190,13 @@ public record Names(String namespace, String cluster) {
         return labels(Role.MEMBER);
     }
 
+    /** Labels that the volume claims of members and of read replicas share. */
+    public Map<String, String> claimLabels() {
+        var labels = everyNode();
+        labels.put(MANAGED_BY, OPERATOR);
+        return labels;
+    }
+
     /** Labels of the objects for nodes of this role. */
     Map<String, String> labels(Role role) {
         var labels = selector(role);

@@ -17,6 +17,8 @@ public sealed interface Action {
     enum Subject {
         /** Foreign objects have names that the cluster needs. */
         NAMES,
+        /** Kubernetes refuses an object that the next step needs. */
+        REFUSAL,
         /** No usable certificate is available to start nodes with. */
         CERTIFICATE,
         /** The nodes have not bootstrapped the cluster yet. */
@@ -41,9 +43,6 @@ public sealed interface Action {
 
     /** Delete a volume claim with its volume. */
     record DeleteClaim(ClaimView claim, String why) implements Action {}
-
-    /** Increase the size that a volume claim requests. */
-    record GrowClaim(ClaimView claim, long bytes, String why) implements Action {}
 
     /** Recreate the StatefulSet without restarting its pods. This is the only way to change the size in its volume claim template. */
     record RenewPodSet(String why) implements Action {}

@@ -18,8 +18,7 @@ final class BootstrapPlan {
             return Optional.empty();
         }
         if (view.initialized()) {
-            return RepairPlan.pods(view)
-                    .or(() -> Optional.of(new Await(Subject.QUORUM, "no member answers; no volume is changed")));
+            return RepairPlan.pods(view).or(() -> Optional.of(new Await(Subject.QUORUM, silence(view))));
         }
         // The bootstrap settings are part of the pod template. They can be corrected until the bootstrap succeeds.
         if (PodCountPlan.replicas(view) != view.wanted().replicas()) {
@@ -35,5 +34,11 @@ final class BootstrapPlan {
     private static boolean isEmpty(PodView pod) {
         var answer = pod.answer();
         return answer == null ? !pod.ready() : !answer.bootstrapped();
+    }
+
+    private static String silence(ClusterView view) {
+        return view.pods().stream().anyMatch(pod -> pod.ready() && pod.answer() == null)
+                ? "pods are ready, but no member answers the operator: new certificates and tokens take up to two minutes to reach them, or the network blocks the admin port"
+                : "no member answers; no volume is changed";
     }
 }

@@ -10,14 +10,6 @@ import java.time.Instant;
  * @param terminating it was deleted; Kubernetes removes it when its pod is gone
  * @param pending no volume was ever created for it
  * @param lost its volume no longer exists
- * @param requestedBytes requested size
  */
 public record ClaimView(
-        int ordinal,
-        String name,
-        String uid,
-        Instant since,
-        boolean terminating,
-        boolean pending,
-        boolean lost,
-        long requestedBytes) {}
+        int ordinal, String name, String uid, Instant since, boolean terminating, boolean pending, boolean lost) {}

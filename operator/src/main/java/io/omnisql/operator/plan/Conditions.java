@@ -88,6 +88,7 @@ final class Conditions {
         return action instanceof Action.Await await
                 ? switch (await.subject()) {
                     case NAMES -> NameConflict.REASON;
+                    case REFUSAL -> "ObjectRefused";
                     case CERTIFICATE -> "AwaitingCertificate";
                     case BOOTSTRAP -> "AwaitingBootstrap";
                     case PODS -> "AwaitingPods";

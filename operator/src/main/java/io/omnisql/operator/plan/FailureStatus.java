@@ -51,7 +51,8 @@ public final class FailureStatus {
     }
 
     /** The given status with the failure in the condition Reconciled. */
-    static OmniSqlClusterStatus in(OmniSqlClusterStatus status, StatusContext context, String reason, String message) {
+    public static OmniSqlClusterStatus in(
+            OmniSqlClusterStatus status, StatusContext context, String reason, String message) {
         String cut = message.length() <= MESSAGE_LENGTH_MAX ? message : message.substring(0, MESSAGE_LENGTH_MAX);
         var failed = Conditions.dated(context, Condition.RECONCILED, Condition.FALSE, reason, cut);
         List<Condition> conditions = Stream.concat(

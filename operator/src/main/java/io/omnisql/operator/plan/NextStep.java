@@ -17,6 +17,7 @@ public final class NextStep {
                 view -> FencePlan.next(view, fence),
                 RecoveryPlan::next,
                 view -> MigrationPlan.next(view, migration),
+                StoragePlan::firstSize,
                 BootstrapPlan::next,
                 RepairPlan::severalClusters,
                 PodCountPlan::everyVoterHasAPod,
@@ -27,7 +28,7 @@ public final class NextStep {
                 RolloutPlan::next,
                 MembershipPlan::next,
                 PodCountPlan::surplus,
-                StoragePlan::growth,
+                StoragePlan::size,
                 StoragePlan::surplus,
                 RepairPlan::unhealthyVoter);
     }

@@ -30,6 +30,17 @@ public final class ObstacleStatus {
                 .toList());
     }
 
+    /** The status with the condition MemorySufficient, which reports a kill also after the pod has recovered. */
+    public static OmniSqlClusterStatus withMemoryKill(
+            OmniSqlClusterStatus status, Obstacle kill, StatusContext context) {
+        return status.withCondition(Conditions.dated(
+                context,
+                Condition.MEMORY_SUFFICIENT,
+                Condition.FALSE,
+                kill.reason().name(),
+                kill.message()));
+    }
+
     private static Condition with(Condition condition, String reason, String message) {
         return new Condition(
                 condition.type(),

@@ -8,6 +8,7 @@ import io.omnisql.operator.api.OmniSqlShardedDatabaseStatus;
 import io.omnisql.operator.api.OmniSqlShardedDatabaseStatus.GroupStatus;
 import io.omnisql.operator.plan.RouterReport.State;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -78,23 +79,33 @@ public record ShardingStatus(
 
     /** The previous status after a reconciliation that has failed. */
     public OmniSqlShardedDatabaseStatus failed(String reason, String message) {
+        var unknown = condition(
+                Condition.AVAILABLE, Condition.UNKNOWN, "NotObserved", "the condition Reconciled has the cause");
+        return blocked(previous, Stream.of(unknown), reason, message);
+    }
+
+    /** The observed status after a reconciliation in which Kubernetes has refused a step. */
+    public OmniSqlShardedDatabaseStatus refused(OmniSqlShardedDatabaseStatus observed, String reason, String message) {
+        var others = Stream.of(Condition.AVAILABLE, Condition.CERTIFICATES_VALID)
+                .flatMap(type -> observed.condition(type).stream());
+        return blocked(observed, others, reason, message);
+    }
+
+    private OmniSqlShardedDatabaseStatus blocked(
+            OmniSqlShardedDatabaseStatus status, Stream<Condition> others, String reason, String message) {
         String cut = message.substring(0, Math.min(message.length(), FailureStatus.MESSAGE_LENGTH_MAX));
+        var conditions = new ArrayList<>(others.toList());
+        conditions.addFirst(condition(Condition.READY, Condition.FALSE, reason, cut));
+        conditions.addLast(condition(Condition.RECONCILED, Condition.FALSE, reason, cut));
         return new OmniSqlShardedDatabaseStatus(
-                previous.observedGeneration(),
+                status.observedGeneration(),
                 "Blocked",
-                previous.groupCount(),
-                previous.readyGroups(),
-                previous.readyRouters(),
-                previous.groups(),
-                previous.connection(),
-                List.of(
-                        condition(Condition.READY, Condition.FALSE, reason, cut),
-                        condition(
-                                Condition.AVAILABLE,
-                                Condition.UNKNOWN,
-                                "NotObserved",
-                                "the condition Reconciled has the cause"),
-                        condition(Condition.RECONCILED, Condition.FALSE, reason, cut)));
+                status.groupCount(),
+                status.readyGroups(),
+                status.readyRouters(),
+                status.groups(),
+                status.connection(),
+                conditions);
     }
 
     private static boolean isNew(ShardingView.Group group) {

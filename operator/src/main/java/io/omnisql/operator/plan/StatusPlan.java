@@ -114,7 +114,7 @@ public final class StatusPlan {
             return view.initialized() ? "Unavailable" : "Bootstrapping";
         }
         boolean waitsAsPlanned = waitsForItsPods(view, view.voters().get(), action);
-        if (waitsAsPlanned && before.equals("Bootstrapping")) {
+        if (waitsAsPlanned && (before.equals("Bootstrapping") || before.equals(RestoreStatus.RESTORING))) {
             return before;
         }
         if (ready < view.voters().get().configuration().majority()) {
@@ -123,6 +123,13 @@ public final class StatusPlan {
         if (waitsAsPlanned && before.equals("RollingOut")) {
             return before;
         }
+        String phase = phaseOf(view, action, ready);
+        boolean keepsItsSize = view.voters().get().count() == view.wanted().replicas();
+        boolean replacesMember = action instanceof Action.Join || before.equals("Repairing");
+        return phase.equals("Scaling") && keepsItsSize && replacesMember ? "Repairing" : phase;
+    }
+
+    private static String phaseOf(ClusterView view, Action action, int ready) {
         return switch (action) {
             case Action.Idle idle -> ready < view.wanted().replicas() ? "Degraded" : "Running";
             case Await await -> waiting(view, await);
@@ -131,14 +138,19 @@ public final class StatusPlan {
             case Action.Reconfigure change -> "Scaling";
             case Action.Drain drain -> "Scaling";
             case Action.HandOver handOver -> "HandingOver";
-            case Action.DeletePod pod -> "RollingOut";
+            case Action.DeletePod delete -> hasLostItsClaim(view, delete.pod()) ? "Repairing" : "RollingOut";
             case Action.ChooseSurvivor choice -> "Recovering";
             case Action.Recover recover -> "Recovering";
             case Action.Retire retire -> "Repairing";
-            case Action.DeleteClaim claim -> "Repairing";
-            case Action.GrowClaim claim -> "Resizing";
+            case Action.DeleteClaim delete ->
+                delete.claim().ordinal() < PodCountPlan.replicas(view) ? "Repairing" : "Scaling";
+
             case Action.RenewPodSet renew -> "Resizing";
         };
+    }
+
+    private static boolean hasLostItsClaim(ClusterView view, PodView pod) {
+        return view.claims().stream().anyMatch(claim -> claim.ordinal() == pod.ordinal() && claim.terminating());
     }
 
     /** Whether the cluster has the wanted voters, and waits for pods that are within their deadline. */
@@ -151,7 +163,7 @@ public final class StatusPlan {
 
     private static String waiting(ClusterView view, Await await) {
         return switch (await.subject()) {
-            case NAMES -> "Blocked";
+            case NAMES, REFUSAL -> "Blocked";
             case CERTIFICATE -> "AwaitingCertificate";
             case BOOTSTRAP -> "Bootstrapping";
             case PODS -> view.pods().stream().anyMatch(view::isOutdated) ? "RollingOut" : "Scaling";

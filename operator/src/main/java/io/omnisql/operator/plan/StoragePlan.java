@@ -1,11 +1,10 @@
 package io.omnisql.operator.plan;
 
 import io.omnisql.operator.plan.Action.DeleteClaim;
-import io.omnisql.operator.plan.Action.GrowClaim;
 import io.omnisql.operator.plan.Action.RenewPodSet;
 import java.util.Optional;
 
-/** Plans the growth of volumes and the deletion of unused volumes. */
+/** Plans the volume claim template and the deletion of unused volumes. */
 final class StoragePlan {
     private StoragePlan() {}
 
@@ -30,16 +29,14 @@ final class StoragePlan {
                         claim, "volume %s was never created; its claim is renewed".formatted(claim.name())));
     }
 
-    static Optional<Action> growth(ClusterView view) {
-        long wanted = view.wanted().storageBytes();
-        var small = view.claims().stream()
-                .filter(claim -> !claim.terminating() && claim.requestedBytes() < wanted)
-                .findFirst();
-        if (small.isPresent()) {
-            return Optional.of(new GrowClaim(
-                    small.get(), wanted, "volume %s grows".formatted(small.get().name())));
-        }
-        return view.podSet() != null && view.podSet().claimBytes() != wanted
+    /** Before the bootstrap a size is corrected at once: it may be the reason why there are no volumes. */
+    static Optional<Action> firstSize(ClusterView view) {
+        return view.initialized() || view.voters().isPresent() ? Optional.empty() : size(view);
+    }
+
+    static Optional<Action> size(ClusterView view) {
+        return view.podSet() != null
+                        && view.podSet().claimBytes() != view.wanted().storageBytes()
                 ? Optional.of(new RenewPodSet("later pods get volumes of the new size"))
                 : Optional.empty();
     }

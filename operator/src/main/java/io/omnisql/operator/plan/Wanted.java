@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param autoReplace members that lost their disk are replaced automatically
  * @param replaceAfter how long a pod may be unscheduled or terminating before its volume is replaced
  * @param progressDeadline how long a new pod may take to become ready
- * @param storageBytes size of each volume
+ * @param storageBytes size of new volumes
  */
 public record Wanted(
         int replicas,

@@ -2,8 +2,6 @@ package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.omnisql.operator.api.OmniSqlCluster;
@@ -53,7 +51,7 @@ public final class ActionExecutor {
                                 .inNamespace(names.namespace())
                                 .withName(delete.claim().name()),
                         delete.claim().uid());
-            case Action.GrowClaim grow -> grow(cluster, grow);
+
             case Action.RenewPodSet renew -> orphanPods(observation);
             case Action.Join join ->
                 admin.join(access(observation, join.pod()), join.clusterUid(), join.memberId(), join.members());
@@ -96,21 +94,6 @@ public final class ActionExecutor {
         client.resource(live)
                 .lockResourceVersion(live.getMetadata().getResourceVersion())
                 .delete();
-    }
-
-    /** Requests the size in the notation of the spec, which users know. */
-    private void grow(OmniSqlCluster cluster, Action.GrowClaim grow) {
-        var size = new Quantity(cluster.getSpec().storage().size());
-        client.persistentVolumeClaims()
-                .inNamespace(cluster.getMetadata().getNamespace())
-                .withName(grow.claim().name())
-                .edit(claim -> new PersistentVolumeClaimBuilder(claim)
-                        .editSpec()
-                        .editResources()
-                        .addToRequests("storage", size)
-                        .endResources()
-                        .endSpec()
-                        .build());
     }
 
     private void orphanPods(Observation observation) {

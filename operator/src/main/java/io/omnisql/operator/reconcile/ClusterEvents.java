@@ -17,6 +17,7 @@ import io.omnisql.operator.plan.MigrationStatus;
 import io.omnisql.operator.plan.Obstacle;
 import io.omnisql.operator.plan.PrimaryStatus;
 import io.omnisql.operator.plan.RestoreStatus;
+import io.omnisql.operator.plan.VolumeStatus;
 import java.time.Clock;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -135,6 +136,10 @@ public final class ClusterEvents {
         Stream.of(Condition.READY, Condition.READERS_READY)
                 .flatMap(type -> Stream.ofNullable(change.isFalseForAnotherReason(type)))
                 .filter(condition -> Obstacle.Reason.isOne(condition.reason()))
+                .forEach(condition -> warning(cluster, condition.reason(), condition.message()));
+        Stream.of(Condition.VOLUMES_READY, Condition.MEMORY_SUFFICIENT, Condition.SPEC_PLAUSIBLE)
+                .flatMap(type -> Stream.ofNullable(change.isFalseForAnotherReason(type)))
+                .filter(condition -> !condition.reason().equals(VolumeStatus.RESIZING))
                 .forEach(condition -> warning(cluster, condition.reason(), condition.message()));
         backups(cluster, change);
         Optional.ofNullable(change.becameTrue("Ready"))

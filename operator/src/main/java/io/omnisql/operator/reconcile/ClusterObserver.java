@@ -2,7 +2,6 @@ package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -20,6 +19,7 @@ import io.omnisql.operator.plan.PodSetView;
 import io.omnisql.operator.plan.PodView;
 import io.omnisql.operator.plan.ReadersView;
 import io.omnisql.operator.plan.Recovery;
+import io.omnisql.operator.plan.VolumePlan;
 import io.omnisql.operator.plan.Wanted;
 import io.omnisql.operator.reconcile.NodeAdminClient.Access;
 import java.time.Clock;
@@ -65,7 +65,7 @@ public final class ClusterObserver {
                 .toList();
         var claims = client.persistentVolumeClaims()
                 .inNamespace(names.namespace())
-                .withLabels(names.labels())
+                .withLabels(names.claimLabels())
                 .list()
                 .getItems();
         var asked = ask(pods, pass, admin::readiness);
@@ -75,8 +75,9 @@ public final class ClusterObserver {
                 .removeIf(uid ->
                         readiness.getOrDefault(uid, NodeReadiness.UNKNOWN).isUnmigrated());
         var status = Objects.requireNonNullElseGet(cluster.getStatus(), OmniSqlClusterStatus::empty);
+        var volumes = VolumeViews.of(cluster, claims, pods, readiness);
         var view = new ClusterView(
-                wanted(cluster),
+                wanted(cluster, volumes),
                 podSet == null ? null : podSet(cluster, podSet),
                 pods.stream()
                         .map(pod ->
@@ -90,7 +91,8 @@ public final class ClusterObserver {
                 certified.status(),
                 clock.instant());
         var readers = readers(cluster, readerSet);
-        return new Observation(view, podSet, pods, readiness, readers, readerSet, credentials, certified, pass);
+        return new Observation(
+                view, podSet, pods, readiness, readers, readerSet, credentials, certified, pass, volumes);
     }
 
     private @Nullable StatefulSet podSet(OmniSqlCluster cluster, String name) {
@@ -145,7 +147,7 @@ public final class ClusterObserver {
         return answers;
     }
 
-    private static Wanted wanted(OmniSqlCluster cluster) {
+    private static Wanted wanted(OmniSqlCluster cluster, VolumePlan volumes) {
         var spec = cluster.getSpec();
         return new Wanted(
                 spec.replicas(),
@@ -155,11 +157,7 @@ public final class ClusterObserver {
                 spec.recovery().autoReplace(),
                 Duration.ofSeconds(spec.recovery().replaceAfterSeconds()),
                 Duration.ofSeconds(spec.rollout().progressDeadlineSeconds()),
-                bytes(new Quantity(spec.storage().size())));
-    }
-
-    private static long bytes(Quantity quantity) {
-        return Quantity.getAmountInBytes(quantity).longValue();
+                volumes.templateBytes());
     }
 
     private static ReadersView readers(OmniSqlCluster cluster, @Nullable StatefulSet set) {
@@ -189,7 +187,7 @@ public final class ClusterObserver {
     private static PodSetView podSet(OmniSqlCluster cluster, StatefulSet set) {
         boolean settled = isSettled(set);
         long claimBytes = set.getSpec().getVolumeClaimTemplates().stream()
-                .mapToLong(claim -> bytes(Observation.requested(claim)))
+                .mapToLong(claim -> VolumeViews.bytes(Observation.requested(claim)))
                 .max()
                 .orElse(0);
         return new PodSetView(
@@ -235,8 +233,7 @@ public final class ClusterObserver {
                         Instant.parse(metadata.getCreationTimestamp()),
                         metadata.getDeletionTimestamp() != null,
                         claim.getSpec().getVolumeName() == null && isIn(claim, "Pending"),
-                        isIn(claim, "Lost"),
-                        bytes(Observation.requested(claim))));
+                        isIn(claim, "Lost")));
     }
 
     private static boolean isIn(PersistentVolumeClaim claim, String phase) {

@@ -2,6 +2,8 @@ package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.omnisql.operator.api.Condition;
+import io.omnisql.operator.api.OmniSqlCluster;
 import java.net.HttpURLConnection;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +17,8 @@ import java.util.stream.Stream;
  * @param passing the next attempt may succeed without any change, so a single failure is not worth a report
  */
 record FailureReport(String reason, String message, boolean passing) {
+    private static final String FORBIDDEN = "Forbidden";
+    private static final String INVALID = "Invalid";
     private static final int UNPROCESSABLE = 422;
     private static final int CAUSES_MAX = 10;
 
@@ -40,18 +44,40 @@ record FailureReport(String reason, String message, boolean passing) {
                         false));
     }
 
+    /** The report about a refusal that a repetition would get too. Throws any other failure again. */
+    static FailureReport lasting(KubernetesClientException failure) {
+        var report = of(failure);
+        if (report.passing()) {
+            throw failure;
+        }
+        return report;
+    }
+
+    /** The refusal of Kubernetes that this cluster reports for its current spec. */
+    static Optional<FailureReport> refusalIn(OmniSqlCluster cluster) {
+        var metadata = cluster.getMetadata();
+        return Optional.ofNullable(cluster.getStatus())
+                .flatMap(status -> status.condition(Condition.RECONCILED))
+                .filter(found -> found.observedGeneration() == metadata.getGeneration())
+                .filter(found ->
+                        found.reason().equals(FORBIDDEN) || found.reason().equals(INVALID))
+                .map(found -> new FailureReport(found.reason(), metadata.getName() + ": " + found.message(), false));
+    }
+
     private static FailureReport of(KubernetesClientException failure) {
         String said =
                 Optional.ofNullable(failure.getStatus()).map(Status::getMessage).orElseGet(() -> text(failure));
         return switch (failure.getCode()) {
             case HttpURLConnection.HTTP_FORBIDDEN ->
                 new FailureReport(
-                        "Forbidden",
-                        "Kubernetes does not allow a step: %s. If the operator lacks the right, install the manifests or the chart of its release"
-                                .formatted(said),
+                        FORBIDDEN,
+                        "Kubernetes does not allow a step: " + said
+                                + (said.contains(" in API group ")
+                                        ? ". Install the manifests or the chart of the operator's release"
+                                        : ""),
                         false);
             case HttpURLConnection.HTTP_BAD_REQUEST, UNPROCESSABLE ->
-                new FailureReport("Invalid", "Kubernetes refuses an object of the cluster: %s".formatted(said), false);
+                new FailureReport(INVALID, "Kubernetes refuses an object of the cluster: %s".formatted(said), false);
             case HttpURLConnection.HTTP_CONFLICT ->
                 new FailureReport("Conflict", "another program changes the same objects: %s".formatted(said), true);
             default ->

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.omnisql.operator.api.BootstrapSpec;
 import io.omnisql.operator.api.Condition;
@@ -95,7 +96,11 @@ public final class ImportRunner {
         if (lack.isPresent()) {
             return waiting(lack.get());
         }
-        return progress(client.resource(job).create());
+        try {
+            return progress(client.resource(job).create());
+        } catch (KubernetesClientException failure) {
+            return waiting(FailureReport.lasting(failure).message());
+        }
     }
 
     private static ImportStatus waiting(String why) {

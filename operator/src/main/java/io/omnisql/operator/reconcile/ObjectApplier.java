@@ -16,6 +16,7 @@ import io.javaoperatorsdk.operator.processing.dependent.kubernetes.SSABasedGener
 import io.omnisql.operator.dependent.ClusterObjects;
 import io.omnisql.operator.dependent.ConnectionSecret;
 import io.omnisql.operator.dependent.Names;
+import io.omnisql.operator.dependent.Prerequisites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,11 +24,12 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the generated objects by server-side apply. It sends only objects that differ and only the fields that the operator manages.
  * Foreign objects with the same names are neither changed nor deleted. While a name of a member object is taken, no object of the
- * cluster is changed.
+ * cluster is changed. An object that Kubernetes refuses delays only those that need it.
  */
 public final class ObjectApplier {
     /** Kinds of the generated objects. */
@@ -55,27 +57,45 @@ public final class ObjectApplier {
      * @param changed at least one object was applied
      * @param foreign kinds and names of foreign objects that have wanted names, except those of a former cluster of the same name
      * @param blocked no object was changed because of a conflict; if false, conflicts affect only the objects of read replicas
+     * @param missed the wanted objects that were refused, or that need a refused one
      */
-    record Applied(boolean changed, List<String> foreign, boolean blocked) {}
+    record Applied(boolean changed, List<String> foreign, boolean blocked, List<HasMetadata> missed) {
+        boolean misses(Class<? extends HasMetadata> kind) {
+            return missed.stream().anyMatch(kind::isInstance);
+        }
+
+        boolean misses(Class<? extends HasMetadata> kind, String name) {
+            return missed.stream()
+                    .anyMatch(object -> kind.isInstance(object)
+                            && object.getMetadata().getName().equals(name));
+        }
+
+        /** Whether the StatefulSet with this name could be created again after its deletion. */
+        boolean canRecreate(String podSet) {
+            return !misses(StatefulSet.class, podSet) && !misses(NetworkPolicy.class);
+        }
+    }
 
     /**
      * Applies the wanted objects and deletes owned objects of the same kinds that are no longer wanted.
      *
      * @param unchanged selects objects that must not be created or changed now
      */
-    Applied apply(List<HasMetadata> wanted, Predicate<HasMetadata> unchanged, Context<?> context) {
-        var applied = apply(wanted.stream().filter(unchanged.negate()).toList(), context);
+    Applied apply(List<HasMetadata> wanted, Predicate<HasMetadata> unchanged, Context<?> context, Refusals refusals) {
+        var applied = apply(wanted.stream().filter(unchanged.negate()).toList(), context, refusals);
+        boolean keepsOldPods = applied.missed().stream().anyMatch(Prerequisites::hasPods);
         if (!applied.blocked()) {
             KINDS.forEach(kind -> context.getSecondaryResourcesAsStream(kind)
                     .filter(existing -> isOwned(existing, context.getPrimaryResource()))
                     .filter(existing -> wanted.stream().noneMatch(object -> isSame(object, existing)))
-                    .forEach(existing -> remove(existing, context.getPrimaryResource())));
+                    .filter(existing -> !keepsOldPods || !servesPods(existing))
+                    .forEach(existing -> refusals.attempt(() -> remove(existing, context.getPrimaryResource()))));
         }
         return applied;
     }
 
     /** Applies the wanted objects and deletes none. */
-    Applied apply(List<HasMetadata> wanted, Context<?> context) {
+    Applied apply(List<HasMetadata> wanted, Context<?> context, Refusals refusals) {
         List<String> foreign = new ArrayList<>();
         boolean blocked = false;
         boolean readersBlocked = false;
@@ -89,15 +109,38 @@ public final class ObjectApplier {
             blocked |= !found.isEmpty() && !ClusterObjects.isForReaders(object);
         }
         if (blocked) {
-            return new Applied(false, foreign, true);
+            return new Applied(false, foreign, true, List.of());
         }
+        var free = readersBlocked
+                ? wanted.stream()
+                        .filter(object -> !ClusterObjects.isForReaders(object))
+                        .toList()
+                : wanted;
+        return applyEach(free, foreign, context, refusals);
+    }
+
+    private Applied applyEach(List<HasMetadata> wanted, List<String> foreign, Context<?> context, Refusals refusals) {
+        var prerequisites = new Prerequisites(Names.of(context.getPrimaryResource()));
+        List<HasMetadata> missed = new ArrayList<>();
         boolean changed = false;
         for (HasMetadata object : wanted) {
-            if (!readersBlocked || !ClusterObjects.isForReaders(object)) {
-                changed |= applyOne(object, context);
+            HasMetadata found = existing(object.getClass(), object.getMetadata().getName(), context)
+                    .orElse(null);
+            if (missed.stream().anyMatch(other -> prerequisites.needs(object, found != null, other))) {
+                missed.add(object);
+            } else if (found == null || isDue(object, found, context)) {
+                if (refusals.attempt(() -> applyOne(object, found, context))) {
+                    changed = true;
+                } else {
+                    missed.add(object);
+                }
             }
         }
-        return new Applied(changed, foreign, false);
+        return new Applied(changed, foreign, false, missed);
+    }
+
+    private static boolean servesPods(HasMetadata object) {
+        return object instanceof Secret || object instanceof ConfigMap || object instanceof NetworkPolicy;
     }
 
     /** Foreign objects that have the name of the wanted object, or the name of a volume claim that its next pods would use. */
@@ -138,24 +181,19 @@ public final class ObjectApplier {
                         .get()));
     }
 
-    private <T extends HasMetadata> boolean applyOne(T object, Context<?> context) {
-        @SuppressWarnings("unchecked") // The class of a T is a Class<T>, whatever it extends.
-        var kind = (Class<T>) object.getClass();
-        var existing = existing(kind, object.getMetadata().getName(), context);
-        if (existing.isPresent()
-                && (matches(existing.get(), object, context)
-                        || ConnectionSecret.isOvertaken(
-                                object, existing.get()))) { // The next reconciliation reads the new password.
-            return false;
-        }
+    /** A password that a person has just changed is not overwritten: the next reconciliation reads it. */
+    private static boolean isDue(HasMetadata wanted, HasMetadata existing, Context<?> context) {
+        return !matches(existing, wanted, context) && !ConnectionSecret.isOvertaken(wanted, existing);
+    }
+
+    private void applyOne(HasMetadata object, @Nullable HasMetadata existing, Context<?> context) {
         String manager = context.getControllerConfiguration().fieldManager();
-        GuardedApply.apply(client, object, existing.orElse(null), manager);
+        GuardedApply.apply(client, object, existing, manager);
         LOG.debugf(
                 "Object applied: kind=%s namespace=%s name=%s",
                 object.getKind(),
                 object.getMetadata().getNamespace(),
                 object.getMetadata().getName());
-        return true;
     }
 
     private static <T extends HasMetadata> boolean matches(T existing, T object, Context<?> context) {

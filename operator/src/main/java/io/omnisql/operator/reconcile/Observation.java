@@ -11,6 +11,7 @@ import io.omnisql.operator.plan.ClusterView;
 import io.omnisql.operator.plan.NodeReadiness;
 import io.omnisql.operator.plan.PodView;
 import io.omnisql.operator.plan.ReadersView;
+import io.omnisql.operator.plan.VolumePlan;
 import io.omnisql.operator.reconcile.NodeAdminClient.Access;
 import java.net.InetAddress;
 import java.util.List;
@@ -34,7 +35,8 @@ record Observation(
         @Nullable StatefulSet readerSet,
         Credentials credentials,
         CertificateObservation certificates,
-        AdminCredentials pass) {
+        AdminCredentials pass,
+        VolumePlan volumes) {
     /** Access to the admin API of the node in this pod; empty if it cannot be reached yet. */
     Optional<Access> access(PodView view) {
         return address(view).flatMap(pass::at);

@@ -90,10 +90,13 @@ public final class ObstacleObserver {
 
     private Optional<Obstacle> notCreated(StatefulSet podSet) {
         return warning(podSet, "FailedCreate")
+                .map(cause -> cause.replaceFirst("^create .* failed error: ", ""))
                 .map(cause -> new Obstacle(
                         Reason.PodNotCreated,
-                        "Kubernetes refuses to create a pod: %s. Change the quota or rule that it names, or spec.resources"
-                                .formatted(cause.replaceFirst("^create .* failed error: ", ""))));
+                        cause.endsWith("is being deleted")
+                                ? "a volume claim was deleted, and its pod gets a new one when it is gone: " + cause
+                                : "Kubernetes refuses to create a pod: %s. Change the quota or rule that it names, or spec.resources"
+                                        .formatted(cause)));
     }
 
     private Optional<Obstacle> volume(Pod pod) {

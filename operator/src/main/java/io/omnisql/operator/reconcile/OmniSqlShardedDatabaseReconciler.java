@@ -42,6 +42,7 @@ import io.omnisql.operator.plan.NameConflict;
 import io.omnisql.operator.plan.ShardingStatus;
 import io.omnisql.operator.plan.ShardingView;
 import io.omnisql.operator.reconcile.GroupClusters.Result;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,14 +85,22 @@ public class OmniSqlShardedDatabaseReconciler implements Reconciler<OmniSqlShard
         var view = view(database, clusters, credentials);
         var certificates = sharding.certificates.observe(CertificateHolder.of(database));
         var desired = desired(database, view, credentials, certificates);
-        var applied = parts.objects().apply(RouterObjects.of(desired), object -> false, context);
+        var refusals = new Refusals();
+        var applied = parts.objects().apply(RouterObjects.of(desired), object -> false, context, refusals);
         if (applied.blocked()) {
             return report(database, blocked(database, applied.foreign()));
         }
-        parts.events().certificates(database, certificates.step());
-        var results = GroupPlan.next(view).entrySet().stream()
-                .map(group -> follow(desired, group.getKey(), group.getValue(), clusters.get(group.getKey())))
-                .toList();
+        List<Result> results = new ArrayList<>();
+        if (!applied.misses(Secret.class)
+                && !applied.misses(ConfigMap.class)) { // The groups depend on what these contain.
+            parts.events().certificates(database, certificates.step());
+            GroupPlan.next(view)
+                    .forEach((number, stage) ->
+                            refusals.attempt(() -> results.add(follow(desired, number, stage, clusters.get(number)))));
+        }
+        refusals.addAll(clusters.values().stream()
+                .flatMap(group -> FailureReport.refusalIn(group).stream())
+                .toList());
         var taken = results.stream()
                 .flatMap(result -> result instanceof Result.Taken(String object) ? Stream.of(object) : Stream.empty())
                 .toList();
@@ -102,7 +111,12 @@ public class OmniSqlShardedDatabaseReconciler implements Reconciler<OmniSqlShard
         var connection =
                 new Connection(names.host(names.cluster()), Ports.SQL, ConnectionSecret.DATABASE, names.connection());
         boolean changed = applied.changed() || results.contains(new Result.Changing());
-        return report(database, status(database).of(view, certificates.status(), connection, changed));
+        var observed = status(database).of(view, certificates.status(), connection, changed);
+        return report(
+                database,
+                refusals.summary()
+                        .map(refusal -> status(database).refused(observed, refusal.reason(), refusal.message()))
+                        .orElse(observed));
     }
 
     private ShardingView view(

@@ -23,6 +23,7 @@ final class PodDiagnosis {
     private static final Duration SCHEDULING = Duration.ofSeconds(20);
 
     private static final Duration START = Duration.ofMinutes(2);
+    private static final Duration KILL_REPORTED = Duration.ofHours(1);
     private static final int LENGTH_MAX = 250;
     private static final int RESTARTS_MIN = 2;
     private static final int REFUSED_TO_START = 78;
@@ -104,9 +105,7 @@ final class PodDiagnosis {
                                     container.getName(),
                                     shortened(waiting.getMessage()))));
         }
-        var ended = Stream.of(container.getState(), container.getLastState())
-                .flatMap(state -> Stream.ofNullable(state == null ? null : state.getTerminated()))
-                .findFirst();
+        var ended = lastEnd(container);
         boolean again = reason.equals("CrashLoopBackOff")
                 || Objects.requireNonNullElse(container.getRestartCount(), 0) >= RESTARTS_MIN;
         // The fence container ends normally at each start of its pod.
@@ -114,6 +113,22 @@ final class PodDiagnosis {
                         end -> end.getExitCode() != 0 || !container.getName().equals(FenceContainer.NAME))
                 .filter(end -> again || isOutOfMemory(end))
                 .map(end -> crash(pod, container, end));
+    }
+
+    /** A container that was killed at its memory limit within the last hour, even if the pod is ready again. */
+    static Optional<Obstacle> memoryKill(Pod pod, Instant now) {
+        return containers(pod)
+                .flatMap(container -> lastEnd(container)
+                        .filter(end -> isOutOfMemory(end) && !isOlder(end.getFinishedAt(), KILL_REPORTED, now))
+                        .map(end -> crash(pod, container, end))
+                        .stream())
+                .findFirst();
+    }
+
+    private static Optional<ContainerStateTerminated> lastEnd(ContainerStatus container) {
+        return Stream.of(container.getState(), container.getLastState())
+                .flatMap(state -> Stream.ofNullable(state == null ? null : state.getTerminated()))
+                .findFirst();
     }
 
     private static boolean isOutOfMemory(ContainerStateTerminated end) {

@@ -2,9 +2,11 @@ package io.omnisql.operator.reconcile;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.omnisql.operator.plan.DiskSpace;
 import io.omnisql.operator.plan.NodeReadiness;
 import io.omnisql.operator.plan.NodeReadiness.Engine;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the JSON answer of a node's readiness check. */
 final class ReadinessJson {
@@ -22,7 +24,14 @@ final class ReadinessJson {
         return new NodeReadiness(
                 engine(data, problem),
                 problem.isEmpty() ? null : problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX)),
-                takesWrites(data));
+                takesWrites(data),
+                space(data));
+    }
+
+    private static @Nullable DiskSpace space(JsonNode data) {
+        long size = data.path("diskSizeBytes").asLong();
+        long free = data.path("diskFreeBytes").asLong(-1);
+        return size > 0 && free >= 0 ? new DiskSpace(size, free) : null;
     }
 
     /** A node of the old engine reports no activity: each of its servers executes the writes. */

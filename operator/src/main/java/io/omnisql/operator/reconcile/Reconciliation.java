@@ -7,11 +7,14 @@ import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.dependent.ClusterObjects;
 import io.omnisql.operator.dependent.DesiredState;
 import io.omnisql.operator.dependent.MigrationNetworkPolicy;
+import io.omnisql.operator.dependent.Names;
+import io.omnisql.operator.dependent.Prerequisites;
 import io.omnisql.operator.dependent.ReadWriteFallback;
 import io.omnisql.operator.plan.Action;
 import io.omnisql.operator.plan.BackupReport;
 import io.omnisql.operator.plan.MigrationView;
 import io.omnisql.operator.plan.ReadersPlan;
+import io.omnisql.operator.plan.VolumePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -49,8 +52,33 @@ record Reconciliation(
         return wanted;
     }
 
+    /** The planned step, or a wait if it depends on an object that is not as wanted. */
+    Action stepAfter(ObjectApplier.Applied applied) {
+        var names = Names.of(cluster);
+        var podSet = observation.podSet();
+        boolean podsCannotStart = podSet != null
+                && applied.missed().stream().anyMatch(other -> new Prerequisites(names).needs(podSet, true, other));
+        boolean waits = switch (step) {
+            case Action.RenewPodSet _ -> !applied.canRecreate(names.cluster());
+            case Action.KeepPods _, Action.Idle _ -> applied.misses(StatefulSet.class, names.cluster());
+            default -> podsCannotStart;
+        };
+        if (waits) {
+            return new Action.Await(
+                    Action.Subject.REFUSAL,
+                    "Kubernetes refuses an object that the pods need; the condition Reconciled has the cause");
+        }
+        // A new StatefulSet would have the template that awaitsSecret holds back.
+        return step instanceof Action.RenewPodSet
+                        && observation.view().initialized()
+                        && backups instanceof BackupReport.SecretUnusable(String why)
+                ? new Action.Await(Action.Subject.PODS, why)
+                : step;
+    }
+
     private String claimSize(@Nullable StatefulSet podSet) {
-        return Observation.claimSize(podSet).orElse(cluster.getSpec().storage().size());
+        return Observation.claimSize(podSet)
+                .orElse(VolumePlan.quantity(observation.volumes().templateBytes()));
     }
 
     private DesiredState.@Nullable Readers readers() {

@@ -4,16 +4,20 @@ import io.omnisql.operator.api.OmniSqlClusterStatus;
 import io.omnisql.operator.dependent.NodeConfigMap;
 import io.omnisql.operator.plan.Action;
 import io.omnisql.operator.plan.BackupStatus;
+import io.omnisql.operator.plan.FailureStatus;
 import io.omnisql.operator.plan.ImportStatus;
 import io.omnisql.operator.plan.MigrationStatus;
 import io.omnisql.operator.plan.MonitoringStatus;
 import io.omnisql.operator.plan.NameConflict;
+import io.omnisql.operator.plan.ObstacleStatus;
 import io.omnisql.operator.plan.Obstacles;
 import io.omnisql.operator.plan.PrimaryStatus;
 import io.omnisql.operator.plan.ReadersStatus;
 import io.omnisql.operator.plan.RestoreStatus;
+import io.omnisql.operator.plan.SpecWarnings;
 import io.omnisql.operator.plan.StatusContext;
 import io.omnisql.operator.plan.StatusPlan;
+import io.omnisql.operator.plan.VolumeStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the status of a cluster. Each stage adds conditions, or overrides those of earlier stages. Pure. */
@@ -38,7 +42,21 @@ record StatusStages(Reconciliation planned, StepOutcome outcome, Obstacles obsta
         var status = beforeImport();
         status = imported == null ? status : imported.in(status, context);
         status = backup == null ? status : BackupStatus.in(status, backup, planned.backups(), context);
+        status = withResources(status);
+        var refusal = outcome.refusal();
+        status = refusal == null ? status : FailureStatus.in(status, context, refusal.reason(), refusal.message());
         return NameConflict.in(status, outcome.foreign(), context);
+    }
+
+    private OmniSqlClusterStatus withResources(OmniSqlClusterStatus before) {
+        var volumes = planned.observation().volumes();
+        var status = SpecWarnings.in(before, planned.cluster().getSpec(), volumes, context)
+                .withCondition(new VolumeStatus(volumes, context).condition(outcome.expansionRefusal()));
+        return planned.observation().pods().stream()
+                .flatMap(pod -> PodDiagnosis.memoryKill(pod, context.now()).stream())
+                .findFirst()
+                .map(kill -> ObstacleStatus.withMemoryKill(status, kill, context))
+                .orElse(status);
     }
 
     /** Whether no step is due, and no leader lacks its primary. */

@@ -1,16 +1,23 @@
 package io.omnisql.operator.reconcile;
 
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.RetryInfo;
+import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.dependent.ClusterObjects;
+import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.plan.Action;
+import io.omnisql.operator.plan.Monitoring;
 import io.omnisql.operator.plan.NameConflict;
 import io.omnisql.operator.plan.RolesReport;
 import io.omnisql.operator.reconcile.StepOutcome.Reports;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +31,7 @@ final class StepExecutor {
     private final ActionExecutor actions;
     private final DatabaseRoles roles;
     private final DatabaseObjects databases;
-    private final ReaderVolumes readerVolumes;
+    private final VolumeResizer volumes;
 
     StepExecutor(KubernetesClient client, NodeAdminClient admin, ReconcilerParts parts) {
         this.parts = parts;
@@ -33,7 +40,7 @@ final class StepExecutor {
         this.actions = new ActionExecutor(client, admin, parts.clock());
         this.roles = new DatabaseRoles(client, admin);
         this.databases = new DatabaseObjects(admin);
-        this.readerVolumes = new ReaderVolumes(client);
+        this.volumes = new VolumeResizer(client, parts.events());
     }
 
     void releaseFinalizer(OmniSqlCluster cluster) {
@@ -48,51 +55,97 @@ final class StepExecutor {
 
     /** In a paused cluster it only renews certificates. */
     StepOutcome carryOut(Reconciliation planned, Context<OmniSqlCluster> context) throws NodeRefusal {
-        return planned.cluster().getSpec().paused()
-                ? StepOutcome.unchanged(planned.step(), "the cluster is paused", renewCertificates(planned, context))
-                : execute(planned, context);
-    }
-
-    private StepOutcome execute(Reconciliation planned, Context<OmniSqlCluster> context) throws NodeRefusal {
-        var cluster = planned.cluster();
-        var observation = planned.observation();
-        var step = planned.step();
+        var refusals = new Refusals();
+        if (planned.cluster().getSpec().paused()) {
+            var foreign = renewCertificates(planned, context, refusals);
+            return StepOutcome.unchanged(planned.step(), "the cluster is paused", foreign, refusals);
+        }
         var desired = planned.desired(parts);
-        var applied = parts.objects().apply(planned.wantedObjects(desired), planned::stays, context);
+        var applied = parts.objects().apply(planned.wantedObjects(desired), planned::stays, context, refusals);
         if (applied.blocked()) { // New pods would use foreign objects, so nothing is changed.
-            renewCertificates(planned, context);
+            renewCertificates(planned, context, refusals);
             var wait = applied.foreign().isEmpty()
                     ? new Action.Await(Action.Subject.PODS, "Kubernetes still deletes a former cluster of this name")
                     : new Action.Await(Action.Subject.NAMES, NameConflict.message(applied.foreign()));
-            return StepOutcome.unchanged(wait, wait.why(), applied.foreign());
+            return StepOutcome.unchanged(wait, wait.why(), applied.foreign(), refusals);
         }
-        deletion.follow(cluster, context);
-        parts.events().certificates(cluster, observation.certificates().step());
-        var monitored = monitoring.apply(desired, context);
-        actions.execute(cluster, observation, step);
-        publishEvents(cluster, observation, step);
-        var objects = followDatabaseObjects(cluster, observation); // After the Secrets with passwords are stored.
-        if (applied.foreign().isEmpty()) {
-            readerVolumes.follow(cluster, observation);
+        return execute(planned, applied, monitoring.apply(desired, context), context, refusals);
+    }
+
+    private StepOutcome execute(
+            Reconciliation planned,
+            ObjectApplier.Applied applied,
+            Monitoring monitored,
+            Context<OmniSqlCluster> context,
+            Refusals refusals)
+            throws NodeRefusal {
+        var cluster = planned.cluster();
+        var names = Names.of(cluster);
+        var observation = planned.observation();
+        var notExpanded = volumes.resize(cluster, observation.volumes());
+
+        refusals.attempt(() -> deletion.follow(cluster, context));
+        if (!applied.misses(Secret.class, names.certificate())) {
+            parts.events().certificates(cluster, observation.certificates().step());
+        }
+        var step = planned.stepAfter(applied);
+        refusals.addAll(act(planned, step, context).stream().toList());
+        refusals.addAll(notExpanded);
+        var objects = applied.misses(
+                        Secret.class, names.connection()) // A generated password must be stored before it is set.
+                ? Reports.unknown("Kubernetes refuses the Secret " + names.connection())
+                : followDatabaseObjects(cluster, observation);
+        if (applied.foreign().isEmpty()
+                && applied.canRecreate(names.readers())
+                && !observation.view().certificates().lacking()) {
+            refusals.attempt(() -> volumes.renewReaders(observation));
         }
         // The observation is older than this change, so the cluster may not be stable any more.
         var action = applied.changed() && step instanceof Action.Idle
                 ? new Action.Await(Action.Subject.PODS, "objects were changed")
                 : step;
-        return new StepOutcome(action, monitored, objects, applied.foreign());
+        return new StepOutcome(
+                action,
+                monitored,
+                objects,
+                applied.foreign(),
+                refusals.summary().orElse(null),
+                notExpanded.isEmpty() ? null : notExpanded.getFirst().message());
+    }
+
+    /** Executes the step, and returns its refusal. The first refusals of a node are thrown, so that they are retried without a report. */
+    private Optional<FailureReport> act(Reconciliation planned, Action step, Context<OmniSqlCluster> context)
+            throws NodeRefusal {
+        var cluster = planned.cluster();
+        try {
+            actions.execute(cluster, planned.observation(), step);
+        } catch (KubernetesClientException failure) {
+            return Optional.of(FailureReport.lasting(failure));
+        } catch (NodeRefusal refusal) {
+            boolean isReported =
+                    cluster.getStatus() != null && !cluster.getStatus().holds(Condition.RECONCILED);
+            int attempt = context.getRetryInfo().map(RetryInfo::getAttemptCount).orElse(0);
+            if (refusal instanceof RecoveryRefusal
+                    || (!isReported && attempt < OmniSqlClusterReconciler.PASSING_FAILURES)) {
+                throw refusal;
+            }
+            return Optional.of(FailureReport.of(refusal));
+        }
+        publishEvents(cluster, planned.observation(), step);
+        return Optional.empty();
     }
 
     /**
      * Renews certificates even if other changes are paused or blocked, because certificates expire anyway. No pod restarts for it.
      * Returns the foreign objects that have the names of the Secrets.
      */
-    private List<String> renewCertificates(Reconciliation planned, Context<OmniSqlCluster> context) {
+    private List<String> renewCertificates(Reconciliation planned, Context<OmniSqlCluster> context, Refusals refusals) {
         var step = planned.observation().certificates().step();
         if (!step.renews()) {
             return List.of();
         }
-        var applied = parts.objects().apply(ClusterObjects.certificates(planned.desired(parts)), context);
-        if (!applied.blocked()) {
+        var applied = parts.objects().apply(ClusterObjects.certificates(planned.desired(parts)), context, refusals);
+        if (!applied.blocked() && applied.missed().isEmpty()) {
             parts.events().certificates(planned.cluster(), step);
         }
         return applied.foreign();

@@ -8,21 +8,41 @@ import io.omnisql.operator.plan.RolesReport;
 import io.omnisql.operator.plan.RolesStatus;
 import io.omnisql.operator.plan.StatusContext;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of one reconciliation.
  *
  * @param action the action that the status reports
  * @param foreign kinds and names of foreign objects that have names the cluster needs
+ * @param refusal all that Kubernetes or a node has refused; null if nothing
+ * @param expansionRefusal why Kubernetes does not expand a volume; null if it has refused none
  */
-record StepOutcome(Action action, Monitoring monitoring, Reports objects, List<String> foreign) {
-    static StepOutcome unchanged(Action action, String why, List<String> foreign) {
-        var unknown = new RolesReport.Unknown(why);
-        return new StepOutcome(action, new Monitoring.NotWanted(), new Reports(unknown, unknown, unknown), foreign);
+record StepOutcome(
+        Action action,
+        Monitoring monitoring,
+        Reports objects,
+        List<String> foreign,
+        @Nullable FailureReport refusal,
+        @Nullable String expansionRefusal) {
+    static StepOutcome unchanged(Action action, String why, List<String> foreign, Refusals refusals) {
+
+        return new StepOutcome(
+                action,
+                new Monitoring.NotWanted(),
+                Reports.unknown(why),
+                foreign,
+                refusals.summary().orElse(null),
+                null);
     }
 
     /** How the objects in PostgreSQL compare with the spec. */
     record Reports(RolesReport roles, RolesReport schemas, RolesReport databases) {
+        static Reports unknown(String why) {
+            var unknown = new RolesReport.Unknown(why);
+            return new Reports(unknown, unknown, unknown);
+        }
+
         OmniSqlClusterStatus in(OmniSqlClusterStatus status, OmniSqlClusterSpec spec, StatusContext context) {
             int namedRoles = spec.roles().size() + (spec.superuser().enabled() ? 1 : 0);
             var withRoles = RolesStatus.ROLES.in(status, namedRoles, roles, context);

@@ -200,6 +200,7 @@ final class FakeKubelet implements AutoCloseable {
         if (!"Bound".equals(claim.getStatus().getPhase())) {
             client.resource(claim).editStatus(found -> {
                 found.getStatus().setPhase("Bound");
+                found.getStatus().setCapacity(found.getSpec().getResources().getRequests());
                 return found;
             });
         }

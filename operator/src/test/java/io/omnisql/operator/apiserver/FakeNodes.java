@@ -52,6 +52,8 @@ final class FakeNodes implements AutoCloseable {
     private String leaderActivity = "primary";
     private boolean refusesRecovery;
     private long preparedTransactions;
+    private boolean refusesJoins;
+    private Map<String, Long> space = Map.of();
 
     private static final class Disk {
         private final String incarnation;
@@ -238,6 +240,16 @@ final class FakeNodes implements AutoCloseable {
         exchange.close();
     }
 
+    /** Sets what all nodes report about their file systems. */
+    synchronized void reportSpace(long sizeMib, long freeMib) {
+        space = Map.of("diskSizeBytes", sizeMib << 20, "diskFreeBytes", freeMib << 20);
+    }
+
+    /** Makes empty nodes refuse to join. */
+    synchronized void refuseJoins() {
+        refusesJoins = true;
+    }
+
     /** Sets what the leader reports about its PostgreSQL. */
     synchronized void setLeaderActivity(String activity) {
         leaderActivity = activity;
@@ -253,7 +265,9 @@ final class FakeNodes implements AutoCloseable {
         Map<String, Object> started =
                 disk.runsOldImage ? Map.of("postgres", true) : Map.of("postgres", true, "activity", activity);
         String problem = disk.migrates() ? "Upgrade: waiting for the other nodes" : restore;
-        Map<String, Object> data = problem == null ? started : Map.of("started", false, "problem", problem);
+        Map<String, Object> data =
+                new HashMap<>(problem == null ? started : Map.of("started", false, "problem", problem));
+        data.putAll(space);
         answer(
                 exchange,
                 votes(ordinal(exchange)) ? 200 : 503,
@@ -291,7 +305,7 @@ final class FakeNodes implements AutoCloseable {
         if (!what.equals("membership")) {
             calls.add(what + " " + ordinal);
         }
-        int status = act(what, disk, body);
+        int status = refusesJoins && what.equals("join") ? 503 : act(what, disk, body);
         answer(exchange, status, membership(ordinal, disk));
     }
 

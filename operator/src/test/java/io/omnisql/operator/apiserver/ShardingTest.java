@@ -174,6 +174,21 @@ class ShardingTest {
         assertThat(secret("db-g2-app").get()).isNull();
     }
 
+    @Test
+    void refusedServiceDoesNotStopTheGroups() {
+        createDatabase("");
+
+        MergePatch.apply(
+                database(), "{\"spec\": {\"groups\": 3, \"service\": {\"annotations\": {\"no key\": \"x\"}}}}");
+
+        eventually(() -> {
+            var status = database().require().getStatus();
+            assertThat(status.groupCount()).isEqualTo(3);
+            assertThat(status.condition(Condition.RECONCILED).orElseThrow().message())
+                    .contains("no key");
+        });
+    }
+
     private void start() {
         createDatabase("");
         var routers = client.apps().deployments().inNamespace(names.namespace()).withName(names.routers());

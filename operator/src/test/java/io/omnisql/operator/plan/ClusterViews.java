@@ -75,7 +75,7 @@ final class ClusterViews {
     static ClusterView with(Wanted wanted, List<PodView> pods, int replicas) {
         var claims = IntStream.range(0, replicas)
                 .mapToObj(ordinal -> new ClaimView(
-                        ordinal, "data-db-" + ordinal, "disk-" + ordinal, Instant.EPOCH, false, false, false, 1))
+                        ordinal, "data-db-" + ordinal, "disk-" + ordinal, Instant.EPOCH, false, false, false))
                 .toList();
         return new ClusterView(
                 wanted,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.operator.api.ForceNewCluster;
 import io.omnisql.operator.api.RecoveryStatus.Phase;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -81,7 +82,8 @@ class ConvergenceTest {
         assertThat(voters.count()).isEqualTo(last.replicas());
         assertThat(voters.allHealthy()).isTrue();
         assertThat(kubernetes.view().pods()).hasSize(last.replicas()).noneMatch(kubernetes.view()::isOutdated);
-        assertThat(kubernetes.view().claims()).allMatch(claim -> claim.requestedBytes() >= last.storageBytes());
+        assertThat(Objects.requireNonNull(kubernetes.view().podSet()).claimBytes())
+                .isEqualTo(last.storageBytes());
         assertThat(kubernetes.readers.pods()).isEqualTo(kubernetes.readers.wanted());
         assertThat(kubernetes.readers.volumes()).isEqualTo(kubernetes.readers.wanted());
         assertThat(kubernetes.readers.exist()).isEqualTo(kubernetes.readers.wanted() > 0);

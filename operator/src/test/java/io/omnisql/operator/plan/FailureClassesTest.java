@@ -256,7 +256,7 @@ class FailureClassesTest {
     }
 
     @Test
-    void volumeGrowsAlthoughItsPodIsUnhealthy() {
+    void templateGetsANewSizeAlthoughAPodIsUnhealthy() {
         // given
         var healthy = ClusterViews.of(
                 new Wanted(
@@ -272,7 +272,7 @@ class FailureClassesTest {
         var view = ClusterViews.change(healthy, 0, pod -> ClusterViews.pod(0, null));
 
         // then
-        assertThat(NextStep.of(view)).isInstanceOf(Action.GrowClaim.class);
+        assertThat(NextStep.of(view)).isInstanceOf(Action.RenewPodSet.class);
     }
 
     @Test

@@ -16,7 +16,7 @@ class LostMachineTest {
                 view.wanted(),
                 view.podSet(),
                 view.pods(),
-                List.of(new ClaimView(1, "data-db-1", "disk-1", claimMade, false, false, false, 1)),
+                List.of(new ClaimView(1, "data-db-1", "disk-1", claimMade, false, false, false)),
                 view.initialized(),
                 view.lastVoters(),
                 view.recovery(),

@@ -55,11 +55,15 @@ class MigrationPlanTest {
                 true,
                 "1",
                 draining);
-        put(ordinal, "r0", answer, new NodeReadiness(Engine.OLD, null, true));
+        put(ordinal, "r0", answer, new NodeReadiness(Engine.OLD, null, true, null));
     }
 
     private void waiting(int ordinal) {
-        put(ordinal, "r1", null, new NodeReadiness(Engine.MIGRATING, "Upgrade: waiting for the other nodes", false));
+        put(
+                ordinal,
+                "r1",
+                null,
+                new NodeReadiness(Engine.MIGRATING, "Upgrade: waiting for the other nodes", false, null));
     }
 
     private void put(int ordinal, String revision, @Nullable MemberAnswer answer, NodeReadiness readiness) {
@@ -116,7 +120,7 @@ class MigrationPlanTest {
     @Test
     void anotherTemplateWithTheOldEngineIsRolledOutAsUsual() {
         oldCluster(3);
-        put(2, "r1", view.pod(2).orElseThrow().answer(), new NodeReadiness(Engine.OLD, null, true));
+        put(2, "r1", view.pod(2).orElseThrow().answer(), new NodeReadiness(Engine.OLD, null, true, null));
 
         assertThat(step()).isEqualTo("delete 1");
     }
@@ -195,7 +199,8 @@ class MigrationPlanTest {
     @Test
     void refusalIsInTheStatusAndTheOldTemplateUndoesIt() {
         // given
-        var refusal = new NodeReadiness(Engine.REFUSED, "Upgrade refused: no node has applied everything.", false);
+        var refusal =
+                new NodeReadiness(Engine.REFUSED, "Upgrade refused: no node has applied everything.", false, null);
         IntStream.range(0, 3).forEach(ordinal -> put(ordinal, "r1", null, refusal));
 
         // when

@@ -65,4 +65,24 @@ class PhaseTest {
 
         assertThat(phaseAfter(unready(unready(HEALTHY, 1, NOW), 2, NOW))).isEqualTo("Unavailable");
     }
+
+    @Test
+    void restoreEndsWhenAllMembersAreReady() {
+        status = status.withPhase("Restoring");
+
+        assertThat(phaseAfter(unready(unready(HEALTHY, 1, NOW), 2, NOW))).isEqualTo("Restoring");
+        assertThat(phaseAfter(HEALTHY)).isEqualTo("Running");
+    }
+
+    @Test
+    void onlyTheReplacementOfAMemberIsARepair() {
+        var surplus = new ClaimView(4, "data-db-4", "uid", NOW, false, false, false);
+
+        assertThat(phaseAfter(HEALTHY, new Action.DeleteClaim(surplus, "surplus")))
+                .isEqualTo("Scaling");
+        assertThat(phaseAfter(HEALTHY, new Action.DeleteClaim(HEALTHY.claims().getFirst(), "lost")))
+                .isEqualTo("Repairing");
+        assertThat(phaseAfter(HEALTHY, new Action.Await(Action.Subject.CATCHING_UP, "new")))
+                .isEqualTo("Repairing");
+    }
 }

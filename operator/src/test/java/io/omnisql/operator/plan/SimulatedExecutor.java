@@ -29,7 +29,7 @@ final class SimulatedExecutor {
             case Action.KeepPods keep -> keepPods(keep.count());
             case Action.DeletePod delete -> deletePod(delete.pod(), delete.byForce());
             case Action.DeleteClaim delete -> deleteClaim(delete.claim());
-            case Action.GrowClaim grow -> kubernetes.disk(grow.claim().ordinal()).bytes = grow.bytes();
+
             case Action.RenewPodSet renew -> kubernetes.podSet = null;
             case Action.Join join -> join(join);
             case Action.Retire retire -> retire(retire.pod());
@@ -143,7 +143,7 @@ final class SimulatedExecutor {
     private void retire(PodView pod) {
         var disk = kubernetes.disk(pod.ordinal());
         assertThat(disk.state).as("a voter must not be made empty").isNotEqualTo(State.VOTING);
-        kubernetes.disks.put(pod.ordinal(), new Disk("disk" + kubernetes.names++, disk.bytes));
+        kubernetes.disks.put(pod.ordinal(), new Disk("disk" + kubernetes.names++));
     }
 
     private void reconfigure(Action.Reconfigure change) {

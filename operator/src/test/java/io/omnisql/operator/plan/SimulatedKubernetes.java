@@ -71,7 +71,7 @@ final class SimulatedKubernetes {
 
     static final class Disk {
         final String incarnation;
-        long bytes;
+
         boolean terminating;
         State state = State.JOINING;
 
@@ -86,9 +86,8 @@ final class SimulatedKubernetes {
         @Nullable
         Configuration known;
 
-        Disk(String incarnation, long bytes) {
+        Disk(String incarnation) {
             this.incarnation = incarnation;
-            this.bytes = bytes;
         }
     }
 
@@ -194,8 +193,7 @@ final class SimulatedKubernetes {
                                 Instant.EPOCH,
                                 entry.getValue().terminating,
                                 false,
-                                false,
-                                entry.getValue().bytes))
+                                false))
                         .toList(),
                 configuration != null,
                 lastVoters,
@@ -279,7 +277,7 @@ final class SimulatedKubernetes {
         for (int ordinal = 0; ordinal < set.replicas(); ordinal++) {
             if (!pods.containsKey(ordinal) && random.nextBoolean() && !isGoing(ordinal)) {
                 pods.put(ordinal, new Pod("pod" + names++, revision(), now()));
-                disks.computeIfAbsent(ordinal, missing -> new Disk("disk" + names++, set.claimBytes()));
+                disks.computeIfAbsent(ordinal, missing -> new Disk("disk" + names++));
             }
         }
     }

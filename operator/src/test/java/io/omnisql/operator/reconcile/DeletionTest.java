@@ -102,8 +102,7 @@ class DeletionTest {
         var claim = claim("data-other");
 
         execute(new Action.DeleteClaim(
-                new ClaimView(0, "data-other", "uid-of-its-predecessor", Instant.EPOCH, false, false, false, 1),
-                "test"));
+                new ClaimView(0, "data-other", "uid-of-its-predecessor", Instant.EPOCH, false, false, false), "test"));
 
         assertThat(client.resource(claim).require().getMetadata().getDeletionTimestamp())
                 .isNull();

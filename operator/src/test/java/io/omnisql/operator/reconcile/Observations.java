@@ -10,6 +10,7 @@ import io.omnisql.operator.plan.CertificatesView;
 import io.omnisql.operator.plan.ClusterView;
 import io.omnisql.operator.plan.ReadersView;
 import io.omnisql.operator.plan.Recovery;
+import io.omnisql.operator.plan.VolumePlan;
 import io.omnisql.operator.plan.Wanted;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,6 +51,7 @@ final class Observations {
                 null,
                 new Credentials("a", "b", "c"),
                 certificates,
-                new AdminCredentials("token", false, null));
+                new AdminCredentials("token", false, null),
+                new VolumePlan(1, null, List.of()));
     }
 }

@@ -89,4 +89,16 @@ class PodDiagnosisTest {
                 .hasValueSatisfying(
                         obstacle -> assertThat(obstacle.message()).contains("kubectl logs db-0 -c postgres"));
     }
+
+    @Test
+    void killAtTheMemoryLimitIsReportedForAnHourAfterTheRecovery() {
+        var pod = pod("""
+                {conditions: [{type: Ready, status: 'True'}], initContainerStatuses: [{name: postgres, state: {running: {}},
+                  lastState: {terminated: {reason: OOMKilled, exitCode: 137, finishedAt: '2026-01-01T00:00:00Z'}}}]}
+                """);
+
+        assertThat(PodDiagnosis.memoryKill(pod, LATER).orElseThrow().message())
+                .contains("Raise spec.resources.postgres.memory");
+        assertThat(PodDiagnosis.memoryKill(pod, LATER.plusSeconds(3600))).isEmpty();
+    }
 }
