@@ -63,11 +63,18 @@ record MachineCluster(String description, List<MachineNode> members, Optional<St
         String name = "node-" + number;
         LocalPorts ports = LocalPorts.storedIn(folder).plus(number);
         var settings = NodeSettings.of(Map.of(
-                "omnisql.node.data-folder", folder.resolve(name).toString(),
-                "omnisql.sql.port", Integer.toString(ports.sql()),
-                "omnisql.admin.port", Integer.toString(ports.admin()),
-                "omnisql.bootstrap.password-file", folder.resolve("password").toString(),
-                "omnisql.peer.secret-file", folder.resolve("peer-secret").toString()));
+                "omnisql.node.data-folder",
+                folder.resolve(name).toString(),
+                "omnisql.sql.port",
+                Integer.toString(ports.sql()),
+                "omnisql.http.port",
+                Integer.toString(ports.http()),
+                "omnisql.admin.port",
+                Integer.toString(ports.admin()),
+                "omnisql.bootstrap.password-file",
+                folder.resolve("password").toString(),
+                "omnisql.peer.secret-file",
+                folder.resolve("peer-secret").toString()));
         return new MachineNode(name, settings, connections);
     }
 }

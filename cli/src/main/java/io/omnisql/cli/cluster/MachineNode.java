@@ -91,6 +91,11 @@ final class MachineNode implements Node {
         return new Program(List.of("psql"), variables);
     }
 
+    @Override
+    public WebConsole console() {
+        return new WebConsole(settings.console(), Optional.empty());
+    }
+
     Stream<String> secrets() {
         return Stream.of("omnisql.bootstrap.password-file", "omnisql.peer.secret-file")
                 .flatMap(key -> readable(key).stream());

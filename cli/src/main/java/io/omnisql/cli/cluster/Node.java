@@ -2,6 +2,7 @@ package io.omnisql.cli.cluster;
 
 import io.omnisql.admin.client.AdminClient;
 import io.omnisql.cli.system.Program;
+import java.util.Optional;
 
 /** A node that the command line can manage. */
 public interface Node {
@@ -22,4 +23,10 @@ public interface Node {
 
     /** psql at this node, to which the caller adds the user's arguments. */
     Program psql(boolean isInteractive);
+
+    /** The address of its web console, for a browser on this machine. Fails if there is no way to it. */
+    WebConsole console();
+
+    /** The address of a web console, and the process on which that address depends, if any. */
+    record WebConsole(String url, Optional<Process> forwarder) {}
 }

@@ -11,6 +11,7 @@ import io.omnisql.cli.system.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -18,9 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A node on Kubernetes. Its management port is reached by {@code kubectl port-forward}, which network policies do not restrict. */
+/** A node on Kubernetes. Its ports are reached by {@code kubectl port-forward}, which network policies do not restrict. */
 final class Pod implements Node {
     private static final int ADMIN_PORT = 9000;
+    private static final int HTTP_PORT = 8080;
     private static final long FORWARD_SECONDS_MAX = 30;
     private static final Pattern FORWARDING = Pattern.compile("Forwarding from 127\\.0\\.0\\.1:(\\d+)");
 
@@ -45,12 +47,8 @@ final class Pod implements Node {
     public synchronized AdminClient admin() {
         // kubectl ends when the pod has refused a connection, for example while it restarts.
         if (admin == null || forwarder == null || !forwarder.isAlive()) {
-            admin = null;
-            boolean isEncrypted =
-                    resource.at("/spec/containers").findValuesAsText("scheme").contains("HTTPS");
-            // The nodes' certificate has the name localhost.
-            URI address = URI.create((isEncrypted ? "https" : "http") + "://localhost:" + forward());
-            Transport http = AdminClients.trusting(isEncrypted ? cluster.authorities() : null);
+            URI address = URI.create(forward(ADMIN_PORT));
+            Transport http = AdminClients.trusting(isEncrypted() ? cluster.authorities() : null);
             admin = AdminClients.of(http, address, cluster::token);
         }
         return admin;
@@ -69,6 +67,12 @@ final class Pod implements Node {
                 .with("exec", "--stdin", "--tty=" + isInteractive, name(), "--container=node", "--", "psql");
     }
 
+    @Override
+    public synchronized WebConsole console() {
+        String address = forward(HTTP_PORT);
+        return new WebConsole(address + "/console/", Optional.ofNullable(forwarder));
+    }
+
     synchronized void close() {
         if (forwarder != null) {
             forwarder.descendants().forEach(ProcessHandle::destroy); // kubectl may be a wrapper.
@@ -76,16 +80,23 @@ final class Pod implements Node {
         }
     }
 
-    private int forward() {
+    private boolean isEncrypted() {
+        return resource.at("/spec/containers").findValuesAsText("scheme").contains("HTTPS");
+    }
+
+    /** Forwards this port in place of the previous one, and returns its URL. The nodes' certificate has the name localhost. */
+    private String forward(int podPort) {
         close();
+        admin = null;
         Process process = cluster.kubectl()
-                .with("port-forward", "--address=127.0.0.1", "pod/" + name(), ":" + ADMIN_PORT)
+                .with("port-forward", "--address=127.0.0.1", "pod/" + name(), ":" + podPort)
                 .start();
         forwarder = process;
         var port = new CompletableFuture<Integer>();
         Thread.ofPlatform().daemon().start(() -> watch(process, port));
         try {
-            return port.orTimeout(FORWARD_SECONDS_MAX, TimeUnit.SECONDS).join();
+            return (isEncrypted() ? "https" : "http") + "://localhost:"
+                    + port.orTimeout(FORWARD_SECONDS_MAX, TimeUnit.SECONDS).join();
         } catch (CompletionException e) {
             String reason = e.getCause() instanceof IOException failed ? failed.getMessage() : "timeout";
             throw new Failure(ExitCode.UNREACHABLE, "kubectl cannot forward a port to " + name() + ": " + reason);

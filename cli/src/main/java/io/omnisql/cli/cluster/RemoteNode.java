@@ -17,4 +17,10 @@ record RemoteNode(String name, AdminClient admin) implements Node {
         throw new Failure(
                 ExitCode.USAGE, "The SQL port of " + name + " is not known. Run psql -h HOST -U ROLE omnisql");
     }
+
+    @Override
+    public WebConsole console() {
+        throw new Failure(
+                ExitCode.USAGE, "The HTTP port of " + name + " is not known. Open /console/ at that port in a browser");
+    }
 }

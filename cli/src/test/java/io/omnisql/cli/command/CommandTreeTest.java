@@ -72,6 +72,14 @@ class CommandTreeTest {
     }
 
     @Test
+    void consoleIsAtTheHttpPortOfTheNode() throws IOException {
+        Files.writeString(folder.resolve("node.properties"), "omnisql.node.data-folder=data\nomnisql.http.port=1234\n");
+
+        assertThat(run("console", "--data", folder.toString())).isZero();
+        assertThat(out.toString()).isEqualTo("http://127.0.0.1:1234/console/\n");
+    }
+
+    @Test
     void bashCompletesCommands() {
         assertThat(run("completion")).isZero();
 
