@@ -131,11 +131,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            anyOf:
+                            - type: "integer"
+                            - type: "string"
                             default: "100m"
-                            type: "string"
+                            x-kubernetes-int-or-string: true
                             x-kubernetes-validations:
-                            - message: "cpu must be a quantity"
-                              rule: "isQuantity(self)"
+                            - message: "cpu must be a quantity that is not negative"
+                              rule: "type(self) == int ? self >= 0 : isQuantity(self)\
+                                \ && !self.startsWith('-')"
                           memory:
                             default: "640Mi"
                             type: "string"
@@ -152,11 +156,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            anyOf:
+                            - type: "integer"
+                            - type: "string"
                             default: "100m"
-                            type: "string"
+                            x-kubernetes-int-or-string: true
                             x-kubernetes-validations:
-                            - message: "cpu must be a quantity"
-                              rule: "isQuantity(self)"
+                            - message: "cpu must be a quantity that is not negative"
+                              rule: "type(self) == int ? self >= 0 : isQuantity(self)\
+                                \ && !self.startsWith('-')"
                           memory:
                             default: "640Mi"
                             type: "string"
@@ -462,6 +470,39 @@ spec:
                         \ that the PodMonitor sets"
                       rule: "!has(self.prometheusRule) || !self.prometheusRule.enabled\
                         \ || (has(self.podMonitor) && self.podMonitor.enabled)"
+                  podMetadata:
+                    description: "Labels and annotations for all pods. After a change\
+                      \ the pods are replaced one at a time."
+                    properties:
+                      annotations:
+                        additionalProperties:
+                          maxLength: 4096
+                          type: "string"
+                        default: {}
+                        maxProperties: 32
+                        type: "object"
+                        x-kubernetes-validations:
+                        - message: "a key must be a name such as team or example.org/team"
+                          rule: "self.all(k, !format.qualifiedName().validate(k).hasValue())"
+                        - message: "a key must not be one that the operator or Kubernetes\
+                            \ sets, such as app.kubernetes.io/name, instance, component\
+                            \ or managed-by"
+                          rule: "self.all(k, !k.matches('^(omnisql[.]io/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by)|(statefulset|apps|batch|pv)[.]kubernetes[.]io/.*|controller-revision-hash|pod-template-hash)$'))"
+                      labels:
+                        additionalProperties:
+                          pattern: "^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$"
+                          type: "string"
+                        default: {}
+                        maxProperties: 32
+                        type: "object"
+                        x-kubernetes-validations:
+                        - message: "a key must be a name such as team or example.org/team"
+                          rule: "self.all(k, !format.qualifiedName().validate(k).hasValue())"
+                        - message: "a key must not be one that the operator or Kubernetes\
+                            \ sets, such as app.kubernetes.io/name, instance, component\
+                            \ or managed-by"
+                          rule: "self.all(k, !k.matches('^(omnisql[.]io/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by)|(statefulset|apps|batch|pv)[.]kubernetes[.]io/.*|controller-revision-hash|pod-template-hash)$'))"
+                    type: "object"
                   podUser:
                     default: {}
                     description: "The user of all containers."
@@ -492,7 +533,7 @@ spec:
                         default: "app"
                         description: "First database role. Its password is in the\
                           \ Secret NAME-app."
-                        pattern: "^[a-z_][a-z0-9_]{0,62}$"
+                        pattern: "^[a-z_][a-z0-9_-]{0,62}$"
                         type: "string"
                         x-kubernetes-validations:
                         - message: "owner cannot be changed after creation"
@@ -503,8 +544,12 @@ spec:
                             \ self != 'omnisql_metrics' && !self.startsWith('pg_')"
                       parameters:
                         additionalProperties:
+                          anyOf:
+                          - type: "integer"
+                          - type: "string"
                           maxLength: 200
-                          type: "string"
+                          pattern: "^[^$\\\\[:cntrl:]]*$"
+                          x-kubernetes-int-or-string: true
                         default: {}
                         description: "Settings of PostgreSQL. After a change the pods\
                           \ are replaced one at a time, the leader last."
@@ -553,370 +598,389 @@ spec:
                             \ 'shared_buffers', 'shared_preload_libraries', 'tcp_keepalives_count',\
                             \ 'tcp_keepalives_idle', 'tcp_keepalives_interval', 'temp_buffers',\
                             \ 'temp_file_limit', 'track_io_timing', 'wal_buffers',\
-                            \ 'wal_compression', 'wal_level', 'work_mem'] || (k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$')\
-                            \ && (k.startsWith('pg_stat_statements.') || ('shared_preload_libraries'\
-                            \ in self && self['shared_preload_libraries'].matches('(^|,)\
-                            \ *(pg_)?' + k.find('^[^.]+') + ' *(,|$)')))))"
+                            \ 'wal_compression', 'wal_level', 'work_mem'] || k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$'))"
+                        - message: "only these of PostgreSQL's parameters with a dot\
+                            \ can be set: those of pg_stat_statements and of shared_preload_libraries"
+                          rule: "sets.contains(['pg_stat_statements'] + ('shared_preload_libraries'\
+                            \ in self ? self['shared_preload_libraries'].replace('\
+                            \ ', '').split(',', 100) + self['shared_preload_libraries'].replace('\
+                            \ ', '').replace('pg_', '').split(',', 100) : []), self.map(k,\
+                            \ k.contains('.'), k.find('^[^.]+')))"
                         - message: "shared_preload_libraries must be names of libraries,\
                             \ separated by commas"
-                          rule: "!('shared_preload_libraries' in self) || self['shared_preload_libraries'].matches('^([a-zA-Z0-9_-]+(\
-                            \ *, *[a-zA-Z0-9_-]+)*)?$')"
-                        - message: "a parameter's value has at most 200 characters,\
-                            \ without '$', backslashes and line ends"
-                          rule: "self.all(k, self[k].matches(r'^[^$\\\\[:cntrl:]]{0,200}$'))"
+                          rule: "!('shared_preload_libraries' in self) || self['shared_preload_libraries'].matches(r'^([\\\
+                            w-]+( *, *[\\w-]+)*)?$')"
                         - message: "autovacuum_analyze_scale_factor must be a number\
                             \ from 0 to 100"
-                          rule: "!('autovacuum_analyze_scale_factor' in self) || (self['autovacuum_analyze_scale_factor'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['autovacuum_analyze_scale_factor']) >=\
-                            \ 0.0 && double(self['autovacuum_analyze_scale_factor'])\
-                            \ <= 100.0)"
+                          rule: "!('autovacuum_analyze_scale_factor' in self) || ((type(self['autovacuum_analyze_scale_factor'])\
+                            \ == int || self['autovacuum_analyze_scale_factor'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['autovacuum_analyze_scale_factor'])].exists(n,\
+                            \ n >= 0.0 && n <= 100.0))"
                         - message: "autovacuum_analyze_threshold must be a number\
                             \ from 0 to 2147483647"
-                          rule: "!('autovacuum_analyze_threshold' in self) || (self['autovacuum_analyze_threshold'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['autovacuum_analyze_threshold']) >= 0.0\
-                            \ && double(self['autovacuum_analyze_threshold']) <= 2147483647.0)"
+                          rule: "!('autovacuum_analyze_threshold' in self) || ((type(self['autovacuum_analyze_threshold'])\
+                            \ == int || self['autovacuum_analyze_threshold'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['autovacuum_analyze_threshold'])].exists(n,\
+                            \ n >= 0.0 && n <= 2147483647.0))"
                         - message: "autovacuum_max_workers must be a number from 1\
                             \ to 64"
-                          rule: "!('autovacuum_max_workers' in self) || (self['autovacuum_max_workers'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['autovacuum_max_workers']) >= 1.0 &&\
-                            \ double(self['autovacuum_max_workers']) <= 64.0)"
+                          rule: "!('autovacuum_max_workers' in self) || ((type(self['autovacuum_max_workers'])\
+                            \ == int || self['autovacuum_max_workers'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['autovacuum_max_workers'])].exists(n,\
+                            \ n >= 1.0 && n <= 64.0))"
                         - message: "autovacuum_naptime must be a number from 1 to\
                             \ 2147483 (s), or with a unit: us, ms, s, min, h, d"
-                          rule: "!('autovacuum_naptime' in self) || (self['autovacuum_naptime'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(us|ms|s|min|h|d)?$') && double(self['autovacuum_naptime'].find('^[-0-9.]+'))\
-                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['autovacuum_naptime'].find('[A-Za-z]+$')]\
-                            \ >= 1000.0 && double(self['autovacuum_naptime'].find('^[-0-9.]+'))\
-                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['autovacuum_naptime'].find('[A-Za-z]+$')]\
-                            \ <= 2147483000.0)"
+                          rule: "!('autovacuum_naptime' in self) || ((type(self['autovacuum_naptime'])\
+                            \ == int ? [double(self['autovacuum_naptime']) * 1000.0]\
+                            \ : [self['autovacuum_naptime'].find(r'[^-.\\d].*').trim()].map(u,\
+                            \ u in ['', 'd', 'h', 'min', 'ms', 's', 'us'], double(self['autovacuum_naptime'].find(r'^[-.\\\
+                            d]+')) * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0,\
+                            \ 'min': 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[u])).exists(n,\
+                            \ n >= 1000.0 && n <= 2147483000.0))"
                         - message: "autovacuum_vacuum_cost_delay must be a number\
                             \ from -1 to 100 (ms), or with a unit: us, ms, s, min,\
                             \ h, d"
-                          rule: "!('autovacuum_vacuum_cost_delay' in self) || (self['autovacuum_vacuum_cost_delay'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(us|ms|s|min|h|d)?$') && double(self['autovacuum_vacuum_cost_delay'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['autovacuum_vacuum_cost_delay'].find('[A-Za-z]+$')]\
-                            \ >= -1.0 && double(self['autovacuum_vacuum_cost_delay'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['autovacuum_vacuum_cost_delay'].find('[A-Za-z]+$')]\
-                            \ <= 100.0)"
+                          rule: "!('autovacuum_vacuum_cost_delay' in self) || ((type(self['autovacuum_vacuum_cost_delay'])\
+                            \ == int ? [double(self['autovacuum_vacuum_cost_delay'])\
+                            \ * 1.0] : [self['autovacuum_vacuum_cost_delay'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'd', 'h', 'min', 'ms',\
+                            \ 's', 'us'], double(self['autovacuum_vacuum_cost_delay'].find(r'^[-.\\\
+                            d]+')) * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
+                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[u])).exists(n,\
+                            \ n >= -1.0 && n <= 100.0))"
                         - message: "autovacuum_vacuum_cost_limit must be a number\
                             \ from -1 to 10000"
-                          rule: "!('autovacuum_vacuum_cost_limit' in self) || (self['autovacuum_vacuum_cost_limit'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['autovacuum_vacuum_cost_limit']) >= -1.0\
-                            \ && double(self['autovacuum_vacuum_cost_limit']) <= 10000.0)"
+                          rule: "!('autovacuum_vacuum_cost_limit' in self) || ((type(self['autovacuum_vacuum_cost_limit'])\
+                            \ == int || self['autovacuum_vacuum_cost_limit'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['autovacuum_vacuum_cost_limit'])].exists(n,\
+                            \ n >= -1.0 && n <= 10000.0))"
                         - message: "autovacuum_vacuum_scale_factor must be a number\
                             \ from 0 to 100"
-                          rule: "!('autovacuum_vacuum_scale_factor' in self) || (self['autovacuum_vacuum_scale_factor'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['autovacuum_vacuum_scale_factor']) >=\
-                            \ 0.0 && double(self['autovacuum_vacuum_scale_factor'])\
-                            \ <= 100.0)"
+                          rule: "!('autovacuum_vacuum_scale_factor' in self) || ((type(self['autovacuum_vacuum_scale_factor'])\
+                            \ == int || self['autovacuum_vacuum_scale_factor'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['autovacuum_vacuum_scale_factor'])].exists(n,\
+                            \ n >= 0.0 && n <= 100.0))"
                         - message: "autovacuum_vacuum_threshold must be a number from\
                             \ 0 to 2147483647"
-                          rule: "!('autovacuum_vacuum_threshold' in self) || (self['autovacuum_vacuum_threshold'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['autovacuum_vacuum_threshold']) >= 0.0\
-                            \ && double(self['autovacuum_vacuum_threshold']) <= 2147483647.0)"
+                          rule: "!('autovacuum_vacuum_threshold' in self) || ((type(self['autovacuum_vacuum_threshold'])\
+                            \ == int || self['autovacuum_vacuum_threshold'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['autovacuum_vacuum_threshold'])].exists(n,\
+                            \ n >= 0.0 && n <= 2147483647.0))"
                         - message: "autovacuum_work_mem must be a number from -1 to\
                             \ 2147483647 (kB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('autovacuum_work_mem' in self) || (self['autovacuum_work_mem'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['autovacuum_work_mem'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['autovacuum_work_mem'].find('[A-Za-z]+$')]\
-                            \ >= -1.0 && double(self['autovacuum_work_mem'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['autovacuum_work_mem'].find('[A-Za-z]+$')]\
-                            \ <= 2147483647.0)"
+                          rule: "!('autovacuum_work_mem' in self) || ((type(self['autovacuum_work_mem'])\
+                            \ == int ? [double(self['autovacuum_work_mem']) * 1.0]\
+                            \ : [self['autovacuum_work_mem'].find(r'[^-.\\d].*').trim()].map(u,\
+                            \ u in ['', 'B', 'GB', 'MB', 'TB', 'kB'], double(self['autovacuum_work_mem'].find(r'^[-.\\\
+                            d]+')) * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0,\
+                            \ 'MB': 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= -1.0 && n <= 2147483647.0))"
                         - message: "bgwriter_delay must be a number from 10 to 10000\
                             \ (ms), or with a unit: us, ms, s, min, h, d"
-                          rule: "!('bgwriter_delay' in self) || (self['bgwriter_delay'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(us|ms|s|min|h|d)?$') && double(self['bgwriter_delay'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['bgwriter_delay'].find('[A-Za-z]+$')]\
-                            \ >= 10.0 && double(self['bgwriter_delay'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['bgwriter_delay'].find('[A-Za-z]+$')]\
-                            \ <= 10000.0)"
+                          rule: "!('bgwriter_delay' in self) || ((type(self['bgwriter_delay'])\
+                            \ == int ? [double(self['bgwriter_delay']) * 1.0] : [self['bgwriter_delay'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'd', 'h', 'min', 'ms',\
+                            \ 's', 'us'], double(self['bgwriter_delay'].find(r'^[-.\\\
+                            d]+')) * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
+                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[u])).exists(n,\
+                            \ n >= 10.0 && n <= 10000.0))"
                         - message: "bgwriter_lru_maxpages must be a number from 0\
                             \ to 1073741823"
-                          rule: "!('bgwriter_lru_maxpages' in self) || (self['bgwriter_lru_maxpages'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['bgwriter_lru_maxpages']) >= 0.0 && double(self['bgwriter_lru_maxpages'])\
-                            \ <= 1073741823.0)"
+                          rule: "!('bgwriter_lru_maxpages' in self) || ((type(self['bgwriter_lru_maxpages'])\
+                            \ == int || self['bgwriter_lru_maxpages'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['bgwriter_lru_maxpages'])].exists(n,\
+                            \ n >= 0.0 && n <= 1073741823.0))"
                         - message: "checkpoint_completion_target must be a number\
                             \ from 0 to 1"
-                          rule: "!('checkpoint_completion_target' in self) || (self['checkpoint_completion_target'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['checkpoint_completion_target']) >= 0.0\
-                            \ && double(self['checkpoint_completion_target']) <= 1.0)"
+                          rule: "!('checkpoint_completion_target' in self) || ((type(self['checkpoint_completion_target'])\
+                            \ == int || self['checkpoint_completion_target'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['checkpoint_completion_target'])].exists(n,\
+                            \ n >= 0.0 && n <= 1.0))"
                         - message: "checkpoint_timeout must be a number from 30 to\
                             \ 86400 (s), or with a unit: us, ms, s, min, h, d"
-                          rule: "!('checkpoint_timeout' in self) || (self['checkpoint_timeout'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(us|ms|s|min|h|d)?$') && double(self['checkpoint_timeout'].find('^[-0-9.]+'))\
-                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['checkpoint_timeout'].find('[A-Za-z]+$')]\
-                            \ >= 30000.0 && double(self['checkpoint_timeout'].find('^[-0-9.]+'))\
-                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['checkpoint_timeout'].find('[A-Za-z]+$')]\
-                            \ <= 86400000.0)"
+                          rule: "!('checkpoint_timeout' in self) || ((type(self['checkpoint_timeout'])\
+                            \ == int ? [double(self['checkpoint_timeout']) * 1000.0]\
+                            \ : [self['checkpoint_timeout'].find(r'[^-.\\d].*').trim()].map(u,\
+                            \ u in ['', 'd', 'h', 'min', 'ms', 's', 'us'], double(self['checkpoint_timeout'].find(r'^[-.\\\
+                            d]+')) * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0,\
+                            \ 'min': 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[u])).exists(n,\
+                            \ n >= 30000.0 && n <= 86400000.0))"
                         - message: "effective_cache_size must be a number from 1 to\
                             \ 2147483647 (8kB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('effective_cache_size' in self) || (self['effective_cache_size'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['effective_cache_size'].find('^[-0-9.]+'))\
-                            \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['effective_cache_size'].find('[A-Za-z]+$')]\
-                            \ >= 8.0 && double(self['effective_cache_size'].find('^[-0-9.]+'))\
-                            \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['effective_cache_size'].find('[A-Za-z]+$')]\
-                            \ <= 17179869176.0)"
+                          rule: "!('effective_cache_size' in self) || ((type(self['effective_cache_size'])\
+                            \ == int ? [double(self['effective_cache_size']) * 8.0]\
+                            \ : [self['effective_cache_size'].find(r'[^-.\\d].*').trim()].map(u,\
+                            \ u in ['', 'B', 'GB', 'MB', 'TB', 'kB'], double(self['effective_cache_size'].find(r'^[-.\\\
+                            d]+')) * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0,\
+                            \ 'MB': 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= 8.0 && n <= 17179869176.0))"
                         - message: "effective_io_concurrency must be a number from\
                             \ 0 to 1000"
-                          rule: "!('effective_io_concurrency' in self) || (self['effective_io_concurrency'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['effective_io_concurrency']) >= 0.0 &&\
-                            \ double(self['effective_io_concurrency']) <= 1000.0)"
+                          rule: "!('effective_io_concurrency' in self) || ((type(self['effective_io_concurrency'])\
+                            \ == int || self['effective_io_concurrency'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['effective_io_concurrency'])].exists(n,\
+                            \ n >= 0.0 && n <= 1000.0))"
                         - message: "huge_pages must be one of off, try"
-                          rule: "!('huge_pages' in self) || self['huge_pages'].matches('^(off|try)$')"
+                          rule: "!('huge_pages' in self) || self['huge_pages'] in\
+                            \ ['off', 'try']"
                         - message: "log_autovacuum_min_duration must be a number from\
                             \ -1 to 2147483647 (ms), or with a unit: us, ms, s, min,\
                             \ h, d"
-                          rule: "!('log_autovacuum_min_duration' in self) || (self['log_autovacuum_min_duration'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(us|ms|s|min|h|d)?$') && double(self['log_autovacuum_min_duration'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['log_autovacuum_min_duration'].find('[A-Za-z]+$')]\
-                            \ >= -1.0 && double(self['log_autovacuum_min_duration'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['log_autovacuum_min_duration'].find('[A-Za-z]+$')]\
-                            \ <= 2147483647.0)"
+                          rule: "!('log_autovacuum_min_duration' in self) || ((type(self['log_autovacuum_min_duration'])\
+                            \ == int ? [double(self['log_autovacuum_min_duration'])\
+                            \ * 1.0] : [self['log_autovacuum_min_duration'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'd', 'h', 'min', 'ms',\
+                            \ 's', 'us'], double(self['log_autovacuum_min_duration'].find(r'^[-.\\\
+                            d]+')) * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
+                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[u])).exists(n,\
+                            \ n >= -1.0 && n <= 2147483647.0))"
                         - message: "log_checkpoints must be on or off"
-                          rule: "!('log_checkpoints' in self) || self['log_checkpoints'].matches('^(?i:on|off|true|false|yes|no|1|0)$')"
+                          rule: "!('log_checkpoints' in self) || (type(self['log_checkpoints'])\
+                            \ == int ? self['log_checkpoints'] in [0, 1] : self['log_checkpoints'].lowerAscii()\
+                            \ in ['on', 'off', 'true', 'false', 'yes', 'no', '1',\
+                            \ '0'])"
                         - message: "log_lock_waits must be on or off"
-                          rule: "!('log_lock_waits' in self) || self['log_lock_waits'].matches('^(?i:on|off|true|false|yes|no|1|0)$')"
+                          rule: "!('log_lock_waits' in self) || (type(self['log_lock_waits'])\
+                            \ == int ? self['log_lock_waits'] in [0, 1] : self['log_lock_waits'].lowerAscii()\
+                            \ in ['on', 'off', 'true', 'false', 'yes', 'no', '1',\
+                            \ '0'])"
                         - message: "log_min_duration_statement must be a number from\
                             \ -1 to 2147483647 (ms), or with a unit: us, ms, s, min,\
                             \ h, d"
-                          rule: "!('log_min_duration_statement' in self) || (self['log_min_duration_statement'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(us|ms|s|min|h|d)?$') && double(self['log_min_duration_statement'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['log_min_duration_statement'].find('[A-Za-z]+$')]\
-                            \ >= -1.0 && double(self['log_min_duration_statement'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['log_min_duration_statement'].find('[A-Za-z]+$')]\
-                            \ <= 2147483647.0)"
+                          rule: "!('log_min_duration_statement' in self) || ((type(self['log_min_duration_statement'])\
+                            \ == int ? [double(self['log_min_duration_statement'])\
+                            \ * 1.0] : [self['log_min_duration_statement'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'd', 'h', 'min', 'ms',\
+                            \ 's', 'us'], double(self['log_min_duration_statement'].find(r'^[-.\\\
+                            d]+')) * {'': 1.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
+                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[u])).exists(n,\
+                            \ n >= -1.0 && n <= 2147483647.0))"
                         - message: "log_temp_files must be a number from -1 to 2147483647\
                             \ (kB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('log_temp_files' in self) || (self['log_temp_files'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['log_temp_files'].find('^[-0-9.]+'))\
+                          rule: "!('log_temp_files' in self) || ((type(self['log_temp_files'])\
+                            \ == int ? [double(self['log_temp_files']) * 1.0] : [self['log_temp_files'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'B', 'GB', 'MB', 'TB',\
+                            \ 'kB'], double(self['log_temp_files'].find(r'^[-.\\d]+'))\
                             \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['log_temp_files'].find('[A-Za-z]+$')]\
-                            \ >= -1.0 && double(self['log_temp_files'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['log_temp_files'].find('[A-Za-z]+$')]\
-                            \ <= 2147483647.0)"
+                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= -1.0 && n <= 2147483647.0))"
                         - message: "logical_decoding_work_mem must be a number from\
                             \ 64 to 2147483647 (kB), or with a unit: B, kB, MB, GB,\
                             \ TB"
-                          rule: "!('logical_decoding_work_mem' in self) || (self['logical_decoding_work_mem'].matches('^(-1|[0-9]{1,9}\
-                            \ ?(kB|MB|GB|TB)?)$') && double(self['logical_decoding_work_mem'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['logical_decoding_work_mem'].find('[A-Za-z]+$')]\
-                            \ >= 64.0 && double(self['logical_decoding_work_mem'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['logical_decoding_work_mem'].find('[A-Za-z]+$')]\
-                            \ <= 2147483647.0)"
+                          rule: "!('logical_decoding_work_mem' in self) || ((type(self['logical_decoding_work_mem'])\
+                            \ == int || self['logical_decoding_work_mem'].matches(r'^(-1|\\\
+                            d{1,9} ?([kMGT]B)?)$')) && (type(self['logical_decoding_work_mem'])\
+                            \ == int ? [double(self['logical_decoding_work_mem'])\
+                            \ * 1.0] : [self['logical_decoding_work_mem'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'B', 'GB', 'MB', 'TB',\
+                            \ 'kB'], double(self['logical_decoding_work_mem'].find(r'^[-.\\\
+                            d]+')) * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0,\
+                            \ 'MB': 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= 64.0 && n <= 2147483647.0))"
                         - message: "maintenance_work_mem must be a number from 64\
                             \ to 2147483647 (kB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('maintenance_work_mem' in self) || (self['maintenance_work_mem'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['maintenance_work_mem'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['maintenance_work_mem'].find('[A-Za-z]+$')]\
-                            \ >= 64.0 && double(self['maintenance_work_mem'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['maintenance_work_mem'].find('[A-Za-z]+$')]\
-                            \ <= 2147483647.0)"
+                          rule: "!('maintenance_work_mem' in self) || ((type(self['maintenance_work_mem'])\
+                            \ == int ? [double(self['maintenance_work_mem']) * 1.0]\
+                            \ : [self['maintenance_work_mem'].find(r'[^-.\\d].*').trim()].map(u,\
+                            \ u in ['', 'B', 'GB', 'MB', 'TB', 'kB'], double(self['maintenance_work_mem'].find(r'^[-.\\\
+                            d]+')) * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0,\
+                            \ 'MB': 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= 64.0 && n <= 2147483647.0))"
                         - message: "max_connections must be a number from 1 to 10000"
-                          rule: "!('max_connections' in self) || (self['max_connections'].matches('^(0|[1-9][0-9]{0,5})$')\
-                            \ && double(self['max_connections']) >= 1.0 && double(self['max_connections'])\
-                            \ <= 10000.0)"
+                          rule: "!('max_connections' in self) || ((type(self['max_connections'])\
+                            \ == int || self['max_connections'].matches(r'^(0|[1-9]\\\
+                            d*)$')) && [double(self['max_connections'])].exists(n,\
+                            \ n >= 1.0 && n <= 10000.0))"
                         - message: "max_locks_per_transaction must be a number from\
                             \ 10 to 999999"
-                          rule: "!('max_locks_per_transaction' in self) || (self['max_locks_per_transaction'].matches('^(0|[1-9][0-9]{0,5})$')\
-                            \ && double(self['max_locks_per_transaction']) >= 10.0\
-                            \ && double(self['max_locks_per_transaction']) <= 999999.0)"
+                          rule: "!('max_locks_per_transaction' in self) || ((type(self['max_locks_per_transaction'])\
+                            \ == int || self['max_locks_per_transaction'].matches(r'^(0|[1-9]\\\
+                            d*)$')) && [double(self['max_locks_per_transaction'])].exists(n,\
+                            \ n >= 10.0 && n <= 999999.0))"
                         - message: "max_logical_replication_workers must be a number\
                             \ from 0 to 262143"
-                          rule: "!('max_logical_replication_workers' in self) || (self['max_logical_replication_workers'].matches('^(0|[1-9][0-9]{0,5})$')\
-                            \ && double(self['max_logical_replication_workers']) >=\
-                            \ 0.0 && double(self['max_logical_replication_workers'])\
-                            \ <= 262143.0)"
+                          rule: "!('max_logical_replication_workers' in self) || ((type(self['max_logical_replication_workers'])\
+                            \ == int || self['max_logical_replication_workers'].matches(r'^(0|[1-9]\\\
+                            d*)$')) && [double(self['max_logical_replication_workers'])].exists(n,\
+                            \ n >= 0.0 && n <= 262143.0))"
                         - message: "max_parallel_apply_workers_per_subscription must\
                             \ be a number from 0 to 1024"
                           rule: "!('max_parallel_apply_workers_per_subscription' in\
-                            \ self) || (self['max_parallel_apply_workers_per_subscription'].matches('^(0|[1-9][0-9]{0,5})$')\
-                            \ && double(self['max_parallel_apply_workers_per_subscription'])\
-                            \ >= 0.0 && double(self['max_parallel_apply_workers_per_subscription'])\
-                            \ <= 1024.0)"
+                            \ self) || ((type(self['max_parallel_apply_workers_per_subscription'])\
+                            \ == int || self['max_parallel_apply_workers_per_subscription'].matches(r'^(0|[1-9]\\\
+                            d*)$')) && [double(self['max_parallel_apply_workers_per_subscription'])].exists(n,\
+                            \ n >= 0.0 && n <= 1024.0))"
                         - message: "max_parallel_maintenance_workers must be a number\
                             \ from 0 to 1024"
                           rule: "!('max_parallel_maintenance_workers' in self) ||\
-                            \ (self['max_parallel_maintenance_workers'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['max_parallel_maintenance_workers'])\
-                            \ >= 0.0 && double(self['max_parallel_maintenance_workers'])\
-                            \ <= 1024.0)"
+                            \ ((type(self['max_parallel_maintenance_workers']) ==\
+                            \ int || self['max_parallel_maintenance_workers'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['max_parallel_maintenance_workers'])].exists(n,\
+                            \ n >= 0.0 && n <= 1024.0))"
                         - message: "max_parallel_workers_per_gather must be a number\
                             \ from 0 to 1024"
-                          rule: "!('max_parallel_workers_per_gather' in self) || (self['max_parallel_workers_per_gather'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['max_parallel_workers_per_gather']) >=\
-                            \ 0.0 && double(self['max_parallel_workers_per_gather'])\
-                            \ <= 1024.0)"
+                          rule: "!('max_parallel_workers_per_gather' in self) || ((type(self['max_parallel_workers_per_gather'])\
+                            \ == int || self['max_parallel_workers_per_gather'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['max_parallel_workers_per_gather'])].exists(n,\
+                            \ n >= 0.0 && n <= 1024.0))"
                         - message: "max_parallel_workers must be a number from 0 to\
                             \ 1024"
-                          rule: "!('max_parallel_workers' in self) || (self['max_parallel_workers'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['max_parallel_workers']) >= 0.0 && double(self['max_parallel_workers'])\
-                            \ <= 1024.0)"
+                          rule: "!('max_parallel_workers' in self) || ((type(self['max_parallel_workers'])\
+                            \ == int || self['max_parallel_workers'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['max_parallel_workers'])].exists(n,\
+                            \ n >= 0.0 && n <= 1024.0))"
                         - message: "max_prepared_transactions must be a number from\
                             \ 0 to 262143"
-                          rule: "!('max_prepared_transactions' in self) || (self['max_prepared_transactions'].matches('^(0|[1-9][0-9]{0,5})$')\
-                            \ && double(self['max_prepared_transactions']) >= 0.0\
-                            \ && double(self['max_prepared_transactions']) <= 262143.0)"
+                          rule: "!('max_prepared_transactions' in self) || ((type(self['max_prepared_transactions'])\
+                            \ == int || self['max_prepared_transactions'].matches(r'^(0|[1-9]\\\
+                            d*)$')) && [double(self['max_prepared_transactions'])].exists(n,\
+                            \ n >= 0.0 && n <= 262143.0))"
                         - message: "max_replication_slots must be a number from 1\
                             \ to 262143"
-                          rule: "!('max_replication_slots' in self) || (self['max_replication_slots'].matches('^(0|[1-9][0-9]{0,5})$')\
-                            \ && double(self['max_replication_slots']) >= 1.0 && double(self['max_replication_slots'])\
-                            \ <= 262143.0)"
+                          rule: "!('max_replication_slots' in self) || ((type(self['max_replication_slots'])\
+                            \ == int || self['max_replication_slots'].matches(r'^(0|[1-9]\\\
+                            d*)$')) && [double(self['max_replication_slots'])].exists(n,\
+                            \ n >= 1.0 && n <= 262143.0))"
                         - message: "max_slot_wal_keep_size must be a number from -1\
                             \ to 2147483647 (MB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('max_slot_wal_keep_size' in self) || (self['max_slot_wal_keep_size'].matches('^(-1|[0-9]{1,9}\
-                            \ ?(kB|MB|GB|TB)?)$') && double(self['max_slot_wal_keep_size'].find('^[-0-9.]+'))\
-                            \ * {'': 1024.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['max_slot_wal_keep_size'].find('[A-Za-z]+$')]\
-                            \ >= -1024.0 && double(self['max_slot_wal_keep_size'].find('^[-0-9.]+'))\
-                            \ * {'': 1024.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['max_slot_wal_keep_size'].find('[A-Za-z]+$')]\
-                            \ <= 2199023254528.0)"
+                          rule: "!('max_slot_wal_keep_size' in self) || ((type(self['max_slot_wal_keep_size'])\
+                            \ == int || self['max_slot_wal_keep_size'].matches(r'^(-1|\\\
+                            d{1,9} ?([kMGT]B)?)$')) && (type(self['max_slot_wal_keep_size'])\
+                            \ == int ? [double(self['max_slot_wal_keep_size']) * 1024.0]\
+                            \ : [self['max_slot_wal_keep_size'].find(r'[^-.\\d].*').trim()].map(u,\
+                            \ u in ['', 'B', 'GB', 'MB', 'TB', 'kB'], double(self['max_slot_wal_keep_size'].find(r'^[-.\\\
+                            d]+')) * {'': 1024.0, 'B': 0.0009765625, 'GB': 1048576.0,\
+                            \ 'MB': 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= -1024.0 && n <= 2199023254528.0))"
                         - message: "max_sync_workers_per_subscription must be a number\
                             \ from 0 to 262143"
                           rule: "!('max_sync_workers_per_subscription' in self) ||\
-                            \ (self['max_sync_workers_per_subscription'].matches('^(0|[1-9][0-9]{0,5})$')\
-                            \ && double(self['max_sync_workers_per_subscription'])\
-                            \ >= 0.0 && double(self['max_sync_workers_per_subscription'])\
-                            \ <= 262143.0)"
+                            \ ((type(self['max_sync_workers_per_subscription']) ==\
+                            \ int || self['max_sync_workers_per_subscription'].matches(r'^(0|[1-9]\\\
+                            d*)$')) && [double(self['max_sync_workers_per_subscription'])].exists(n,\
+                            \ n >= 0.0 && n <= 262143.0))"
                         - message: "max_wal_senders must be a number from 4 to 262143"
-                          rule: "!('max_wal_senders' in self) || (self['max_wal_senders'].matches('^(0|[1-9][0-9]{0,5})$')\
-                            \ && double(self['max_wal_senders']) >= 4.0 && double(self['max_wal_senders'])\
-                            \ <= 262143.0)"
+                          rule: "!('max_wal_senders' in self) || ((type(self['max_wal_senders'])\
+                            \ == int || self['max_wal_senders'].matches(r'^(0|[1-9]\\\
+                            d*)$')) && [double(self['max_wal_senders'])].exists(n,\
+                            \ n >= 4.0 && n <= 262143.0))"
                         - message: "max_wal_size must be a number from 32 to 2147483647\
                             \ (MB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('max_wal_size' in self) || (self['max_wal_size'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['max_wal_size'].find('^[-0-9.]+'))\
+                          rule: "!('max_wal_size' in self) || ((type(self['max_wal_size'])\
+                            \ == int ? [double(self['max_wal_size']) * 1024.0] : [self['max_wal_size'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'B', 'GB', 'MB', 'TB',\
+                            \ 'kB'], double(self['max_wal_size'].find(r'^[-.\\d]+'))\
                             \ * {'': 1024.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['max_wal_size'].find('[A-Za-z]+$')]\
-                            \ >= 32768.0 && double(self['max_wal_size'].find('^[-0-9.]+'))\
-                            \ * {'': 1024.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['max_wal_size'].find('[A-Za-z]+$')]\
-                            \ <= 2199023254528.0)"
+                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= 32768.0 && n <= 2199023254528.0))"
                         - message: "max_worker_processes must be a number from 0 to\
                             \ 262143"
-                          rule: "!('max_worker_processes' in self) || (self['max_worker_processes'].matches('^(0|[1-9][0-9]{0,5})$')\
-                            \ && double(self['max_worker_processes']) >= 0.0 && double(self['max_worker_processes'])\
-                            \ <= 262143.0)"
+                          rule: "!('max_worker_processes' in self) || ((type(self['max_worker_processes'])\
+                            \ == int || self['max_worker_processes'].matches(r'^(0|[1-9]\\\
+                            d*)$')) && [double(self['max_worker_processes'])].exists(n,\
+                            \ n >= 0.0 && n <= 262143.0))"
                         - message: "min_wal_size must be a number from 32 to 2147483647\
                             \ (MB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('min_wal_size' in self) || (self['min_wal_size'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['min_wal_size'].find('^[-0-9.]+'))\
+                          rule: "!('min_wal_size' in self) || ((type(self['min_wal_size'])\
+                            \ == int ? [double(self['min_wal_size']) * 1024.0] : [self['min_wal_size'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'B', 'GB', 'MB', 'TB',\
+                            \ 'kB'], double(self['min_wal_size'].find(r'^[-.\\d]+'))\
                             \ * {'': 1024.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['min_wal_size'].find('[A-Za-z]+$')]\
-                            \ >= 32768.0 && double(self['min_wal_size'].find('^[-0-9.]+'))\
-                            \ * {'': 1024.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['min_wal_size'].find('[A-Za-z]+$')]\
-                            \ <= 2199023254528.0)"
+                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= 32768.0 && n <= 2199023254528.0))"
                         - message: "random_page_cost must be a number of at least\
                             \ 0"
-                          rule: "!('random_page_cost' in self) || (self['random_page_cost'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['random_page_cost']) >= 0.0)"
+                          rule: "!('random_page_cost' in self) || ((type(self['random_page_cost'])\
+                            \ == int || self['random_page_cost'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['random_page_cost'])].exists(n,\
+                            \ n >= 0.0))"
                         - message: "seq_page_cost must be a number of at least 0"
-                          rule: "!('seq_page_cost' in self) || (self['seq_page_cost'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['seq_page_cost']) >= 0.0)"
+                          rule: "!('seq_page_cost' in self) || ((type(self['seq_page_cost'])\
+                            \ == int || self['seq_page_cost'].matches(r'^[-.\\d]+$'))\
+                            \ && [double(self['seq_page_cost'])].exists(n, n >= 0.0))"
                         - message: "shared_buffers must be a number from 16 to 1073741823\
                             \ (8kB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('shared_buffers' in self) || (self['shared_buffers'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['shared_buffers'].find('^[-0-9.]+'))\
+                          rule: "!('shared_buffers' in self) || ((type(self['shared_buffers'])\
+                            \ == int ? [double(self['shared_buffers']) * 8.0] : [self['shared_buffers'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'B', 'GB', 'MB', 'TB',\
+                            \ 'kB'], double(self['shared_buffers'].find(r'^[-.\\d]+'))\
                             \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['shared_buffers'].find('[A-Za-z]+$')]\
-                            \ >= 128.0 && double(self['shared_buffers'].find('^[-0-9.]+'))\
-                            \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['shared_buffers'].find('[A-Za-z]+$')]\
-                            \ <= 8589934584.0)"
+                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= 128.0 && n <= 8589934584.0))"
                         - message: "tcp_keepalives_count must be a number from 0 to\
                             \ 2147483647"
-                          rule: "!('tcp_keepalives_count' in self) || (self['tcp_keepalives_count'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?$')\
-                            \ && double(self['tcp_keepalives_count']) >= 0.0 && double(self['tcp_keepalives_count'])\
-                            \ <= 2147483647.0)"
+                          rule: "!('tcp_keepalives_count' in self) || ((type(self['tcp_keepalives_count'])\
+                            \ == int || self['tcp_keepalives_count'].matches(r'^[-.\\\
+                            d]+$')) && [double(self['tcp_keepalives_count'])].exists(n,\
+                            \ n >= 0.0 && n <= 2147483647.0))"
                         - message: "tcp_keepalives_idle must be a number from 0 to\
                             \ 2147483647 (s), or with a unit: us, ms, s, min, h, d"
-                          rule: "!('tcp_keepalives_idle' in self) || (self['tcp_keepalives_idle'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(us|ms|s|min|h|d)?$') && double(self['tcp_keepalives_idle'].find('^[-0-9.]+'))\
-                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['tcp_keepalives_idle'].find('[A-Za-z]+$')]\
-                            \ >= 0.0 && double(self['tcp_keepalives_idle'].find('^[-0-9.]+'))\
-                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['tcp_keepalives_idle'].find('[A-Za-z]+$')]\
-                            \ <= 2147483647000.0)"
+                          rule: "!('tcp_keepalives_idle' in self) || ((type(self['tcp_keepalives_idle'])\
+                            \ == int ? [double(self['tcp_keepalives_idle']) * 1000.0]\
+                            \ : [self['tcp_keepalives_idle'].find(r'[^-.\\d].*').trim()].map(u,\
+                            \ u in ['', 'd', 'h', 'min', 'ms', 's', 'us'], double(self['tcp_keepalives_idle'].find(r'^[-.\\\
+                            d]+')) * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0,\
+                            \ 'min': 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[u])).exists(n,\
+                            \ n >= 0.0 && n <= 2147483647000.0))"
                         - message: "tcp_keepalives_interval must be a number from\
                             \ 0 to 2147483647 (s), or with a unit: us, ms, s, min,\
                             \ h, d"
-                          rule: "!('tcp_keepalives_interval' in self) || (self['tcp_keepalives_interval'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(us|ms|s|min|h|d)?$') && double(self['tcp_keepalives_interval'].find('^[-0-9.]+'))\
-                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['tcp_keepalives_interval'].find('[A-Za-z]+$')]\
-                            \ >= 0.0 && double(self['tcp_keepalives_interval'].find('^[-0-9.]+'))\
-                            \ * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0, 'min':\
-                            \ 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[self['tcp_keepalives_interval'].find('[A-Za-z]+$')]\
-                            \ <= 2147483647000.0)"
+                          rule: "!('tcp_keepalives_interval' in self) || ((type(self['tcp_keepalives_interval'])\
+                            \ == int ? [double(self['tcp_keepalives_interval']) *\
+                            \ 1000.0] : [self['tcp_keepalives_interval'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'd', 'h', 'min', 'ms',\
+                            \ 's', 'us'], double(self['tcp_keepalives_interval'].find(r'^[-.\\\
+                            d]+')) * {'': 1000.0, 'd': 86400000.0, 'h': 3600000.0,\
+                            \ 'min': 60000.0, 'ms': 1.0, 's': 1000.0, 'us': 0.001}[u])).exists(n,\
+                            \ n >= 0.0 && n <= 2147483647000.0))"
                         - message: "temp_buffers must be a number from 100 to 1073741823\
                             \ (8kB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('temp_buffers' in self) || (self['temp_buffers'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['temp_buffers'].find('^[-0-9.]+'))\
+                          rule: "!('temp_buffers' in self) || ((type(self['temp_buffers'])\
+                            \ == int ? [double(self['temp_buffers']) * 8.0] : [self['temp_buffers'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'B', 'GB', 'MB', 'TB',\
+                            \ 'kB'], double(self['temp_buffers'].find(r'^[-.\\d]+'))\
                             \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['temp_buffers'].find('[A-Za-z]+$')]\
-                            \ >= 800.0 && double(self['temp_buffers'].find('^[-0-9.]+'))\
-                            \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['temp_buffers'].find('[A-Za-z]+$')]\
-                            \ <= 8589934584.0)"
+                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= 800.0 && n <= 8589934584.0))"
                         - message: "temp_file_limit must be a number from -1 to 2147483647\
                             \ (kB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('temp_file_limit' in self) || (self['temp_file_limit'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['temp_file_limit'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['temp_file_limit'].find('[A-Za-z]+$')]\
-                            \ >= -1.0 && double(self['temp_file_limit'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['temp_file_limit'].find('[A-Za-z]+$')]\
-                            \ <= 2147483647.0)"
+                          rule: "!('temp_file_limit' in self) || ((type(self['temp_file_limit'])\
+                            \ == int ? [double(self['temp_file_limit']) * 1.0] : [self['temp_file_limit'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'B', 'GB', 'MB', 'TB',\
+                            \ 'kB'], double(self['temp_file_limit'].find(r'^[-.\\\
+                            d]+')) * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0,\
+                            \ 'MB': 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= -1.0 && n <= 2147483647.0))"
                         - message: "track_io_timing must be on or off"
-                          rule: "!('track_io_timing' in self) || self['track_io_timing'].matches('^(?i:on|off|true|false|yes|no|1|0)$')"
+                          rule: "!('track_io_timing' in self) || (type(self['track_io_timing'])\
+                            \ == int ? self['track_io_timing'] in [0, 1] : self['track_io_timing'].lowerAscii()\
+                            \ in ['on', 'off', 'true', 'false', 'yes', 'no', '1',\
+                            \ '0'])"
                         - message: "wal_buffers must be a number from -1 to 8192 (8kB),\
                             \ or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('wal_buffers' in self) || (self['wal_buffers'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['wal_buffers'].find('^[-0-9.]+'))\
+                          rule: "!('wal_buffers' in self) || ((type(self['wal_buffers'])\
+                            \ == int ? [double(self['wal_buffers']) * 8.0] : [self['wal_buffers'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'B', 'GB', 'MB', 'TB',\
+                            \ 'kB'], double(self['wal_buffers'].find(r'^[-.\\d]+'))\
                             \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['wal_buffers'].find('[A-Za-z]+$')]\
-                            \ >= -8.0 && double(self['wal_buffers'].find('^[-0-9.]+'))\
-                            \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['wal_buffers'].find('[A-Za-z]+$')]\
-                            \ <= 65536.0)"
+                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= -8.0 && n <= 65536.0))"
                         - message: "wal_compression must be one of off, on, pglz,\
                             \ lz4, zstd"
-                          rule: "!('wal_compression' in self) || self['wal_compression'].matches('^(off|on|pglz|lz4|zstd)$')"
+                          rule: "!('wal_compression' in self) || self['wal_compression']\
+                            \ in ['off', 'on', 'pglz', 'lz4', 'zstd']"
                         - message: "wal_level must be one of replica, logical"
-                          rule: "!('wal_level' in self) || self['wal_level'].matches('^(replica|logical)$')"
+                          rule: "!('wal_level' in self) || self['wal_level'] in ['replica',\
+                            \ 'logical']"
                         - message: "work_mem must be a number from 64 to 2147483647\
                             \ (kB), or with a unit: B, kB, MB, GB, TB"
-                          rule: "!('work_mem' in self) || (self['work_mem'].matches('^-?[0-9]{1,10}([.][0-9]{1,9})?\
-                            \ ?(B|kB|MB|GB|TB)?$') && double(self['work_mem'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['work_mem'].find('[A-Za-z]+$')]\
-                            \ >= 64.0 && double(self['work_mem'].find('^[-0-9.]+'))\
-                            \ * {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
-                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[self['work_mem'].find('[A-Za-z]+$')]\
-                            \ <= 2147483647.0)"
+                          rule: "!('work_mem' in self) || ((type(self['work_mem'])\
+                            \ == int ? [double(self['work_mem']) * 1.0] : [self['work_mem'].find(r'[^-.\\\
+                            d].*').trim()].map(u, u in ['', 'B', 'GB', 'MB', 'TB',\
+                            \ 'kB'], double(self['work_mem'].find(r'^[-.\\d]+')) *\
+                            \ {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
+                            \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
+                            \ n >= 64.0 && n <= 2147483647.0))"
                       version:
                         description: "Version of PostgreSQL. It replaces the tag of\
                           \ the operator's PostgreSQL image. If missing: the version\
@@ -948,11 +1012,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            anyOf:
+                            - type: "integer"
+                            - type: "string"
                             default: "100m"
-                            type: "string"
+                            x-kubernetes-int-or-string: true
                             x-kubernetes-validations:
-                            - message: "cpu must be a quantity"
-                              rule: "isQuantity(self)"
+                            - message: "cpu must be a quantity that is not negative"
+                              rule: "type(self) == int ? self >= 0 : isQuantity(self)\
+                                \ && !self.startsWith('-')"
                           memory:
                             default: "640Mi"
                             type: "string"
@@ -969,11 +1037,15 @@ spec:
                         default: {}
                         properties:
                           cpu:
+                            anyOf:
+                            - type: "integer"
+                            - type: "string"
                             default: "100m"
-                            type: "string"
+                            x-kubernetes-int-or-string: true
                             x-kubernetes-validations:
-                            - message: "cpu must be a quantity"
-                              rule: "isQuantity(self)"
+                            - message: "cpu must be a quantity that is not negative"
+                              rule: "type(self) == int ? self >= 0 : isQuantity(self)\
+                                \ && !self.startsWith('-')"
                           memory:
                             default: "640Mi"
                             type: "string"
@@ -1001,10 +1073,15 @@ spec:
                         type: "string"
                       nodeSelector:
                         additionalProperties:
+                          pattern: "^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$"
                           type: "string"
                         default: {}
                         description: "Labels that a machine must have."
+                        maxProperties: 256
                         type: "object"
+                        x-kubernetes-validations:
+                        - message: "a key must be a name such as team or example.org/team"
+                          rule: "self.all(k, !format.qualifiedName().validate(k).hasValue())"
                       priorityClassName:
                         description: "Priority class of the pods."
                         type: "string"
@@ -1083,6 +1160,40 @@ spec:
                         required:
                         - "limit"
                         type: "object"
+                      claimMetadata:
+                        description: "Labels and annotations for the volume claims,\
+                          \ and for the Secrets that are kept with them. No pod restarts\
+                          \ for a change."
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              maxLength: 4096
+                              type: "string"
+                            default: {}
+                            maxProperties: 32
+                            type: "object"
+                            x-kubernetes-validations:
+                            - message: "a key must be a name such as team or example.org/team"
+                              rule: "self.all(k, !format.qualifiedName().validate(k).hasValue())"
+                            - message: "a key must not be one that the operator or\
+                                \ Kubernetes sets, such as app.kubernetes.io/name,\
+                                \ instance, component or managed-by"
+                              rule: "self.all(k, !k.matches('^(omnisql[.]io/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by)|(statefulset|apps|batch|pv)[.]kubernetes[.]io/.*|controller-revision-hash|pod-template-hash)$'))"
+                          labels:
+                            additionalProperties:
+                              pattern: "^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$"
+                              type: "string"
+                            default: {}
+                            maxProperties: 32
+                            type: "object"
+                            x-kubernetes-validations:
+                            - message: "a key must be a name such as team or example.org/team"
+                              rule: "self.all(k, !format.qualifiedName().validate(k).hasValue())"
+                            - message: "a key must not be one that the operator or\
+                                \ Kubernetes sets, such as app.kubernetes.io/name,\
+                                \ instance, component or managed-by"
+                              rule: "self.all(k, !k.matches('^(omnisql[.]io/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by)|(statefulset|apps|batch|pv)[.]kubernetes[.]io/.*|controller-revision-hash|pod-template-hash)$'))"
+                        type: "object"
                       retention:
                         default: {}
                         description: "Whether volumes are kept or deleted when the\
@@ -1143,11 +1254,13 @@ spec:
                 - message: "postgresql.parameters.shared_buffers must be at most half\
                     \ of resources.postgres.memory: PostgreSQL needs the rest for\
                     \ its sessions"
-                  rule: "!('shared_buffers' in self.postgresql.parameters) || !self.postgresql.parameters['shared_buffers'].matches('^[0-9.]+\
-                    \ ?(B|kB|MB|GB|TB)?$') || (double(self.postgresql.parameters['shared_buffers'].find('^[-0-9.]+'))\
-                    \ * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB': 1024.0,\
-                    \ 'TB': 1073741824.0, 'kB': 1.0}[self.postgresql.parameters['shared_buffers'].find('[A-Za-z]+$')]\
-                    \ * 2048.0 <= quantity(self.resources.postgres.memory).asApproximateFloat())"
+                  rule: "!('shared_buffers' in self.postgresql.parameters) || (type(self.postgresql.parameters['shared_buffers'])\
+                    \ == int ? [double(self.postgresql.parameters['shared_buffers'])\
+                    \ * 8.0] : [self.postgresql.parameters['shared_buffers'].find(r'[^-.\\\
+                    d].*').trim()].map(u, u in ['', 'B', 'GB', 'MB', 'TB', 'kB'],\
+                    \ double(self.postgresql.parameters['shared_buffers'].find(r'^[-.\\\
+                    d]+')) * {'': 8.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB': 1024.0,\
+                    \ 'TB': 1073741824.0, 'kB': 1.0}[u])).all(n, n * 2048.0 <= quantity(self.resources.postgres.memory).asApproximateFloat())"
               tls:
                 default: {}
                 description: "The certificate of the routers. The operator issues\

@@ -28,6 +28,9 @@ public record BootstrapSpec(
             value =
                     "[has(self.targetTime), has(self.targetIndex), has(self.targetName)].filter(given, given).size() <= 1",
             message = "set at most one of targetTime, targetIndex and targetName")
+    @ValidationRule(
+            value = "!has(self.targetIndex) || !has(self.archive) || self.archive != 'latest'",
+            message = "targetIndex needs the id of an archive, not latest: indexes begin again in each archive")
     public record FromBackup(
             @Required @JsonPropertyDescription("The store in spec.backup of the origin.")
             StoreSpec store,
@@ -38,9 +41,9 @@ public record BootstrapSpec(
             @Nullable
             String identitySecretName,
 
-            @Pattern("^[0-9a-f][0-9a-f_-]{0,62}$")
+            @Pattern("^(latest|[0-9a-f][0-9a-f_-]{0,62})$")
             @JsonPropertyDescription(
-                    "Id of the archive, or its beginning, which is status.clusterUid of the origin. Needed if the location has several archives.")
+                    "Id of the archive, or its beginning, which is status.clusterUid of the origin. Or latest: the newest archive with a base backup for the target. Needed if the location has several archives.")
             @Nullable
             String archive,
 
@@ -53,10 +56,10 @@ public record BootstrapSpec(
             @Size(max = 40)
             @ValidationRule(
                     value =
-                            "self.matches('^[0-9-]{10}T[0-9:]{8}([.][0-9]{1,9})?(Z|[+-][01][0-9]:[0-9]{2})$') && !format.datetime().validate(self).hasValue()",
+                            "self.matches('^[0-9-]{10}[T ][0-9:]{8}([.][0-9]{1,9})? ?(Z|UTC|[+-][01][0-9](:?[0-9]{2})?)$') && !format.datetime().validate(self.substring(0, 10) + 'T' + self.substring(11, 19) + 'Z').hasValue()",
                     message = "targetTime must be a time with an offset, such as 2030-01-31T12:00:00Z")
             @JsonPropertyDescription(
-                    "Keeps the transactions that committed until this time, such as 2030-01-31T12:00:00Z.")
+                    "Keeps the transactions that committed until this time, such as 2030-01-31T12:00:00Z or 2030-01-31 13:00:00+01.")
             @Nullable
             String targetTime,
 
@@ -66,7 +69,18 @@ public record BootstrapSpec(
             @Pattern("^[A-Za-z0-9_]([A-Za-z0-9 ._:-]{0,61}[A-Za-z0-9_])?$")
             @JsonPropertyDescription("Keeps what happened before this restore point.")
             @Nullable
-            String targetName) {}
+            String targetName) {
+        /** The time in the one form that nodes of every release accept. */
+        public @Nullable String targetTimeInIsoForm() {
+            return targetTime == null
+                    ? null
+                    : (targetTime.substring(0, 10) + "T" + targetTime.substring(11))
+                            .replace(" ", "")
+                            .replace("UTC", "Z")
+                            .replaceFirst("([+-][0-9]{2})([0-9]{2})$", "$1:$2")
+                            .replaceFirst("[+-][0-9]{2}$", "$0:00");
+        }
+    }
 
     /** An import with pg_dump. */
     @JsonInclude(JsonInclude.Include.NON_NULL)

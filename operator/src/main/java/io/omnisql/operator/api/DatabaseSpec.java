@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 public record DatabaseSpec(
         @Required
         @Size(max = 63)
-        @Pattern("^[a-z_][a-z0-9_]*$")
+        @Pattern("^[a-z_][a-z0-9_-]*$")
         @ValidationRule(
                 value = "!(self in ['postgres', 'template0', 'template1'])",
                 message = "the name of a database must not be postgres, template0 or template1")
         String name,
 
         @Size(max = 63)
-        @Pattern("^[a-z_][a-z0-9_]*$")
+        @Pattern("^[a-z_][a-z0-9_-]*$")
         @JsonPropertyDescription(
                 "Role that owns the database. If missing: a new database belongs to the first role, and an existing one keeps its owner.")
         @Nullable
@@ -66,7 +66,7 @@ public record DatabaseSpec(
             String version,
 
             @Size(max = 63)
-            @Pattern("^[a-z_][a-z0-9_]*$")
+            @Pattern("^[a-z_][a-z0-9_-]*$")
             @JsonPropertyDescription("Schema of the extension's objects. It must exist. If missing: public.")
             @Nullable
             String schema) {}

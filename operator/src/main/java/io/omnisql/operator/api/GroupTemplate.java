@@ -36,7 +36,8 @@ public record GroupTemplate(
         PodUser podUser,
         MonitoringSpec monitoring,
         @Nullable BackupSpec backup,
-        @Nullable ServiceAccountSpec serviceAccount) {
+        @Nullable ServiceAccountSpec serviceAccount,
+        @Nullable MetadataSpec podMetadata) {
 
     /** These fields of a cluster. */
     public static GroupTemplate of(OmniSqlClusterSpec spec) {
@@ -51,7 +52,8 @@ public record GroupTemplate(
                 spec.podUser(),
                 spec.monitoring(),
                 spec.backup(),
-                spec.serviceAccount());
+                spec.serviceAccount(),
+                spec.podMetadata());
     }
 
     /** The fields of one group. Its backups have their own folder, and the volumes of a removed group are deleted with it. */
@@ -70,7 +72,8 @@ public record GroupTemplate(
                 podUser,
                 monitoring,
                 backup == null ? null : inFolder(backup, "group-" + number),
-                serviceAccount);
+                serviceAccount,
+                podMetadata);
     }
 
     private static BackupSpec inFolder(BackupSpec backup, String folder) {

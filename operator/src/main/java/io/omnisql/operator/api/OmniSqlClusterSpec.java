@@ -183,7 +183,12 @@ public record OmniSqlClusterSpec(
         BootstrapSpec bootstrap,
 
         @JsonPropertyDescription("The ServiceAccount of the nodes, which has the name of the cluster.") @Nullable
-        ServiceAccountSpec serviceAccount) {
+        ServiceAccountSpec serviceAccount,
+
+        @JsonPropertyDescription(
+                "Labels and annotations for all pods. After a change the pods are replaced one at a time.")
+        @Nullable
+        MetadataSpec podMetadata) {
 
     /** The restore with which the cluster begins. */
     public Optional<BootstrapSpec.FromBackup> fromBackup() {
@@ -222,7 +227,7 @@ public record OmniSqlClusterSpec(
     /** Settings of PostgreSQL. */
     public record PostgreSql(
             @Default("app")
-            @Pattern("^[a-z_][a-z0-9_]{0,62}$")
+            @Pattern("^[a-z_][a-z0-9_-]{0,62}$")
             @ValidationRule(value = "self == oldSelf", message = "owner cannot be changed after creation")
             @ValidationRule(
                     value =
@@ -242,17 +247,18 @@ public record OmniSqlClusterSpec(
 
             @Default("{}")
             @ValidationRule(
-                    value = "self.all(k, k in " + CHOOSABLE + " || " + OF_A_LIBRARY + ")",
+                    value = "self.all(k, k in " + CHOOSABLE + " || " + HAS_A_PREFIX + ")",
                     message =
                             "only these of PostgreSQL's parameters can be set, and those of pg_stat_statements and of preloaded libraries: "
                                     + CHOOSABLE)
             @ValidationRule(
-                    value =
-                            "!('shared_preload_libraries' in self) || self['shared_preload_libraries'].matches('^([a-zA-Z0-9_-]+( *, *[a-zA-Z0-9_-]+)*)?$')",
-                    message = "shared_preload_libraries must be names of libraries, separated by commas")
+                    value = PREFIXES_ARE_LIBRARIES,
+                    message =
+                            "only these of PostgreSQL's parameters with a dot can be set: those of pg_stat_statements and of shared_preload_libraries")
             @ValidationRule(
-                    value = "self.all(k, self[k].matches(r'^[^$\\\\[:cntrl:]]{0,200}$'))",
-                    message = "a parameter's value has at most 200 characters, without '$', backslashes and line ends")
+                    value =
+                            "!('shared_preload_libraries' in self) || self['shared_preload_libraries'].matches(r'^([\\w-]+( *, *[\\w-]+)*)?$')",
+                    message = "shared_preload_libraries must be names of libraries, separated by commas")
             @JsonPropertyDescription(
                     "Settings of PostgreSQL. After a change the pods are replaced one at a time, the leader last.")
             Map<String, String> parameters) {
@@ -276,11 +282,18 @@ public record OmniSqlClusterSpec(
                 'tcp_keepalives_count', 'tcp_keepalives_idle', 'tcp_keepalives_interval', \
                 'temp_buffers', 'temp_file_limit', 'track_io_timing', 'wal_buffers', 'wal_compression', 'wal_level', 'work_mem']""";
 
-        /** Whether the key {@code k} is LIBRARY.NAME for pg_stat_statements or a preloaded library. Some, such as pg_cron, omit their pg_. */
-        private static final String OF_A_LIBRARY = """
-                (k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$') && (k.startsWith('pg_stat_statements.') \
-                || ('shared_preload_libraries' in self \
-                && self['shared_preload_libraries'].matches('(^|,) *(pg_)?' + k.find('^[^.]+') + ' *(,|$)'))))""";
+        /** Whether the key {@code k} has the form LIBRARY.NAME. */
+        private static final String HAS_A_PREFIX = "k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$')";
+
+        /**
+         * Whether each LIBRARY is pg_stat_statements or preloaded. Some, such as pg_cron, omit their pg_. The list of libraries is not searched
+         * for each key, which would exceed the cost that the API server allows.
+         */
+        private static final String PREFIXES_ARE_LIBRARIES = """
+                sets.contains(['pg_stat_statements'] + ('shared_preload_libraries' in self \
+                ? self['shared_preload_libraries'].replace(' ', '').split(',', 100) \
+                + self['shared_preload_libraries'].replace(' ', '').replace('pg_', '').split(',', 100) : []), \
+                self.map(k, k.contains('.'), k.find('^[^.]+')))""";
     }
 
     /** Settings of the replication protocol and of reads. */
@@ -323,7 +336,10 @@ public record OmniSqlClusterSpec(
             Container postgres) {
         /** Resource requests of one container. */
         public record Container(
-                @Default("100m") @ValidationRule(value = "isQuantity(self)", message = "cpu must be a quantity")
+                @Default("100m")
+                @ValidationRule(
+                        value = "type(self) == int ? self >= 0 : isQuantity(self) && !self.startsWith('-')",
+                        message = "cpu must be a quantity that is not negative")
                 String cpu,
 
                 @Default("640Mi") @ValidationRule(value = "isQuantity(self)", message = "memory must be a quantity")

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record RoleSpec(
         @Required
         @Size(max = 63)
-        @Pattern("^[a-z_][a-z0-9_]*$")
+        @Pattern("^[a-z_][a-z0-9_-]*$")
         @ValidationRule(
                 value =
                         "!(self in ['omnisql', 'omnisql_system', 'omnisql_replay', 'omnisql_metrics', 'public', 'none']) && !self.startsWith('pg_')",

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Size;
+import io.fabric8.generator.annotation.ValidationRule;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** Scheduling rules for pods. */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record SchedulingSpec(
-        @Default("{}") @JsonPropertyDescription("Labels that a machine must have.")
+        @Default("{}")
+        @ValidationRule(value = MetadataSpec.HAS_VALID_KEYS, message = MetadataSpec.INVALID_KEY)
+        @JsonPropertyDescription("Labels that a machine must have.")
         Map<String, String> nodeSelector,
 
         @Default("[]") @Size(max = 32) @JsonPropertyDescription("Tolerations of the pods.")

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 public record SchemaSpec(
         @Required
         @Size(max = 63)
-        @Pattern("^[a-z_][a-z0-9_]*$")
+        @Pattern("^[a-z_][a-z0-9_-]*$")
         @ValidationRule(
                 value = "!self.startsWith('pg_') && !self.startsWith('omnisql') && self != 'information_schema'",
                 message = "the name of a schema must not be information_schema or begin with pg_ or omnisql")
         String name,
 
         @Size(max = 63)
-        @Pattern("^[a-z_][a-z0-9_]*$")
+        @Pattern("^[a-z_][a-z0-9_-]*$")
         @JsonPropertyDescription(
                 "Role that owns the schema. If missing: the owner in the entry of its database, else the first role.")
         @Nullable

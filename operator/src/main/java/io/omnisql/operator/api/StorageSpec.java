@@ -31,11 +31,16 @@ public record StorageSpec(
 
         @JsonPropertyDescription("Enlarges all volumes before one is full. If missing: they grow only with size.")
         @Nullable
-        AutoGrow autoGrow) {
+        AutoGrow autoGrow,
+
+        @JsonPropertyDescription(
+                "Labels and annotations for the volume claims, and for the Secrets that are kept with them. No pod restarts for a change.")
+        @Nullable
+        MetadataSpec claimMetadata) {
 
     /** The same with another retention. */
     StorageSpec withRetention(Retention other) {
-        return new StorageSpec(size, storageClassName, other, autoGrow);
+        return new StorageSpec(size, storageClassName, other, autoGrow, claimMetadata);
     }
 
     /** When and how far volumes grow without a change of the spec. */

@@ -55,9 +55,8 @@ public final class ImportJob {
                 .endRule()
                 .endPodFailurePolicy()
                 .withNewTemplate()
-                .withNewMetadata()
-                .withLabels(desired.names().importLabels())
-                .endMetadata()
+                .withMetadata(Metadata.ofPod(
+                        desired.names().importLabels(), desired.spec().podMetadata()))
                 .withSpec(NodePod.unprivileged(desired)
                         .withRestartPolicy("Never")
                         .withContainers(container(desired, wanted))

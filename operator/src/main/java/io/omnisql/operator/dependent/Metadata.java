@@ -4,9 +4,11 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.omnisql.operator.api.MetadataSpec;
 import io.omnisql.operator.api.StorageSpec;
 import io.omnisql.operator.api.StorageSpec.Retention.Policy;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the metadata of generated objects. */
 final class Metadata {
@@ -28,9 +30,25 @@ final class Metadata {
 
     /** For an object that is kept or deleted together with the volumes. */
     static ObjectMeta kept(ObjectMeta owned, StorageSpec storage) {
-        return storage.retention().whenDeleted() == Policy.Delete
+        var kept = storage.retention().whenDeleted() == Policy.Delete
                 ? owned
                 : ownerless(owned.getNamespace(), owned.getName(), owned.getLabels());
+        return with(kept, storage.claimMetadata());
+    }
+
+    /** For a pod template with these labels of the operator. */
+    static ObjectMeta ofPod(Map<String, String> labels, @Nullable MetadataSpec added) {
+        return with(new ObjectMetaBuilder().withLabels(labels).build(), added);
+    }
+
+    /** With a user's labels and annotations. The schema refuses the operator's own keys. */
+    static ObjectMeta with(ObjectMeta own, @Nullable MetadataSpec added) {
+        return added == null
+                ? own
+                : own.edit()
+                        .addToLabels(added.labels())
+                        .addToAnnotations(added.annotations())
+                        .build();
     }
 
     static ObjectMeta ownerless(String namespace, String name, Map<String, String> labels) {

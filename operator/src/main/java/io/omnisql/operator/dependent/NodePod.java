@@ -60,8 +60,8 @@ final class NodePod {
     /** The pod template of a node of this role. A change of the settings digest causes the pod to be recreated. */
     static PodTemplateSpec template(DesiredState desired, Role role, String digest) {
         var template = new PodTemplateSpecBuilder()
-                .withNewMetadata()
-                .withLabels(desired.names().labels(role))
+                .withNewMetadataLike(Metadata.ofPod(
+                        desired.names().labels(role), desired.spec().podMetadata()))
                 .addToAnnotations(SETTINGS_DIGEST, digest)
                 .endMetadata()
                 .withSpec(spec(desired, role))

@@ -37,8 +37,8 @@ final class RouterDeployment {
                 .withMatchLabels(names.selector())
                 .endSelector()
                 .withNewTemplate()
-                .withNewMetadata()
-                .withLabels(names.labels())
+                .withNewMetadataLike(
+                        Metadata.ofPod(names.labels(), desired.template().podMetadata()))
                 .addToAnnotations(NodePod.SETTINGS_DIGEST, RouterConfigMap.digest(desired))
                 .addToAnnotations(RouterSecret.DIGEST, RouterSecret.digest(desired))
                 .endMetadata()

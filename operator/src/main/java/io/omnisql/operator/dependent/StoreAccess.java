@@ -54,7 +54,7 @@ record StoreAccess(
         var settings = new TreeMap<String, String>();
         putIfSet(settings, "ARCHIVE", restore.archive());
         putIfSet(settings, "BACKUP", restore.backup());
-        putIfSet(settings, "TARGET_TIME", restore.targetTime());
+        putIfSet(settings, "TARGET_TIME", restore.targetTimeInIsoForm());
         putIfSet(settings, "TARGET_INDEX", restore.targetIndex());
         putIfSet(settings, "TARGET_NAME", restore.targetName());
         return new StoreAccess(RESTORE, restore.store(), restore.identitySecretName(), settings);

@@ -13,6 +13,8 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.processing.dependent.kubernetes.SSABasedGenericKubernetesResourceMatcher;
+import io.omnisql.operator.api.OmniSqlCluster;
+import io.omnisql.operator.dependent.ClaimMetadata;
 import io.omnisql.operator.dependent.ClusterObjects;
 import io.omnisql.operator.dependent.ConnectionSecret;
 import io.omnisql.operator.dependent.Names;
@@ -117,6 +119,16 @@ public final class ObjectApplier {
                         .toList()
                 : wanted;
         return applyEach(free, foreign, context, refusals);
+    }
+
+    /** Gives the volume claims of the cluster the labels and annotations of its spec. */
+    void applyClaimMetadata(OmniSqlCluster cluster, Context<?> context, Refusals refusals) {
+        var wanted = cluster.getSpec().storage().claimMetadata();
+        context.getSecondaryResourcesAsStream(PersistentVolumeClaim.class)
+                .filter(claim -> !claim.isMarkedForDeletion())
+                .forEach(claim -> ClaimMetadata.change(claim, wanted)
+                        .ifPresent(change -> refusals.attempt(
+                                () -> GuardedApply.apply(client, change, claim, ClaimMetadata.MANAGER))));
     }
 
     private Applied applyEach(List<HasMetadata> wanted, List<String> foreign, Context<?> context, Refusals refusals) {

@@ -85,6 +85,7 @@ final class StepExecutor {
         var notExpanded = volumes.resize(cluster, observation.volumes());
 
         refusals.attempt(() -> deletion.follow(cluster, context));
+        parts.objects().applyClaimMetadata(cluster, context, refusals);
         if (!applied.misses(Secret.class, names.certificate())) {
             parts.events().certificates(cluster, observation.certificates().step());
         }

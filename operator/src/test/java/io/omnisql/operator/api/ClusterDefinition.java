@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceColumnDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaPropsBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRuleBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.ByteArrayOutputStream;
@@ -19,6 +20,8 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The custom resource definition: generated from the classes, plus rules that the generator does not support. */
 public final class ClusterDefinition {
@@ -89,7 +92,12 @@ public final class ClusterDefinition {
         // The cost of a rule is estimated from the largest possible value.
         var parameters = parameters(schema);
         parameters.setMaxProperties(64L);
-        parameters.getAdditionalProperties().getSchema().setMaxLength(200L);
+        var value = parameters.getAdditionalProperties().getSchema();
+        allowIntegers(value);
+        value.setMaxLength(200L);
+        value.setPattern("^[^$\\\\[:cntrl:]]*$");
+        boundMetadata(at(schema, "spec", "podMetadata"));
+        boundMetadata(at(schema, "spec", "storage", "claimMetadata"));
         parameters.getXKubernetesValidations().addAll(ParameterRules.all());
         at(schema, "spec").getXKubernetesValidations().add(ParameterRules.sharedBuffers(true));
         keyed(at(schema, "spec", "roles"), "name");
@@ -104,6 +112,9 @@ public final class ClusterDefinition {
                 .getSchema()
                 .setPattern("^age1[02-9ac-hj-np-z]{58}$");
         at(schema, "spec", "storage", "storageClassName").setMaxLength(253L);
+        // Kubernetes would refuse a wrong selector only in the new pod, after the old one is gone.
+        at(schema, "spec", "scheduling", "nodeSelector").setMaxProperties(256L);
+        checkLabelValues(at(schema, "spec", "scheduling", "nodeSelector"));
         at(schema, "spec", "scheduling", "tolerations").setMaxItems(32L);
         at(schema, "spec", "networkPolicy", "clients").setMaxItems(32L);
     }
@@ -122,7 +133,27 @@ public final class ClusterDefinition {
         if (schema.getDefault() != null) {
             schema.setDefault(JsonNodeFactory.instance.objectNode());
         }
+        Optional.ofNullable(schema.getProperties().get("cpu")).ifPresent(ClusterDefinition::allowIntegers);
         schema.getProperties().values().forEach(ClusterDefinition::simplify);
+    }
+
+    /** The operator reads such a number as text. A schema that has rules cannot also allow fractions or booleans. */
+    private static void allowIntegers(JSONSchemaProps text) {
+        text.setType(null);
+        text.setXKubernetesIntOrString(true);
+        text.setAnyOf(Stream.of("integer", "string")
+                .map(type -> new JSONSchemaPropsBuilder().withType(type).build())
+                .toList());
+    }
+
+    private static void checkLabelValues(JSONSchemaProps labels) {
+        labels.getAdditionalProperties().getSchema().setPattern("^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$");
+    }
+
+    private static void boundMetadata(JSONSchemaProps metadata) {
+        metadata.getProperties().values().forEach(entries -> entries.setMaxProperties(32L));
+        checkLabelValues(at(metadata, "labels"));
+        at(metadata, "annotations").getAdditionalProperties().getSchema().setMaxLength(4096L);
     }
 
     static void completeConditions(JSONSchemaProps conditions) {

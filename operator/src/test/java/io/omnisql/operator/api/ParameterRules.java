@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 /**
  * A rule for each of PostgreSQL's parameters: its type and its range. With a wrong value PostgreSQL does not start, and a rollout would stop at the
  * first pod. The ranges are PostgreSQL's own; ParameterRangesTest writes them to the file.
+ *
+ * <p>A value is an integer or a string. Kubernetes 1.33 ignores its maximum length when it estimates the cost of a rule, and limits the sum of
+ * all costs. So the rules read a value as rarely as possible, with short patterns.
  */
 public final class ParameterRules {
     private static final Path RANGES = Path.of("src/test/resources/postgresql-parameters.txt");
@@ -55,8 +58,6 @@ public final class ParameterRules {
     /** Times in milliseconds. */
     private static final Map<String, String> TIMES =
             Map.of("us", "0.001", "ms", "1.0", "s", "1000.0", "min", "60000.0", "h", "3600000.0", "d", "86400000.0");
-
-    private static final String NUMBER = "^-?[0-9]{1,10}([.][0-9]{1,9})?";
 
     private ParameterRules() {}
 
@@ -100,17 +101,14 @@ public final class ParameterRules {
     /** PostgreSQL's shared memory must fit into the container's, or the kernel kills it. */
     static ValidationRule sharedBuffers(boolean withReaders) {
         String buffers = "self.postgresql.parameters['shared_buffers']";
-        String fits =
-                quantity(buffers, SIZES, "8kB") + " * 2048.0 <= quantity(self.%s.postgres.memory).asApproximateFloat()";
+        String fits = "n * 2048.0 <= quantity(self.%s.postgres.memory).asApproximateFloat()";
         String readers = " && (!has(self.readers.resources) || %s)".formatted(fits.formatted("readers.resources"));
         return new ValidationRuleBuilder()
-                .withRule(
-                        "!('shared_buffers' in self.postgresql.parameters) || !%s.matches('^[0-9.]+ ?(%s)?$') || (%s%s)"
-                                .formatted(
-                                        buffers,
-                                        String.join("|", sorted(SIZES)),
-                                        fits.formatted("resources"),
-                                        withReaders ? readers : ""))
+                .withRule("!('shared_buffers' in self.postgresql.parameters) || %s.all(n, %s%s)"
+                        .formatted(
+                                quantity(buffers, SIZES, "8kB"),
+                                fits.formatted("resources"),
+                                withReaders ? readers : ""))
                 .withMessage(
                         "postgresql.parameters.shared_buffers must be at most half of resources.postgres.memory%s: PostgreSQL needs the rest for its sessions"
                                 .formatted(withReaders ? ", also of that in readers" : ""))
@@ -121,11 +119,16 @@ public final class ParameterRules {
         String name = fields[0];
         String value = "self['%s']".formatted(name);
         return switch (fields[1]) {
-            case "bool" -> rule(name, value + ".matches('^(?i:on|off|true|false|yes|no|1|0)$')", "must be on or off");
+            case "bool" ->
+                rule(
+                        name,
+                        "(type(%1$s) == int ? %1$s in [0, 1] : %1$s.lowerAscii() in ['on', 'off', 'true', 'false', 'yes', 'no', '1', '0'])"
+                                .formatted(value),
+                        "must be on or off");
             case "enum" ->
                 rule(
                         name,
-                        value + ".matches('^(%s)$')".formatted(fields[5].replace(',', '|')),
+                        "%s in ['%s']".formatted(value, fields[5].replace(",", "', '")),
                         "must be one of " + fields[5].replace(",", ", "));
             default -> number(fields, value);
         };
@@ -134,21 +137,23 @@ public final class ParameterRules {
     private static ValidationRule number(String[] fields, String value) {
         String unit = fields[2];
         var units = unit.isEmpty() ? Map.<String, String>of() : unit.endsWith("B") ? SIZES : TIMES;
-        String form = units.isEmpty() ? NUMBER + "$" : NUMBER + " ?(%s)?$".formatted(String.join("|", sorted(units)));
+        String form = units.isEmpty() ? "^[-.\\d]+$" : "";
         if (fields[1].equals("whole")) {
-            form = units.isEmpty() ? "^(0|[1-9][0-9]{0,5})$" : "^(-1|[0-9]{1,9} ?(kB|MB|GB|TB)?)$";
+            form = units.isEmpty() ? "^(0|[1-9]\\d*)$" : "^(-1|\\d{1,9} ?([kMGT]B)?)$";
         }
-        String number = units.isEmpty() ? "double(%s)".formatted(value) : quantity(value, units, unit);
+        String hasForm =
+                form.isEmpty() ? "" : "(type(%1$s) == int || %1$s.matches(r'%2$s')) && ".formatted(value, form);
+        String number = units.isEmpty() ? "[double(%s)]".formatted(value) : quantity(value, units, unit);
         double factor = units.isEmpty() ? 1 : factor(units, unit);
-        String low = "%s >= %s".formatted(number, decimal(Double.parseDouble(fields[3]) * factor));
-        String high = "%s <= %s".formatted(number, decimal(Double.parseDouble(fields[4]) * factor));
+        String low = "n >= %s".formatted(decimal(Double.parseDouble(fields[3]) * factor));
+        String high = "n <= %s".formatted(decimal(Double.parseDouble(fields[4]) * factor));
         boolean endless = fields[4].contains("e+");
         String message = endless
                 ? "must be a number of at least " + fields[3]
                 : "must be a number from %s to %s".formatted(fields[3], fields[4]);
         return rule(
                 fields[0],
-                "(%s.matches('%s') && %s%s)".formatted(value, form, low, endless ? "" : " && " + high),
+                "(%s%s.exists(n, %s%s))".formatted(hasForm, number, low, endless ? "" : " && " + high),
                 units.isEmpty() ? message : message + " (%s), or with a unit: %s".formatted(unit, units(units)));
     }
 
@@ -159,15 +164,16 @@ public final class ParameterRules {
                 .build();
     }
 
-    /** A number with or without a unit, in the first unit of the table. */
+    /** A list with the value in kB or milliseconds, which is empty if its unit is unknown. */
     private static String quantity(String value, Map<String, String> units, String unit) {
         var table = new TreeMap<>(units);
         table.put("", decimal(factor(units, unit)));
         var entries = table.entrySet().stream()
                 .map(entry -> "'%s': %s".formatted(entry.getKey(), entry.getValue()))
                 .toList();
-        return "double(%s.find('^[-0-9.]+')) * {%s}[%s.find('[A-Za-z]+$')]"
-                .formatted(value, String.join(", ", entries), value);
+        return ("(type(%1$s) == int ? [double(%1$s) * %2$s] : [%1$s.find(r'[^-.\\d].*').trim()]"
+                        + ".map(u, u in ['%3$s'], double(%1$s.find(r'^[-.\\d]+')) * {%4$s}[u]))")
+                .formatted(value, table.get(""), String.join("', '", table.keySet()), String.join(", ", entries));
     }
 
     /** PostgreSQL counts some sizes in blocks of 8 kB. */

@@ -40,6 +40,7 @@ class BackupRulesTest {
             backup: {store: {location: 'gs://bucket', workloadIdentity: true}}
             backup: {store: {location: 'azblob://c/p', workloadIdentity: true, endpoint: 'https://a.example:65535/x'}}
             bootstrap: {fromBackup: {STORE, targetTime: '2030-01-31T12:00:00.123456+01:00', archive: 6f1c2a5e-00, backup: 20300131T120000Z-0a1b}}
+            bootstrap: {fromBackup: {STORE, targetTime: '2030-01-31 12:00:00.123456+01', archive: latest}}
             bootstrap: {fromImport: {sourceSecretName: s, database: shop}}, databases: [{name: shop}]
             """)
     void accepts(String fields) {
@@ -66,6 +67,7 @@ class BackupRulesTest {
             bootstrap: {}                                                                      | set either fromBackup or fromImport
             bootstrap: {fromBackup: {STORE}, fromImport: {sourceSecretName: s}}                | set either fromBackup or fromImport
             bootstrap: {fromBackup: {STORE, targetIndex: 1, targetName: a}}                    | at most one of
+            bootstrap: {fromBackup: {STORE, targetIndex: 1, archive: latest}}                  | not latest
             bootstrap: {fromBackup: {STORE, targetIndex: 0}}                                   | greater than or equal to 1
             bootstrap: {fromBackup: {STORE, targetTime: '2030-01-31T12:00:00'}}                | targetTime must be
             bootstrap: {fromBackup: {STORE, targetTime: '2030-02-30T12:00:00Z'}}               | targetTime must be

@@ -103,8 +103,8 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, postgresql: {parameters: {full_page_writes: 'f'}}}             | only these of PostgreSQL's parameters
             {storage: {size: 1Gi}, postgresql: {parameters: {statement_timeout: 1s}}}            | only these of PostgreSQL's parameters
             {storage: {size: 1Gi}, postgresql: {parameters: {'a.b': x}}}                         | only these of PostgreSQL's parameters
-            {storage: {size: 1Gi}, postgresql: {parameters: {work_mem: '1${x}'}}}                | without '$'
-            {storage: {size: 1Gi}, postgresql: {parameters: {work_mem: "1\\n2"}}}                | without '$'
+            {storage: {size: 1Gi}, postgresql: {parameters: {work_mem: '1${x}'}}}                | should match
+            {storage: {size: 1Gi}, postgresql: {parameters: {work_mem: "1\\n2"}}}                | should match
             {storage: {size: 1Gi}, postgresql: {owner: omnisql}}                                 | owner must not be
             {storage: {size: 1Gi}, roles: [{name: app, passwordSecretName: mine}]}               | roles must not drop postgresql.owner or set its password
             {storage: {size: 1Gi}, roles: [{name: app, ensure: absent}]}                         | roles must not drop postgresql.owner
@@ -129,6 +129,13 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, readers: {replicas: -1}}                                      | greater than or equal to 0
             {storage: {size: 1Gi}, readers: {readLevel: eventual}}                               | Unsupported value
             {storage: {size: 1Gi}, readers: {resources: {node: {cpu: much}}}}                    | cpu must be a quantity
+            {storage: {size: 1Gi}, resources: {node: {cpu: '-1'}}}                               | not negative
+            {storage: {size: 1Gi}, resources: {node: {cpu: -1}}}                                 | not negative
+            {storage: {size: 1Gi, autoGrow: {limit: much}}}                                      | limit must be a quantity
+            {storage: {size: 1Gi, claimMetadata: {annotations: {'a b': c}}}}                     | a key must be a name
+            {storage: {size: 1Gi}, scheduling: {nodeSelector: {'a b': c}}}                       | a key must be a name
+            {storage: {size: 1Gi}, podMetadata: {labels: {a: 'b c'}}}                            | should match
+            {storage: {size: 1Gi}, podMetadata: {labels: {app.kubernetes.io/name: mine}}}        | the operator or Kubernetes sets
             {storage: {size: 1Gi}, monitoring: {prometheusRule: {enabled: true}}}                | prometheusRule needs podMonitor
             {storage: {size: 1Gi}, resources: {node: {memory: much}}}                            | memory must be a quantity
             {storage: {size: 1Gi}, resources: {node: {memory: 64Mi}}}                            | memory of the node must be at least 512Mi
@@ -231,6 +238,12 @@ class ClusterRulesTest {
             shared_buffers: 8kB            | shared_buffers must be a number from 16
             work_mem: much                 | work_mem must be a number from 64
             work_mem: '1'                  | work_mem must be a number from 64
+            work_mem: 1                    | work_mem must be a number from 64
+            work_mem: 1.2.3MB              | work_mem must be a number from 64
+            shared_buffers: 100000         | at most half of resources.postgres.memory
+            max_connections: 10001         | max_connections must be a number from 1 to 10000
+            wal_level: 1                   | wal_level must be one of
+            shared_preload_libraries: auto_explain, explain.a: b | only these of PostgreSQL's parameters
             min_wal_size: 16MB             | min_wal_size must be a number from 32
             checkpoint_timeout: 1s         | checkpoint_timeout must be a number from 30 to 86400 (s), or with a unit: us, ms, s, min, h, d
             checkpoint_timeout: 2d         | checkpoint_timeout must be a number from 30 to 86400
@@ -342,5 +355,16 @@ class ClusterRulesTest {
 
         assertThat(clusters.require().getSpec().replicas()).isEqualTo(5);
         assertThatThrownBy(() -> clusters.scale(4)).hasMessageContaining("replicas must be odd");
+    }
+
+    @Test
+    void acceptsNumbersWithoutQuotesAndNamesWithHyphens() {
+        var spec = apply("plain", """
+                {storage: {size: 1Gi}, resources: {node: {cpu: 1}}, roles: [{name: my-app}], databases: [{name: my-db, owner: my-app}],
+                  postgresql: {owner: my-owner, parameters: {max_connections: 200, shared_buffers: 4096, log_temp_files: -1,
+                  track_io_timing: 1, max_slot_wal_keep_size: 100, pg_stat_statements.max: 1000}}}""").getSpec();
+
+        assertThat(spec.resources().node().cpu()).isEqualTo("1");
+        assertThat(spec.postgresql().parameters()).containsEntry("max_connections", "200");
     }
 }

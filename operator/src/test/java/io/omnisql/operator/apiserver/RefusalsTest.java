@@ -80,10 +80,11 @@ class RefusalsTest {
 
     @Test
     void statefulSetThatCouldNotBeRecreatedIsNotDeleted() {
+        forbidPriorityClasses();
         String uid = podSet().require().getMetadata().getUid();
 
         operator.apply(
-                "{replicas: 1, storage: {size: 6Gi}, scheduling: {nodeSelector: {'no key': x}}, roles: [{name: shop}]}");
+                "{replicas: 1, storage: {size: 6Gi}, scheduling: {priorityClassName: urgent}, roles: [{name: shop}]}");
 
         var status = operator.awaitStatus(found -> found.holds(Condition.ROLES_READY));
         assertThat(status.phase()).isEqualTo("Blocked");
@@ -115,5 +116,29 @@ class RefusalsTest {
         var status = operator.awaitStatus(found -> found.holds(Condition.ROLES_READY));
         assertThat(status.condition(Condition.RECONCILED).orElseThrow().message())
                 .contains("refused join");
+    }
+
+    private void forbidPriorityClasses() {
+        var policy = client.resourceList("""
+                apiVersion: admissionregistration.k8s.io/v1
+                kind: ValidatingAdmissionPolicy
+                metadata: {name: %1$s}
+                spec:
+                  matchConstraints:
+                    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %1$s}}
+                    resourceRules: [{apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [statefulsets]}]
+                  validations: [{expression: '!has(object.spec.template.spec.priorityClassName)', message: no priority}]
+                ---
+                apiVersion: admissionregistration.k8s.io/v1
+                kind: ValidatingAdmissionPolicyBinding
+                metadata: {name: %1$s}
+                spec: {policyName: %1$s, validationActions: [Deny]}
+                """.formatted(operator.namespace()));
+        policy.create();
+        await().atMost(RunningOperator.TIMEOUT).untilAsserted(() -> {
+            var urgent = podSet().require();
+            urgent.getSpec().getTemplate().getSpec().setPriorityClassName("urgent");
+            assertThatThrownBy(() -> client.resource(urgent).dryRun().update()).hasMessageContaining("no priority");
+        });
     }
 }

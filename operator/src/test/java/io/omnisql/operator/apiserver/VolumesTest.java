@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.omnisql.operator.api.Condition;
 import java.io.IOException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,5 +108,43 @@ class VolumesTest {
         apply("size: 9Gi");
 
         awaitRequest(claim()::require, "9Gi");
+    }
+
+    @Test
+    void labelsAndAnnotationsFollowTheSpecAndThoseOfOthersStay() {
+        // given
+        MergePatch.apply(claim(), "{\"metadata\": {\"labels\": {\"foreign\": \"x\"}}}");
+        var before = claim().require().getMetadata();
+
+        // when
+        apply("size: 8Gi, claimMetadata: {labels: {team: shop}, annotations: {example.org/keep: always}}");
+
+        // then
+        await().atMost(RunningOperator.TIMEOUT)
+                .untilAsserted(() -> assertThat(Stream.of(claim(), operator.secret("db-app")))
+                        .allSatisfy(object -> {
+                            assertThat(object.require().getMetadata().getLabels())
+                                    .containsEntry("team", "shop");
+                            assertThat(object.require().getMetadata().getAnnotations())
+                                    .containsEntry("example.org/keep", "always");
+                        }));
+
+        // when
+        operator.apply(
+                "{replicas: 1, storage: {storageClassName: growable, size: 8Gi}, podMetadata: {labels: {team: shop}}}");
+
+        // then
+        await().atMost(RunningOperator.TIMEOUT).untilAsserted(() -> {
+            assertThat(claim().require().getMetadata().getLabels()).isEqualTo(before.getLabels());
+            assertThat(claim().require().getMetadata().getAnnotations()).isEqualTo(before.getAnnotations());
+            assertThat(operator.secret("db-app").require().getMetadata().getLabels())
+                    .doesNotContainKey("team");
+            assertThat(client.pods()
+                            .inNamespace(operator.namespace())
+                            .withLabel("team", "shop")
+                            .list()
+                            .getItems())
+                    .hasSize(1);
+        });
     }
 }

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The objects for backups, restores and imports. */
 class StoreObjectsTest {
@@ -108,5 +110,19 @@ class StoreObjectsTest {
                 Path.of("src/test/resources/golden/import.yaml"),
                 Serialization.asYaml(job)
                         + Serialization.asYaml(ImportJob.policy(desired).orElseThrow()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2030-01-31 12:00:00.5+01, .5+01:00",
+        "2030-01-31 12:00:00 -0530, -05:30",
+        "2030-01-31 12:00:00 UTC, Z",
+        "2030-01-31T12:00:00+01:00, +01:00"
+    })
+    void nodesGetTheTargetTimeInIsoForm(String written, String end) {
+        var desired = desired(
+                "bootstrap: {fromBackup: {store: {location: 's3://b'}, targetTime: '%s'}}".formatted(written), false);
+
+        assertThat(settings(desired, Role.MEMBER)).contains("OMNISQL_RESTORE_TARGET_TIME=2030-01-31T12:00:00" + end);
     }
 }
