@@ -1312,6 +1312,26 @@ spec:
                         \ 'B': 0.0009765625, 'GB': 1048576.0, 'MB': 1024.0, 'TB':\
                         \ 1073741824.0, 'kB': 1.0}[u])).exists(n, n >= 64.0 && n <=\
                         \ 2147483647.0))"
+                  pgHba:
+                    description: "Rules of pg_hba.conf, such as 'hostssl omnisql app\
+                      \ 10.0.0.0/8 scram-sha-256'. A client that matches none is refused.\
+                      \ If missing: every role logs in by password."
+                    items:
+                      maxLength: 500
+                      type: "string"
+                      x-kubernetes-validations:
+                      - message: "a rule has these fields: host, hostssl or hostnossl;\
+                          \ databases; roles; all or a CIDR address; scram-sha-256,\
+                          \ cert or reject"
+                        rule: "self.matches('^host(ssl|nossl)?( +[+]?[A-Za-z0-9_.-]{1,63}(,[+]?[A-Za-z0-9_.-]{1,63})*){2}\
+                          \ +(all|((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])/(3[0-2]|[12]?[0-9])|(::1?|[1-9a-f][0-9a-f]{0,3}((:[0-9a-f]{1,4}){7}|(:[0-9a-f]{1,4}){0,6}::|(:[0-9a-f]{1,4}){0,3}:(:[0-9a-f]{1,4}){1,3}))/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))\
+                          \ +(reject|cert|(scram-sha-256|md5)( +clientcert=verify-(ca|full))?)$')"
+                      - message: "a rule with a client certificate must have the type\
+                          \ hostssl"
+                        rule: "self.startsWith('hostssl ') || !self.matches('cert(=verify-[a-z]+)?$')"
+                    maxItems: 100
+                    minItems: 1
+                    type: "array"
                   version:
                     description: "Version of PostgreSQL. It replaces the tag of the\
                       \ operator's PostgreSQL image. If missing: the version of the\
@@ -1867,9 +1887,9 @@ spec:
                     - "Required"
                     type: "string"
                   clientAuthoritySecretName:
-                    description: "clientAuth Required: name of your Secret whose ca.crt\
-                      \ contains the authorities of the clients' certificates. Nodes\
-                      \ load changes without a restart."
+                    description: "With clientAuth Required or postgresql.pgHba: name\
+                      \ of your Secret whose ca.crt contains the authorities of the\
+                      \ clients' certificates. Nodes load changes without a restart."
                     pattern: "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$"
                     type: "string"
                   mode:
@@ -1900,11 +1920,20 @@ spec:
                 \ with the other modes"
               rule: "(self.tls.mode == 'Secret') == has(self.tls.secretName)"
             - message: "tls.clientAuthoritySecretName is required with tls.clientAuth\
-                \ Required and not allowed with None"
-              rule: "(self.tls.clientAuth == 'Required') == has(self.tls.clientAuthoritySecretName)"
-            - message: "tls.clientAuth Required needs encryption: tls.mode must not\
-                \ be Insecure"
-              rule: "self.tls.clientAuth == 'None' || self.tls.mode != 'Insecure'"
+                \ Required and not allowed with None, unless postgresql.pgHba is set"
+              rule: "(self.tls.clientAuth == 'Required') == has(self.tls.clientAuthoritySecretName)\
+                \ || (has(self.tls.clientAuthoritySecretName) && has(self.postgresql.pgHba))"
+            - message: "a rule of postgresql.pgHba with a client certificate needs\
+                \ tls.clientAuthoritySecretName"
+              rule: "has(self.tls.clientAuthoritySecretName) || !has(self.postgresql.pgHba)\
+                \ || self.postgresql.pgHba.all(r, !r.matches('cert(=verify-[a-z]+)?$'))"
+            - message: "pooler cannot be used with postgresql.pgHba: the rules would\
+                \ not see its clients"
+              rule: "!has(self.postgresql.pgHba) || !self.pooler.enabled"
+            - message: "client certificates need encryption: tls.mode must not be\
+                \ Insecure"
+              rule: "!has(self.tls.clientAuthoritySecretName) || self.tls.mode !=\
+                \ 'Insecure'"
             - message: "tls.authorityDays must be at least three times tls.certificateDays"
               rule: "self.tls.authorityDays >= 3 * self.tls.certificateDays"
             - message: "roles must not drop postgresql.owner or set its password:\
@@ -3163,6 +3192,26 @@ spec:
                             \ {'': 1.0, 'B': 0.0009765625, 'GB': 1048576.0, 'MB':\
                             \ 1024.0, 'TB': 1073741824.0, 'kB': 1.0}[u])).exists(n,\
                             \ n >= 64.0 && n <= 2147483647.0))"
+                      pgHba:
+                        description: "Rules of pg_hba.conf, such as 'hostssl omnisql\
+                          \ app 10.0.0.0/8 scram-sha-256'. A client that matches none\
+                          \ is refused. If missing: every role logs in by password."
+                        items:
+                          maxLength: 500
+                          type: "string"
+                          x-kubernetes-validations:
+                          - message: "a rule has these fields: host, hostssl or hostnossl;\
+                              \ databases; roles; all or a CIDR address; scram-sha-256,\
+                              \ cert or reject"
+                            rule: "self.matches('^host(ssl|nossl)?( +[+]?[A-Za-z0-9_.-]{1,63}(,[+]?[A-Za-z0-9_.-]{1,63})*){2}\
+                              \ +(all|((25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])[.]){3}(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])/(3[0-2]|[12]?[0-9])|(::1?|[1-9a-f][0-9a-f]{0,3}((:[0-9a-f]{1,4}){7}|(:[0-9a-f]{1,4}){0,6}::|(:[0-9a-f]{1,4}){0,3}:(:[0-9a-f]{1,4}){1,3}))/(12[0-8]|1[01][0-9]|[1-9]?[0-9]))\
+                              \ +(reject|cert|(scram-sha-256|md5)( +clientcert=verify-(ca|full))?)$')"
+                          - message: "a rule with a client certificate must have the\
+                              \ type hostssl"
+                            rule: "self.startsWith('hostssl ') || !self.matches('cert(=verify-[a-z]+)?$')"
+                        maxItems: 100
+                        minItems: 1
+                        type: "array"
                       version:
                         description: "Version of PostgreSQL. It replaces the tag of\
                           \ the operator's PostgreSQL image. If missing: the version\
@@ -3433,6 +3482,10 @@ spec:
                     \ folder of each group is added"
                   rule: "!has(self.backup) || size(self.backup.store.location) <=\
                     \ 490"
+                - message: "postgresql.pgHba of a sharded database cannot have rules\
+                    \ with client certificates"
+                  rule: "!has(self.postgresql.pgHba) || self.postgresql.pgHba.all(r,\
+                    \ !r.matches('cert(=verify-[a-z]+)?$'))"
                 - message: "postgresql.parameters.shared_buffers must be at most half\
                     \ of resources.postgres.memory: PostgreSQL needs the rest for\
                     \ its sessions"
@@ -3472,9 +3525,9 @@ spec:
                     - "Required"
                     type: "string"
                   clientAuthoritySecretName:
-                    description: "clientAuth Required: name of your Secret whose ca.crt\
-                      \ contains the authorities of the clients' certificates. Nodes\
-                      \ load changes without a restart."
+                    description: "With clientAuth Required or postgresql.pgHba: name\
+                      \ of your Secret whose ca.crt contains the authorities of the\
+                      \ clients' certificates. Nodes load changes without a restart."
                     pattern: "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$"
                     type: "string"
                   mode:

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 @ValidationRule(
         value = "!has(self.backup) || size(self.backup.store.location) <= 490",
         message = "backup.store.location has at most 490 characters: the folder of each group is added")
+@ValidationRule(
+        value = PostgreSql.NO_CERTIFICATE_RULE,
+        message = "postgresql.pgHba of a sharded database cannot have rules with client certificates")
 public record GroupTemplate(
         int replicas,
         Images images,

@@ -29,11 +29,19 @@ import org.jspecify.annotations.Nullable;
         value = "(self.tls.mode == 'Secret') == has(self.tls.secretName)",
         message = "tls.secretName is required with tls.mode Secret and not allowed with the other modes")
 @ValidationRule(
-        value = "(self.tls.clientAuth == 'Required') == has(self.tls.clientAuthoritySecretName)",
-        message = "tls.clientAuthoritySecretName is required with tls.clientAuth Required and not allowed with None")
+        value =
+                "(self.tls.clientAuth == 'Required') == has(self.tls.clientAuthoritySecretName) || (has(self.tls.clientAuthoritySecretName) && has(self.postgresql.pgHba))",
+        message =
+                "tls.clientAuthoritySecretName is required with tls.clientAuth Required and not allowed with None, unless postgresql.pgHba is set")
 @ValidationRule(
-        value = "self.tls.clientAuth == 'None' || self.tls.mode != 'Insecure'",
-        message = "tls.clientAuth Required needs encryption: tls.mode must not be Insecure")
+        value = "has(self.tls.clientAuthoritySecretName) || " + OmniSqlClusterSpec.PostgreSql.NO_CERTIFICATE_RULE,
+        message = "a rule of postgresql.pgHba with a client certificate needs tls.clientAuthoritySecretName")
+@ValidationRule(
+        value = "!has(self.postgresql.pgHba) || !self.pooler.enabled",
+        message = "pooler cannot be used with postgresql.pgHba: the rules would not see its clients")
+@ValidationRule(
+        value = "!has(self.tls.clientAuthoritySecretName) || self.tls.mode != 'Insecure'",
+        message = "client certificates need encryption: tls.mode must not be Insecure")
 @ValidationRule(
         value = "self.tls.authorityDays >= 3 * self.tls.certificateDays",
         message = "tls.authorityDays must be at least three times tls.certificateDays")
@@ -261,7 +269,18 @@ public record OmniSqlClusterSpec(
                     message = "shared_preload_libraries must be names of libraries, separated by commas")
             @JsonPropertyDescription(
                     "Settings of PostgreSQL. After a change the pods are replaced one at a time, the leader last.")
-            Map<String, String> parameters) {
+            Map<String, String> parameters,
+
+            @Size(min = 1, max = 100)
+            @JsonInclude(JsonInclude.Include.NON_NULL)
+            @JsonPropertyDescription(
+                    "Rules of pg_hba.conf, such as 'hostssl omnisql app 10.0.0.0/8 scram-sha-256'. A client that matches none is refused. If missing: every role logs in by password.")
+            @Nullable
+            List<String> pgHba) {
+        /** Whether no rule needs a client certificate, for an object with the field postgresql. */
+        static final String NO_CERTIFICATE_RULE =
+                "!has(self.postgresql.pgHba) || self.postgresql.pgHba.all(r, !r.matches('cert(=verify-[a-z]+)?$'))";
+
         /**
          * The parameters that the node accepts. With any other parameter a node refuses to start, and a rollout would stop at the first
          * pod.

@@ -46,7 +46,7 @@ public record TlsSpec(
 
         @Pattern("^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$")
         @JsonPropertyDescription(
-                "clientAuth Required: name of your Secret whose ca.crt contains the authorities of the clients' certificates. Nodes load changes without a restart.")
+                "With clientAuth Required or postgresql.pgHba: name of your Secret whose ca.crt contains the authorities of the clients' certificates. Nodes load changes without a restart.")
         @Nullable
         String clientAuthoritySecretName) {
 

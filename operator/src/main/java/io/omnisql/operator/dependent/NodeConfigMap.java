@@ -32,6 +32,7 @@ public final class NodeConfigMap {
             all.putAll(bootstrap(desired));
         }
         var files = new TreeMap<>(Map.of(FILE, text(all)));
+        HbaEntry.of(desired).ifPresent(rules -> files.put(rules.name(), rules.text()));
         Integer fenced = desired.spec().fencedOrdinal();
         if (fenced != null) {
             files.put(FenceContainer.KEY, desired.names().pod(fenced));
@@ -55,6 +56,7 @@ public final class NodeConfigMap {
         spec.postgresql()
                 .parameters()
                 .forEach((name, value) -> settings.put("omnisql.postgres.parameters." + name, value));
+        HbaEntry.of(desired).ifPresent(rules -> settings.put("omnisql.sql.hba-file", rules.path()));
         if (desired.encrypted()) {
             settings.putAll(NodeTls.settings(spec.tls()));
         }

@@ -62,7 +62,7 @@ final class NodeContainer {
         } else {
             mounts.add(readOnly(NodePod.PEER_SECRET, PeerSecret.FOLDER));
         }
-        if (desired.spec().tls().asksClients()) {
+        if (desired.spec().tls().clientAuthoritySecretName() != null) {
             mounts.add(readOnly(NodePod.CLIENT_AUTHORITIES, NodeTls.CLIENTS_FOLDER));
         }
         return mounts;

@@ -29,9 +29,12 @@ final class NodeTls {
         settings.put("quarkus.http.insecure-requests", "disabled");
         settings.put("quarkus.http.ssl-port", Integer.toString(Ports.HTTP));
         settings.put("quarkus.management.tls-configuration-name", CONFIGURATION);
-        if (spec.asksClients()) { // Only other authorities are trusted: a node certificate must not admit a client.
+        if (spec.clientAuthoritySecretName() != null) {
+            // Only other authorities are trusted: a node certificate must not admit a client.
             settings.putAll(configuration(CLIENTS_CONFIGURATION, CLIENTS_FOLDER));
             settings.put("omnisql.sql.tls-configuration-name", CLIENTS_CONFIGURATION);
+        }
+        if (spec.asksClients()) {
             settings.put("omnisql.sql.client-certificate-required", "true");
         }
         return settings;

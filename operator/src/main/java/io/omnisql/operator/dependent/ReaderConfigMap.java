@@ -23,9 +23,11 @@ final class ReaderConfigMap {
         var names = desired.names();
         var all = new TreeMap<>(settings(desired));
         all.put(MEMBERS, NodeConfigMap.addresses(names, desired.spec().replicas()));
+        var files = new TreeMap<>(Map.of(NodeConfigMap.FILE, NodeConfigMap.text(all)));
+        HbaEntry.of(desired).ifPresent(rules -> files.put(rules.name(), rules.text()));
         return Optional.of(new ConfigMapBuilder()
                 .withMetadata(desired.owned(names.settings(Role.READER), Role.READER))
-                .withData(Map.of(NodeConfigMap.FILE, NodeConfigMap.text(all)))
+                .withData(files)
                 .build());
     }
 

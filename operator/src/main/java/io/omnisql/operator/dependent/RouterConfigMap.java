@@ -37,9 +37,11 @@ final class RouterConfigMap {
         settings.put(
                 PREFIX + "retired-groups",
                 groups.retired().stream().map(String::valueOf).collect(Collectors.joining(",")));
+        var files = new TreeMap<>(Map.of(FILE, NodeConfigMap.text(settings), AUTHORITIES, groups.authorities()));
+        HbaEntry.of(desired).ifPresent(rules -> files.put(rules.name(), rules.text()));
         return new ConfigMapBuilder()
                 .withMetadata(desired.owned(desired.names().routers()))
-                .withData(new TreeMap<>(Map.of(FILE, NodeConfigMap.text(settings), AUTHORITIES, groups.authorities())))
+                .withData(files)
                 .build();
     }
 
@@ -72,6 +74,7 @@ final class RouterConfigMap {
         settings.put(PREFIX + "postgres.socket-folder", "/run/omnisql/socket");
         settings.put(PREFIX + "rebalance.range-bytes-max", bytes(rebalance.rangeSize()));
         settings.put(PREFIX + "rebalance.imbalance-bytes-min", bytes(rebalance.imbalance()));
+        HbaEntry.of(desired).ifPresent(rules -> settings.put(PREFIX + "sql.hba-file", rules.path()));
         return settings;
     }
 

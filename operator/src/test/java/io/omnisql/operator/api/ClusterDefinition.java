@@ -100,6 +100,7 @@ public final class ClusterDefinition {
         boundMetadata(at(schema, "spec", "storage", "claimMetadata"));
         parameters.getXKubernetesValidations().addAll(ParameterRules.all());
         at(schema, "spec").getXKubernetesValidations().add(ParameterRules.sharedBuffers(true));
+        HbaSyntax.restrict(at(schema, "spec", "postgresql", "pgHba").getItems().getSchema());
         keyed(at(schema, "spec", "roles"), "name");
         var role = at(schema, "spec", "roles").getItems().getSchema();
         simplify(role);

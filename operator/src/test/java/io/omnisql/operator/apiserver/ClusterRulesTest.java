@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.omnisql.base.hba.HbaRules;
 import io.omnisql.operator.api.ClusterDefinition;
 import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.api.NodeParameters;
@@ -49,6 +50,44 @@ class ClusterRulesTest {
                 .inNamespace("default")
                 .withName(name)
                 .require();
+    }
+
+    @Test
+    void acceptsLoginRulesThatANodeAccepts() {
+        var rules = List.of(
+                "host all +retired,old-app all reject",
+                "hostssl shop,replication billing 10.20.0.255/16 cert",
+                "hostssl all all fd00:1:2:3::5:6:7/128  scram-sha-256 clientcert=verify-full",
+                "hostnossl sameuser all ::/0 md5");
+
+        var spec = apply(
+                        "logins",
+                        "{storage: {size: 1Gi}, tls: {clientAuthoritySecretName: c}, postgresql: {pgHba: %s}}"
+                                .formatted(Serialization.asJson(rules)))
+                .getSpec();
+
+        assertThat(spec.postgresql().pgHba()).isEqualTo(rules);
+        assertThat(HbaRules.parse(String.join("\n", rules)).needCertificates()).isTrue();
+    }
+
+    @Test
+    void refusesLoginRulesThatCannotBeEnforced() {
+        String spec = "{storage: {size: 1Gi}, pooler: {enabled: %s}, postgresql: {pgHba: ['%s']}}";
+        for (String rule : List.of(
+                "local all all peer",
+                "host all all all trust",
+                "host all all 10.0.0.256/8 md5",
+                "host all all ::ffff:a00:0/104 md5",
+                "host all /a all md5")) {
+            assertThatThrownBy(() -> apply("rule", spec.formatted(false, rule)))
+                    .hasMessageContaining("a rule has these fields");
+        }
+        assertThatThrownBy(() -> apply("rule", spec.formatted(false, "host all all all cert")))
+                .hasMessageContaining("must have the type hostssl");
+        assertThatThrownBy(() -> apply("rule", spec.formatted(false, "hostssl all all all cert")))
+                .hasMessageContaining("needs tls.clientAuthoritySecretName");
+        assertThatThrownBy(() -> apply("rule", spec.formatted(true, "host all all all md5")))
+                .hasMessageContaining("pooler cannot be used");
     }
 
     @Test

@@ -346,6 +346,39 @@ class ClusterObjectsTest {
     }
 
     @Test
+    void loginRulesReachMembersAndReadReplicasAndChangeWithoutNewPods() {
+        String yaml = """
+                apiVersion: omnisql.io/v1alpha1
+                kind: OmniSqlCluster
+                metadata: {name: orders}
+                spec:
+                  storage: {size: 1Gi}
+                  readers: {replicas: 1}
+                  tls: {clientAuthoritySecretName: clients}
+                  postgresql: {pgHba: [hostssl all billing all cert, host all app all md5]}
+                """;
+        var desired = desired(SampleCluster.ofYaml(yaml), true);
+        var changed = desired(SampleCluster.ofYaml(yaml.replace("billing", "reports")), true);
+
+        for (ConfigMap map : List.of(
+                NodeConfigMap.desired(desired), ReaderConfigMap.desired(desired).orElseThrow())) {
+            assertThat(map.getData())
+                    .containsEntry("pg_hba-certificates.conf", "hostssl all billing all cert\nhost all app all md5\n");
+            assertThat(map.getData().get(NodeConfigMap.FILE))
+                    .contains("omnisql.sql.hba-file=/etc/omnisql/pg_hba-certificates.conf\n")
+                    .contains("omnisql.sql.tls-configuration-name=clients\n")
+                    .doesNotContain("client-certificate-required");
+        }
+        assertThat(NodePod.template(desired)
+                        .getSpec()
+                        .getContainers()
+                        .getFirst()
+                        .getVolumeMounts())
+                .anyMatch(mount -> mount.getMountPath().equals(NodeTls.CLIENTS_FOLDER));
+        assertThat(NodePod.template(changed)).isEqualTo(NodePod.template(desired));
+    }
+
+    @Test
     void passwordsAreEscapedInUris() {
         var data = ConnectionSecret.desired(withPassword("a b+c/d@e?f#g&h%€")).getData();
 

@@ -60,6 +60,19 @@ class RouterObjectsTest {
     }
 
     @Test
+    void routersGetTheLoginRulesOfTheTemplate() throws IOException {
+        var desired = desired("", "secret", GROUPS);
+        String yaml = Files.readString(Path.of("../manifests/samples/sharded.yaml"))
+                .replace("  template:\n", "  template:\n    postgresql: {pgHba: [host all app all md5]}\n");
+        desired.database().setSpec(SampleCluster.shardedOf(yaml).getSpec());
+
+        var files = RouterConfigMap.desired(desired).getData();
+
+        assertThat(files).containsEntry("pg_hba.conf", "host all app all md5\n");
+        assertThat(files.get(RouterConfigMap.FILE)).contains("omnisql.router.sql.hba-file=/etc/omnisql/pg_hba.conf\n");
+    }
+
+    @Test
     void nodesOfAGroupAdmitTheRouters() throws IOException {
         var pod = nodePod(desired("", "secret", GROUPS), GroupStage.Member);
 
