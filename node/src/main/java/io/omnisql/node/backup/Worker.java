@@ -8,6 +8,7 @@ import io.omnisql.backup.leader.Problem;
 import io.omnisql.backup.leader.Refusal;
 import io.omnisql.backup.leader.Task;
 import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.backup.store.RetryingStore;
 import io.omnisql.node.replication.damage.DamageChecks;
 import io.omnisql.node.replication.engine.Replicator;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Does the leader's tasks on this node, one at a time. Thread-safe. */
 final class Worker implements AutoCloseable {
     private static final Duration UNASKED_MAX = Duration.ofSeconds(30);
-    private static final Duration REPLAY_MAX = Duration.ofMinutes(5);
+    private static final Duration STANDSTILL_MAX = Duration.ofMinutes(5);
     private static final Duration REPLAY_PAUSE = Duration.ofMillis(50);
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
@@ -103,7 +104,8 @@ final class Worker implements AutoCloseable {
 
         private void run() {
             var outcome = new Task.Outcome(false, "The job has ended unexpectedly", null);
-            try (ObjectStore store = ObjectStore.open(policy.store())) {
+            try (ObjectStore store =
+                    new RetryingStore(ObjectStore.open(policy.store()), RetryingStore.JOB_RETRY_MAX, _ -> {})) {
                 Archive archive = Archive.open(store, task.archive(), policy.keys());
                 BaseBackup verified = task.verified();
                 outcome = verified == null
@@ -116,15 +118,23 @@ final class Worker implements AutoCloseable {
             }
         }
 
-        private Task.Copy copy(Archive archive) throws IOException {
-            report("checkpoint", 0, 0);
-            long deadline = System.nanoTime() + REPLAY_MAX.toNanos();
-            while (parts.replicator().report().appliedPosition() < task.position()) {
-                if (System.nanoTime() - deadline > 0 || thread.isInterrupted()) {
-                    throw new IOException("The standby has not replayed the checkpoint in time");
+        private void awaitReplay() throws IOException {
+            long applied = parts.replicator().report().appliedPosition();
+            long advancedNanos = System.nanoTime();
+            while (applied < task.position()) {
+                if (System.nanoTime() - advancedNanos > STANDSTILL_MAX.toNanos() || thread.isInterrupted()) {
+                    throw new IOException("The standby has stopped replaying before the checkpoint");
                 }
                 LockSupport.parkNanos(REPLAY_PAUSE.toNanos());
+                long before = applied;
+                applied = parts.replicator().report().appliedPosition();
+                advancedNanos = applied > before ? System.nanoTime() : advancedNanos;
             }
+        }
+
+        private Task.Copy copy(Archive archive) throws IOException {
+            report("checkpoint", 0, 0);
+            awaitReplay();
             report("checking", 0, 0);
             parts.replicator().damage().verify(DamageChecks.Purpose.BACKUP).awaitIntact();
             try (BackupWriter writer = archive.writeBackup(task.id())) {

@@ -1,6 +1,7 @@
 package io.omnisql.backup.archive;
 
 import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.backup.store.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -10,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The folder of one cluster in a store. Thread-safe. */
@@ -21,6 +24,9 @@ public final class Archive {
     private static final String INFO = "archive.json";
     private static final String BACKUP = "backup.json";
     private static final String VERIFICATION = "verification.json";
+
+    /** Has the results after the first, because a locked bucket replaces nothing. */
+    private static final String VERIFICATIONS = "verifications/";
 
     private final ObjectStore store;
     private final ArchiveInfo info;
@@ -101,7 +107,7 @@ public final class Archive {
         return wal;
     }
 
-    /** Lists the archive. It needs no key, and one request for each 4 GiB of WAL and about two for each backup. */
+    /** Lists the archive. It needs no key, and one request for each 4 GiB of WAL and about three for each backup. */
     public Catalog catalog() throws IOException {
         List<BaseBackup> backups = new ArrayList<>();
         Map<String, Verification> verifications = new HashMap<>();
@@ -112,7 +118,7 @@ public final class Archive {
             Optional<BaseBackup> backup = undamaged(folderOf(id) + BACKUP, BaseBackup.class)
                     .filter(read -> id.equals(read.id()) && isComplete(read));
             backup.ifPresentOrElse(backups::add, () -> incomplete.add(id));
-            undamaged(folderOf(id) + VERIFICATION, Verification.class).ifPresent(last -> verifications.put(id, last));
+            lastVerification(id).ifPresent(last -> verifications.put(id, last));
         }
         backups.sort(Comparator.comparing(BaseBackup::endLsn).thenComparing(BaseBackup::finishedAt));
         List<RestorePoint> points = new ArrayList<>();
@@ -121,6 +127,19 @@ public final class Archive {
         }
         points.sort(Comparator.comparing(RestorePoint::lsn));
         return new Catalog(backups, verifications, wal.ranges(), points, incomplete);
+    }
+
+    private Optional<Verification> lastVerification(String backupId) throws IOException {
+        String folder = folderOf(backupId);
+        Optional<Verification> first = undamaged(folder + VERIFICATION, Verification.class);
+        List<String> later = store.list(folder + VERIFICATIONS);
+        if (later.isEmpty()) {
+            return first;
+        }
+        return Stream.concat(
+                        first.stream(),
+                        undamaged(folder + VERIFICATIONS + later.getLast(), Verification.class).stream())
+                .max(Comparator.comparing(Verification::at));
     }
 
     private static boolean isComplete(BaseBackup read) {
@@ -157,7 +176,7 @@ public final class Archive {
         String listKey = folder + Piece.LIST;
         byte[] list = store.get(listKey).orElseThrow(() -> new DamagedObject(listKey, "is missing"));
         List<Piece> pieces = Piece.decode(listKey, list).stream()
-                .filter(piece -> piece.name().startsWith(stream))
+                .filter(piece -> piece.belongsTo(stream))
                 .toList();
         if (pieces.isEmpty()) {
             throw new DamagedObject(listKey, "does not list " + stream);
@@ -185,19 +204,26 @@ public final class Archive {
         store.put(folder + BACKUP, ArchiveJson.write(backup));
     }
 
-    /** Deletes a backup, complete or not. It ceases to count before its files go. */
-    public void deleteBackup(String id) throws IOException {
-        String folder = folderOf(id);
-        store.delete(folder + BACKUP);
-        for (String name : store.list(folder)) {
-            store.delete(folder + name);
-        }
-        store.delete(folder);
+    /** Protects a backup and the WAL after it from the retention, until the lease is closed. */
+    public Lease lease(BaseBackup backup) {
+        return new Lease(store, root, backup.id());
+    }
+
+    /** The ids of the backups that have a lease. */
+    public Set<String> leased() throws IOException {
+        return Lease.list(store, root).stream()
+                .filter(lease -> !lease.hasEnded())
+                .map(Lease.Stored::backupId)
+                .collect(Collectors.toSet());
     }
 
     /** Records the result of a trial restore. */
     public void putVerification(String backupId, Verification result) throws IOException {
-        store.put(folderOf(backupId) + VERIFICATION, ArchiveJson.write(result));
+        String folder = folderOf(backupId);
+        boolean isFirst = store.storedAt(folder + VERIFICATION).isEmpty();
+        store.put(
+                folder + (isFirst ? VERIFICATION : VERIFICATIONS + ArchiveJson.nameAt(result.at())),
+                ArchiveJson.write(result));
     }
 
     /** The restore point of this name; empty if there is none. */
@@ -214,15 +240,57 @@ public final class Archive {
         return root + "restore-points/" + checked(name) + ".json";
     }
 
-    /** Deletes what the plan names. Backups go before their WAL, so an interruption leaves no backup that cannot be restored. */
+    /**
+     * Deletes what the plan names. Backups cease to count before their files and their WAL go, so an interruption leaves no backup that
+     * cannot be restored. After that, a failure keeps nothing else from going. What a lock still protects stays until a later call.
+     */
     public void expire(Expiry plan) throws IOException {
+        var deletions = new Deletions(store);
+        List<IOException> failures = new ArrayList<>();
+        List<String> withdrawn = new ArrayList<>();
         for (String id : plan.backups()) {
-            deleteBackup(id);
+            attempt(failures, () -> {
+                store.delete(folderOf(id) + BACKUP);
+                withdrawn.add(id);
+            });
         }
-        for (String name : plan.restorePoints()) {
-            store.delete(keyOfPoint(name));
+        boolean isWalUnneeded = failures.isEmpty();
+        attempt(failures, () -> wal.prune(segment -> isWalUnneeded && plan.covers(segment)));
+        for (String id : withdrawn) {
+            attempt(failures, () -> deleteFiles(deletions, folderOf(id)));
         }
-        wal.prune(plan.firstSegment());
-        store.deleteLeftovers();
+        for (String name : isWalUnneeded ? plan.restorePoints() : List.<String>of()) {
+            attempt(failures, () -> deletions.tryDelete(List.of(keyOfPoint(name))));
+        }
+        attempt(
+                failures,
+                () -> deletions.tryDelete(Lease.list(store, root).stream()
+                        .filter(Lease.Stored::hasEnded)
+                        .map(Lease.Stored::key)
+                        .toList()));
+        attempt(failures, store::deleteLeftovers);
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+    }
+
+    private static void deleteFiles(Deletions deletions, String folder) throws IOException {
+        boolean _ = deletions.tryDeletePieces(folder + BackupWriter.TAR + Encoding.suffix(false))
+                && deletions.tryDeletePieces(folder + BackupWriter.TAR + Encoding.suffix(true))
+                && deletions.tryDeleteFolder(folder + VERIFICATIONS)
+                && deletions.tryDeleteFolder(folder);
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private static void attempt(List<IOException> failures, Step step) throws IOException {
+        try {
+            step.run();
+        } catch (StoreException e) {
+            failures.add(e);
+        }
     }
 }

@@ -11,6 +11,10 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.omnisql.backup.store.ObjectStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Converts records to JSON and back. Times are in ISO 8601, and unknown fields are ignored, because a later release may add some. */
@@ -24,7 +28,16 @@ public final class ArchiveJson {
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
             .build();
 
+    private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern(
+                    "uuuuMMdd'T'HHmmss.SSSSSS'Z.json'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+
     private ArchiveJson() {}
+
+    /** The name for a record of this time. Such names sort by time. */
+    static String nameAt(Instant time) {
+        return NAME.format(time);
+    }
 
     /** The value as JSON in UTF-8, without the fields that are null. */
     public static byte[] write(Object value) {

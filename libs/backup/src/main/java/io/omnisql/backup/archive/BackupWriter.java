@@ -44,7 +44,7 @@ public final class BackupWriter implements AutoCloseable {
 
     private OutputStream begin(String name) throws IOException {
         endFile();
-        var writer = new PieceWriter(store, folder, name + encoding.suffix());
+        var writer = new PieceWriter(store, folder, name + encoding.suffix(), Piece.BYTES);
         file = new OpenFile(writer, Encoding.compressing(encoding.encrypting(writer), COMPRESSING_THREADS));
         return file.plain;
     }
@@ -65,7 +65,7 @@ public final class BackupWriter implements AutoCloseable {
         return storedBytes;
     }
 
-    /** Gives an unfinished backup up. Its objects stay until {@link Archive#deleteBackup}. */
+    /** Gives an unfinished backup up. Its objects stay until {@link Archive#expire}. */
     @Override
     public void close() throws IOException {
         if (file != null) {

@@ -3,6 +3,7 @@ package io.omnisql.backup.archive;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What an archive contains. Each list begins with the oldest.
@@ -25,5 +26,19 @@ public record Catalog(
     /** The backups whose WAL is there. */
     public List<BaseBackup> restorable() {
         return backups.stream().filter(backup -> walOf(backup).isPresent()).toList();
+    }
+
+    /** Whether the last verification of this backup had this result. */
+    boolean isVerifiedAs(BaseBackup backup, boolean ok) {
+        Verification last = verifications.get(backup.id());
+        return last != null && last.ok() == ok;
+    }
+
+    /** This catalog with further restore points, which it may have already. */
+    public Catalog with(List<RestorePoint> points) {
+        List<RestorePoint> all = Stream.concat(restorePoints.stream(), points.stream())
+                .distinct()
+                .toList();
+        return new Catalog(backups, verifications, wal, all, incomplete);
     }
 }

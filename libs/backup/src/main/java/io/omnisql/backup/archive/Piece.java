@@ -6,7 +6,6 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,15 +16,32 @@ record Piece(String name, String sha256) {
     static final int BYTES = 8 << 20;
 
     /** So many pieces are on their way at a time. */
-    static final int TRANSFERS_MAX = 3;
+    static final int TRANSFERS_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / (12L * BYTES), 3, 8);
 
     /** The name of the list of all pieces of a backup. */
     static final String LIST = "SHA256SUMS";
 
+    /** So many pieces of a stream get a list of their own, which stands for them in {@link #LIST}. That bounds the memory. */
+    static final int PER_SUBLIST = 1 << 16;
+
+    private static final int DIGITS_MIN = 6;
     private static final Pattern LINE = Pattern.compile("(\\p{XDigit}{64}) {2}([\\w.]+)");
 
     static String name(String stream, int number) {
-        return String.format(Locale.ROOT, "%s.%06d", stream, number);
+        String digits = Integer.toString(number);
+        return stream + "." + "0".repeat(Math.max(0, DIGITS_MIN - digits.length())) + digits;
+    }
+
+    static String sublistName(String stream, int number) {
+        return LIST + "." + name(stream, number);
+    }
+
+    boolean isSublist() {
+        return name.startsWith(LIST);
+    }
+
+    boolean belongsTo(String stream) {
+        return name.startsWith(stream, isSublist() ? LIST.length() + 1 : 0);
     }
 
     static Piece of(String name, byte[] content) {

@@ -6,21 +6,20 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 
 /** Joins the pieces of a stream. It downloads a few ahead, and checks each before it returns a byte of it. */
 final class PieceReader extends InputStream {
     private final ObjectStore store;
     private final String folder;
-    private final Iterator<Piece> remaining;
+    private final Deque<Piece> remaining;
     private final Deque<Transfer<byte[]>> downloads = new ArrayDeque<>();
     private ByteBuffer current = ByteBuffer.allocate(0);
 
     PieceReader(ObjectStore store, String folder, List<Piece> pieces) {
         this.store = store;
         this.folder = folder;
-        this.remaining = pieces.iterator();
+        this.remaining = new ArrayDeque<>(pieces);
     }
 
     @Override
@@ -46,8 +45,8 @@ final class PieceReader extends InputStream {
 
     private boolean hasMore() throws IOException {
         while (!current.hasRemaining()) {
-            while (remaining.hasNext() && downloads.size() < Piece.TRANSFERS_MAX) {
-                Piece piece = remaining.next();
+            while (!remaining.isEmpty() && downloads.size() < Piece.TRANSFERS_MAX) {
+                Piece piece = nextPiece();
                 downloads.add(Transfer.start(() -> download(piece)));
             }
             if (downloads.isEmpty()) {
@@ -57,6 +56,16 @@ final class PieceReader extends InputStream {
             downloads.remove();
         }
         return true;
+    }
+
+    private Piece nextPiece() throws IOException {
+        Piece first = remaining.element();
+        if (first.isSublist()) {
+            List<Piece> listed = Piece.decode(folder + first.name(), download(first));
+            remaining.remove();
+            listed.reversed().forEach(remaining::addFirst);
+        }
+        return remaining.remove();
     }
 
     private byte[] download(Piece piece) throws IOException {

@@ -8,22 +8,23 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Cuts a stream into objects and uploads a few of them at a time. So memory is bounded, and a failed request repeats only its piece. */
 final class PieceWriter extends OutputStream {
-    /** With more, the names would no longer sort by number. */
-    private static final int PIECES_MAX = 1_000_000;
-
     private final ObjectStore store;
     private final String folder;
     private final String stream;
     private final Deque<Transfer<Piece>> uploads = new ArrayDeque<>();
     private final List<Piece> stored = new ArrayList<>();
-    private final ByteBuffer buffer = ByteBuffer.allocate(Piece.BYTES);
+    private final List<Piece> sublists = new ArrayList<>();
+    private final ByteBuffer buffer;
+    private int started;
     private long bytes;
     private boolean isCancelled;
 
-    PieceWriter(ObjectStore store, String folder, String stream) {
+    PieceWriter(ObjectStore store, String folder, String stream, int pieceBytes) {
+        this.buffer = ByteBuffer.allocate(pieceBytes);
         this.store = store;
         this.folder = folder;
         this.stream = stream;
@@ -48,31 +49,37 @@ final class PieceWriter extends OutputStream {
 
     private void upload() throws IOException {
         if (uploads.size() == Piece.TRANSFERS_MAX) {
-            stored.add(uploads.remove().await());
+            awaitOldest();
         }
-        int number = stored.size() + uploads.size();
-        if (number == PIECES_MAX) {
-            throw new IOException("The compressed backup has more than " + PIECES_MAX + " pieces of 8 MiB");
-        }
-        String name = Piece.name(stream, number);
+        String name = Piece.name(stream, started++);
         byte[] content = new byte[buffer.flip().remaining()];
         buffer.get(content).clear();
         bytes += content.length;
-        uploads.add(Transfer.start(() -> {
-            store.put(folder + name, content);
-            return Piece.of(name, content);
-        }));
+        uploads.add(Transfer.start(() -> put(name, content)));
     }
 
-    /** Stores the rest, and returns all pieces when they are in the store. */
+    private Piece put(String name, byte[] content) throws IOException {
+        store.put(folder + name, content);
+        return Piece.of(name, content);
+    }
+
+    private void awaitOldest() throws IOException {
+        stored.add(uploads.remove().await());
+        if (stored.size() == Piece.PER_SUBLIST) {
+            sublists.add(put(Piece.sublistName(stream, sublists.size()), Piece.encode(stored)));
+            stored.clear();
+        }
+    }
+
+    /** Stores the rest, and returns the lines for {@link Piece#LIST} when all pieces are in the store. */
     List<Piece> finish() throws IOException {
         if (buffer.position() > 0) {
             upload();
         }
         while (!uploads.isEmpty()) {
-            stored.add(uploads.remove().await());
+            awaitOldest();
         }
-        return stored;
+        return Stream.concat(sublists.stream(), stored.stream()).toList();
     }
 
     long bytes() {

@@ -1,17 +1,18 @@
 package io.omnisql.backup.archive;
 
-import io.omnisql.backup.store.StoreException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
-/** One request for a large object, on a thread of its own. It is repeated a few times, so that one lost connection ends no backup. */
+/** A request to the store that runs in the background. Its caller bounds how many run at a time. */
 final class Transfer<T> {
-    private static final int ATTEMPTS = 4;
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+    private static final Executor THREADS = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("backup-transfer").daemon().factory());
 
     private final FutureTask<T> task;
 
@@ -22,27 +23,25 @@ final class Transfer<T> {
     }
 
     private Transfer(Request<T> request) {
-        this.task = new FutureTask<>(() -> repeated(request));
+        this.task = new FutureTask<>(request::send);
     }
 
     static <T> Transfer<T> start(Request<T> request) {
         var transfer = new Transfer<>(request);
-        Thread.ofPlatform().name("backup-transfer").daemon().start(transfer.task);
+        THREADS.execute(transfer.task);
         return transfer;
     }
 
-    /** Runs the request on the caller's thread. */
-    static <T> T repeated(Request<T> request) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return request.send();
-            } catch (StoreException e) {
-                boolean mayPass = e.kind() == StoreException.Kind.UNREACHABLE || e.kind() == StoreException.Kind.FAILED;
-                if (!mayPass || attempt == ATTEMPTS) {
-                    throw e;
-                }
-                LockSupport.parkNanos(FIRST_PAUSE.toNanos() << (attempt - 1));
-            }
+    /** Waits until {@link System#nanoTime} reaches the deadline, at most. Returns whether {@link #await} would end at once. */
+    boolean endsBefore(long deadlineNanos) {
+        try {
+            T _ = task.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        } catch (ExecutionException | TimeoutException _) {
+            return task.isDone();
         }
     }
 

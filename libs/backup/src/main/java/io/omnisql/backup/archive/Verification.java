@@ -3,7 +3,7 @@ package io.omnisql.backup.archive;
 import java.time.Instant;
 
 /**
- * The content of {@code verification.json}: the last trial restore of a base backup.
+ * The result of a trial restore of a base backup.
  *
  * @param message what was checked, or what is wrong
  */

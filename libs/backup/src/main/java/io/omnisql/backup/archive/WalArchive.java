@@ -1,6 +1,7 @@
 package io.omnisql.backup.archive;
 
 import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.backup.store.StoreException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -10,9 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -26,7 +27,10 @@ public final class WalArchive {
     /** A writer may replace the parts that a reader has just listed. */
     private static final int LISTINGS_MAX = 4;
 
+    private static final int PARALLEL_LISTINGS = 8;
+
     private final ObjectStore store;
+    private final CompletenessRecords completeness;
     private final String folder;
     private final String timelines;
     private final Encoding encoding;
@@ -40,7 +44,7 @@ public final class WalArchive {
     @SuppressWarnings("ArrayRecordComponent") // Too large to copy, and never compared.
     public record Segment(String fileName, byte[] bytes, int length) {}
 
-    /** The content of {@code complete.json}: at this time the cluster had no WAL beyond this position. */
+    /** At this time the cluster had no WAL beyond this position. */
     public record Completeness(WalPosition lsn, Instant at) {}
 
     /** An object was deleted after it was listed. */
@@ -54,15 +58,20 @@ public final class WalArchive {
 
     WalArchive(ObjectStore store, String root, Encoding encoding) {
         this.store = store;
+        this.completeness = new CompletenessRecords(store, root);
         this.folder = root + "wal/";
         this.timelines = root + "timelines/";
         this.encoding = encoding;
     }
 
-    /** All objects, by their start; of those with the same start the longest comes first. */
+    /** All objects, by their start; of those with the same start the longest comes first. Its memory grows with the archive. */
     public List<WalObject> objects() throws IOException {
+        return objectsIn(folders());
+    }
+
+    private List<WalObject> objectsIn(List<String> subfolders) throws IOException {
         List<WalObject> objects = new ArrayList<>();
-        for (String name : folders()) {
+        for (String name : subfolders) {
             objects.addAll(objectsIn(name));
         }
         return objects;
@@ -87,47 +96,82 @@ public final class WalArchive {
                 .toList();
     }
 
-    /** The position after the last archived byte; empty if there is no WAL. */
+    /** The highest timeline of the objects that have the byte before this position; 0 if there is none. */
+    public int timelineBefore(WalPosition end) throws IOException {
+        return objectsOf(new WalPosition(end.bytes() - 1).segment()).stream()
+                .filter(object -> object.start().compareTo(end) < 0)
+                .mapToInt(WalObject::timeline)
+                .max()
+                .orElse(0);
+    }
+
+    /** The end of the last of the {@link #ranges}; empty if there is no WAL. */
     public Optional<WalPosition> end() throws IOException {
-        for (String name : folders().reversed()) {
-            Optional<WalPosition> end =
-                    objectsIn(name).stream().map(WalObject::end).max(Comparator.naturalOrder());
-            if (end.isPresent()) {
-                return end;
+        Optional<Completeness> known = completeness();
+        List<String> folders = folders();
+        for (int last = folders.size() - 1; last >= 0; last--) {
+            if (!objectsIn(folders.get(last)).isEmpty()) { // Unfinished uploads may begin in the folder before.
+                return runsIn(folders.subList(Math.max(0, last - 1), last + 1), known).reversed().stream()
+                        .findFirst()
+                        .map(Run::end);
             }
         }
         return Optional.empty();
     }
 
-    /** The runs of WAL without a gap, the oldest first. */
+    /** The runs of WAL without a gap, the oldest first. Uploads that have overtaken an unfinished one do not count yet. */
     public List<WalRange> ranges() throws IOException {
-        Optional<Completeness> idle = completeness();
+        Optional<Completeness> idle = completeness(); // First, because the archive may be growing.
         return relisting(() -> {
             List<WalRange> ranges = new ArrayList<>();
-            List<WalObject> objects = withoutContained(objects());
-            int first = 0;
-            for (int i = 0; i < objects.size(); i++) {
-                WalObject last = objects.get(i);
-                if (i + 1 == objects.size() || objects.get(i + 1).start().compareTo(last.end()) > 0) {
-                    Instant stored = store.storedAt(last.key()).orElseThrow(() -> new Vanished(last.key()));
-                    Instant until = idle.filter(known -> known.lsn.equals(last.end()))
-                            .map(Completeness::at)
-                            .orElse(stored);
-                    ranges.add(new WalRange(objects.get(first).start(), last.end(), until));
-                    first = i + 1;
-                }
+            for (Run run : runsIn(folders(), idle)) {
+                Instant stored = store.storedAt(run.last.key()).orElseThrow(() -> new Vanished(run.last.key()));
+                Instant until = idle.filter(known -> known.lsn.equals(run.end()))
+                        .map(Completeness::at)
+                        .orElse(stored);
+                ranges.add(new WalRange(run.start, run.end(), until));
             }
             return ranges;
         });
     }
 
+    /** Objects without a gap. */
+    private record Run(WalPosition start, WalObject last) {
+        WalPosition end() {
+            return last.end();
+        }
+    }
+
+    private List<Run> runsIn(List<String> folders, Optional<Completeness> known) throws IOException {
+        List<Run> runs = new ArrayList<>();
+        try (var listings =
+                new Prefetch<String, List<WalObject>>(folders.iterator(), PARALLEL_LISTINGS, this::objectsIn)) {
+            while (listings.hasNext()) {
+                for (WalObject object : withoutContained(listings.next())) {
+                    boolean continues = !runs.isEmpty()
+                            && object.start().compareTo(runs.getLast().end()) <= 0;
+                    runs.add(new Run(continues ? runs.removeLast().start : object.start(), object));
+                }
+            }
+        }
+        return known.map(complete -> withoutOvertaking(runs, complete.lsn)).orElse(runs);
+    }
+
+    /** A gap is an unfinished upload if no leader has confirmed WAL beyond it, and no more follows it than a writer sends at a time. */
+    private static List<Run> withoutOvertaking(List<Run> runs, WalPosition confirmed) {
+        for (int i = 0; i < runs.size(); i++) {
+            WalPosition end = runs.get(i).end();
+            if (confirmed.compareTo(end) <= 0
+                    && runs.getLast().end().segment() - end.segment() <= WalWriter.UPLOADS_MAX) {
+                return runs.subList(0, i + 1);
+            }
+        }
+        return runs;
+    }
+
     /** What the leader has last recorded; it does so every few seconds. Empty if that is missing or damaged. */
     public Optional<Completeness> completeness() throws IOException {
-        try {
-            return ArchiveJson.read(store, folder + "complete.json", Completeness.class);
-        } catch (DamagedObject _) { // It is only a hint, and the leader soon replaces it.
-            return Optional.empty();
-        }
+        return completeness.newest();
     }
 
     private static List<WalObject> withoutContained(List<WalObject> sorted) {
@@ -142,7 +186,7 @@ public final class WalArchive {
 
     /** Reads a segment, or joins its parts up to the first missing one. Empty if its first byte is not archived. */
     public Optional<Segment> readSegment(long segment) throws IOException {
-        return Transfer.repeated(() -> relisting(() -> {
+        return relisting(() -> {
             byte[] bytes = new byte[WalPosition.SEGMENT_BYTES];
             int length = 0;
             int timeline = 0;
@@ -158,7 +202,7 @@ public final class WalArchive {
             return length == 0
                     ? Optional.empty()
                     : Optional.of(new Segment(WalObject.fileName(timeline, segment), bytes, length));
-        }));
+        });
     }
 
     private WalContent read(WalObject object) throws IOException {
@@ -184,7 +228,7 @@ public final class WalArchive {
      */
     public Optional<WalPosition> positionOf(long logIndex) throws IOException {
         return relisting(() -> {
-            List<WalObject> objects = withoutContained(objects());
+            List<WalObject> objects = withoutContained(objectsIn(foldersAround(logIndex)));
             Optional<WalPosition> found = Optional.empty();
             int foundIn = 0;
             int laterIn = -1; // The first object with a later mark.
@@ -211,6 +255,33 @@ public final class WalArchive {
             }
             return laterIn > foundIn && isWithoutGap(objects.subList(foundIn, laterIn + 1)) ? found : Optional.empty();
         });
+    }
+
+    /** The last folder that has a mark up to this index, and the next one. No record is as long as a folder. */
+    private List<String> foldersAround(long logIndex) throws IOException {
+        List<String> folders = folders();
+        int low = 0;
+        for (int high = folders.size(); high - low > 1; ) {
+            int middle = (low + high) >>> 1;
+            if (firstIndexIn(folders.subList(middle, high)) <= logIndex) {
+                low = middle;
+            } else {
+                high = middle;
+            }
+        }
+        return folders.subList(low, Math.min(low + 2, folders.size()));
+    }
+
+    private long firstIndexIn(List<String> folders) throws IOException {
+        for (String name : folders) {
+            for (WalObject object : withoutContained(objectsIn(name))) {
+                List<IndexMark> marks = read(object).marks();
+                if (!marks.isEmpty()) {
+                    return marks.getFirst().index();
+                }
+            }
+        }
+        return Long.MAX_VALUE;
     }
 
     private static boolean isWithoutGap(List<WalObject> objects) {
@@ -246,43 +317,70 @@ public final class WalArchive {
 
     /** Records that the cluster had no WAL beyond the archived position at this time. */
     public void putCompleteness(WalPosition end, Instant at) throws IOException {
-        store.put(folder + "complete.json", ArchiveJson.write(new Completeness(end, at)));
+        completeness.put(new Completeness(end, at));
     }
 
-    /** Stores bytes of one segment. */
-    WalObject put(int timeline, long start, WalContent content) throws IOException {
+    /** An object on its way to the store, and the memory that it holds meanwhile. */
+    record Upload(int bytes, Transfer<WalObject> transfer) {}
+
+    /** Begins to store bytes of one segment. The content may change when the call has returned. */
+    Upload upload(int timeline, long start, WalContent content) throws IOException {
         WalObject object =
                 WalObject.of(folder, timeline, start, start + content.wal().remaining(), encoding.suffix());
-        store.put(object.key(), content.encode(encoding));
+        byte[] encoded = content.encode(encoding);
+        return new Upload(encoded.length, Transfer.start(() -> put(object, encoded)));
+    }
+
+    private WalObject put(WalObject object, byte[] encoded) throws IOException {
+        try {
+            store.put(object.key(), encoded);
+        } catch (StoreException e) { // A locked bucket replaces nothing, but an object of this name has the same WAL.
+            if (!e.isDenied() || store.storedAt(object.key()).isEmpty()) {
+                throw e;
+            }
+        }
         return object;
     }
 
-    /** Deletes the parts that this stored object contains. */
+    /** Deletes the parts that this stored object contains, unless a lock protects them. */
     public void deletePartsIn(WalObject larger) throws IOException {
-        for (WalObject part : objectsOf(larger.start().segment())) {
-            if (larger.contains(part) && part.length() < larger.length()) {
-                store.delete(part.key());
-            }
-        }
+        List<String> parts = objectsOf(larger.start().segment()).stream()
+                .filter(larger::replaces)
+                .map(WalObject::key)
+                .toList();
+        boolean _ = new Deletions(store).tryDelete(parts);
     }
 
-    /** Deletes the objects that a larger one contains, and the segments before this one, the oldest first. */
-    public void prune(long firstSegment) throws IOException {
-        for (String name : folders()) {
-            List<WalObject> objects = objectsIn(name);
-            Set<WalObject> needed = Set.copyOf(withoutContained(objects));
-            for (WalObject object : objects) {
-                boolean isReplaced = !needed.contains(object)
-                        && needed.stream()
-                                .anyMatch(other -> other.contains(object) && other.length() > object.length());
-                if (isReplaced || object.start().segment() < firstSegment) {
-                    store.delete(object.key());
+    /** Deletes the objects that a larger one contains, the expired segments, and outdated records, unless a lock protects them. */
+    void prune(LongPredicate isExpired) throws IOException {
+        var deletions = new Deletions(store);
+        List<String> folders = folders();
+        try (var listings =
+                new Prefetch<String, List<WalObject>>(folders.iterator(), PARALLEL_LISTINGS, this::objectsIn)) {
+            for (String name : folders) {
+                String path = folder + name + "/";
+                long lastSegment = (Long.parseLong(name, 16) + 1) * WalObject.SEGMENTS_PER_FOLDER - 1;
+                if (deletions.tryDelete(unneeded(listings.next(), isExpired))
+                        && isExpired.test(lastSegment)
+                        && store.list(path).isEmpty()) {
+                    boolean _ = deletions.tryDelete(List.of(path));
                 }
             }
-            if (name.compareTo(WalObject.folderOf(firstSegment)) < 0
-                    && store.list(folder + name + "/").isEmpty()) {
-                store.delete(folder + name + "/");
+        }
+        completeness.prune();
+    }
+
+    private static List<String> unneeded(List<WalObject> sorted, LongPredicate isExpired) {
+        List<String> keys = new ArrayList<>();
+        WalObject needed = null;
+        for (WalObject object : sorted) {
+            if (needed == null || !needed.contains(object)) {
+                needed = object;
+            }
+            if (needed.replaces(object) || isExpired.test(object.start().segment())) {
+                keys.add(object.key());
             }
         }
+        return keys;
     }
 }

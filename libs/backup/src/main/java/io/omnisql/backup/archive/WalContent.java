@@ -22,6 +22,9 @@ record WalContent(List<IndexMark> marks, ByteBuffer wal) {
     private static final int FRAME_HEADER_BYTES = 8;
     private static final int MARK_TEXT_BYTES_MAX = 32 << 20;
 
+    /** Without it, the buffer for a segment that cannot be compressed would double once more. */
+    private static final int OVERHEAD_BYTES = 8 << 10;
+
     byte[] encode(Encoding encoding) throws IOException {
         var lines = new StringBuilder();
         marks.forEach(mark ->
@@ -31,7 +34,7 @@ record WalContent(List<IndexMark> marks, ByteBuffer wal) {
             out.write(lines.toString().getBytes(StandardCharsets.US_ASCII));
         }
         ByteBuffer header = ByteBuffer.allocate(FRAME_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        var object = new ByteArrayOutputStream(frame.size() + wal.remaining() / 4);
+        var object = new ByteArrayOutputStream(frame.size() + wal.remaining() / 4 + OVERHEAD_BYTES);
         OutputStream encrypted = encoding.encrypting(object);
         encrypted.write(header.putInt(SKIPPABLE_FRAME).putInt(frame.size()).array());
         frame.writeTo(encrypted);

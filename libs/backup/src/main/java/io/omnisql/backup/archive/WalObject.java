@@ -62,4 +62,8 @@ public record WalObject(String key, int timeline, WalPosition start, WalPosition
     boolean contains(WalObject other) {
         return start.compareTo(other.start) <= 0 && other.end.compareTo(end) <= 0;
     }
+
+    boolean replaces(WalObject other) {
+        return contains(other) && other.length() < length();
+    }
 }

@@ -2,22 +2,32 @@ package io.omnisql.backup.archive;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * Appends WAL to the archive. It keeps the current segment in memory, stores new bytes as a small part, and stores the segment again as
- * one object when it is complete or has many parts. After a failed {@link #flush} the next one repeats the work. Not thread-safe.
+ * one object when it is complete or has many parts. Several uploads run at a time. After a failure a new writer must
+ * continue at {@link WalArchive#end}. Not thread-safe.
  */
 public final class WalWriter {
+    /** So many uploads may be unconfirmed. Readers rely on it to tell an unfinished upload from a gap, so it must not grow. */
+    static final int UPLOADS_MAX = 8;
+
+    private static final long UPLOAD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
     private static final int PARTS_MAX = 256;
 
     private final WalArchive archive;
     private final Consumer<WalObject> onMerged;
     private final ByteBuffer buffer = ByteBuffer.allocate(WalPosition.SEGMENT_BYTES);
     private final List<IndexMark> marks = new ArrayList<>();
+    private final Deque<WalArchive.Upload> uploads = new ArrayDeque<>();
     private long start;
+    private long sent;
     private long stored;
     private int parts;
 
@@ -29,6 +39,7 @@ public final class WalWriter {
     public WalWriter(WalArchive archive, long start, long stored, Consumer<WalObject> onMerged) {
         this.archive = archive;
         this.start = start;
+        this.sent = stored;
         this.stored = stored;
         this.onMerged = onMerged;
     }
@@ -38,12 +49,12 @@ public final class WalWriter {
         return start + buffer.position();
     }
 
-    /** The end of the current segment. When {@link #position} has reached it, {@link #flush} must precede the next write. */
+    /** The end of the current segment. When {@link #position} has reached it, {@link #send} must precede the next write. */
     public long segmentEnd() {
         return (start / WalPosition.SEGMENT_BYTES + 1) * WalPosition.SEGMENT_BYTES;
     }
 
-    /** The position up to which the WAL is in the store. */
+    /** The position up to which the WAL is known to be in the store. */
     public long stored() {
         return stored;
     }
@@ -61,21 +72,57 @@ public final class WalWriter {
         marks.add(mark);
     }
 
-    /** Stores what is new. The timeline is that of the last appended byte. */
+    /** Stores what is new, and waits for all uploads. */
     public void flush(int timeline) throws IOException {
+        send(timeline);
+        while (!uploads.isEmpty()) {
+            awaitOldest();
+        }
+    }
+
+    /** Waits at most this long for the uploads, and returns whether all have ended. */
+    public boolean awaitUploads(Duration timeout) throws IOException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (!uploads.isEmpty() && uploads.element().transfer().endsBefore(deadline)) {
+            awaitOldest();
+        }
+        return uploads.isEmpty();
+    }
+
+    private void awaitOldest() throws IOException {
+        WalObject object = uploads.element().transfer().await();
+        uploads.remove();
+        if (object.start().bytes() < stored) {
+            onMerged.accept(object);
+        }
+        stored = object.end().bytes();
+    }
+
+    /** Waits for the uploads after a failure, so that the next writer's do not add to their memory. */
+    public void abandon(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        for (WalArchive.Upload upload : uploads) {
+            if (!upload.transfer().endsBefore(deadline)) {
+                upload.transfer().cancel();
+            }
+        }
+    }
+
+    /** Begins to store what is new; waits only while too many uploads run. The timeline is that of the last appended byte. */
+    public void send(int timeline) throws IOException {
         long end = position();
-        if (end > stored) {
-            long from = end == segmentEnd() || parts >= PARTS_MAX ? start : stored;
+        if (end > sent) {
+            while (uploads.size() == UPLOADS_MAX
+                    || uploads.stream().mapToLong(WalArchive.Upload::bytes).sum() > UPLOAD_BYTES_MAX) {
+                awaitOldest();
+            }
+            long from = end == segmentEnd() || parts >= PARTS_MAX ? start : sent;
             var content = new WalContent(
                     marks.stream().filter(mark -> mark.end() > from).toList(),
                     buffer.slice((int) (from - start), (int) (end - from)));
-            WalObject object = archive.put(timeline, from, content);
-            if (from < stored) {
-                parts = 0;
-                onMerged.accept(object);
-            }
-            parts++;
-            stored = end;
+            uploads.add(archive.upload(timeline, from, content));
+            parts = from < sent ? 1 : parts + 1;
+            sent = end;
         }
         if (end == segmentEnd()) {
             start = end;

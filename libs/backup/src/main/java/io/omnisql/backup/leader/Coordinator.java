@@ -191,7 +191,7 @@ public final class Coordinator implements AutoCloseable {
             var point = new RestorePoint(name, cluster.createRestorePoint(name), Instant.now());
             archiver.awaitComplete(RESTORE_POINT_MAX);
             archive.putRestorePoint(point);
-            var _ = runner.list(archive);
+            runner.add(point);
             return point;
         } catch (IOException e) {
             throw Problem.of(e, null).refusal();

@@ -8,12 +8,16 @@ import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.BaseBackup;
 import io.omnisql.backup.archive.Catalog;
 import io.omnisql.backup.archive.Expiry;
+import io.omnisql.backup.archive.RestorePoint;
 import io.omnisql.backup.archive.Verification;
 import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.backup.store.RetryingStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the requested and the scheduled jobs one after the other, and the retention between them. Thread-safe. */
@@ -22,8 +26,8 @@ final class JobRunner {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration LISTING_PERIOD = Duration.ofMinutes(10);
     private static final Duration LISTING_RETRY = Duration.ofSeconds(5);
+    private static final int PAUSE_PER_LISTING = 5;
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
-    private static final Duration ARCHIVING_MAX = Duration.ofMinutes(10);
 
     private final Cluster cluster;
     private final ObjectStore store;
@@ -31,6 +35,10 @@ final class JobRunner {
     private final WalArchiver archiver;
     private final Jobs jobs;
     private final Lifetime lifetime;
+
+    /** The restore points that were created since the last listing began. */
+    private final List<RestorePoint> newPoints = new CopyOnWriteArrayList<>();
+
     private volatile @Nullable Catalog catalog;
     private volatile @Nullable Problem problem;
     private Instant nextListing = Instant.EPOCH;
@@ -46,7 +54,9 @@ final class JobRunner {
 
     /** Empty until the archive was listed. */
     Optional<Inventory> inventory() {
-        return Optional.ofNullable(catalog).map(known -> new Inventory(policy, known, archiver.newRunStart()));
+        List<RestorePoint> points = List.copyOf(newPoints); // First, because a listing moves them to the catalog.
+        return Optional.ofNullable(catalog)
+                .map(known -> new Inventory(policy, known.with(points), archiver.newRunStart()));
     }
 
     /** Why the last listing or the retention has failed; null if they have not. */
@@ -60,9 +70,15 @@ final class JobRunner {
         return Archive.create(store, cluster.archiveInfo(), policy.keys());
     }
 
-    /** Lists the archive again. Of two listings the later one stays. */
-    synchronized Inventory list(Archive archive) throws IOException {
+    /** Takes a stored restore point into the inventory. A listing would take too long for the request that has created it. */
+    void add(RestorePoint point) {
+        newPoints.add(point);
+    }
+
+    private Inventory list(Archive archive) throws IOException {
+        List<RestorePoint> listed = List.copyOf(newPoints);
         catalog = archiver.catalog(archive);
+        newPoints.removeAll(listed);
         return inventory().orElseThrow();
     }
 
@@ -87,7 +103,12 @@ final class JobRunner {
         nextListing = Instant.now().plus(LISTING_RETRY);
         try {
             Archive archive = archive();
-            Expiry plan = Expiry.of(list(archive).catalog(), policy.retainedSince(Instant.now()));
+            Instant begun = Instant.now();
+            Catalog listed = list(archive).catalog();
+            // A failure that lasts must not keep the leader listing a large archive.
+            nextListing =
+                    nextListing.plus(Duration.between(begun, Instant.now()).multipliedBy(PAUSE_PER_LISTING));
+            Expiry plan = Expiry.of(listed, policy.retainedSince(Instant.now()), archive.leased());
             // A deposed leader would take the running backup of its successor for an abandoned one.
             if (!cluster.confirmLeadership()) {
                 return;
@@ -126,9 +147,11 @@ final class JobRunner {
         String named = "kind=" + view.kind() + " id=" + view.id();
         LOG.log(INFO, "Backup job started: " + named);
         try {
+            var retrying = new RetryingStore(store, RetryingStore.JOB_RETRY_MAX, _ -> {});
+            Archive archive = Archive.create(retrying, cluster.archiveInfo(), policy.keys());
             String result = switch (view.kind()) {
-                case BACKUP -> backUp(job, archive());
-                case VERIFICATION -> verify(job, archive());
+                case BACKUP -> backUp(job, archive);
+                case VERIFICATION -> verify(job, archive);
             };
             jobs.succeed(job, result);
             LOG.log(INFO, "Backup job succeeded: " + named + " result=" + result);
@@ -152,7 +175,7 @@ final class JobRunner {
         job.report(new Task.Progress("archiving", copy.databaseBytes(), copy.databaseBytes(), null));
         BaseBackup backup = describe(job.view(), copy);
         cluster.awaitDecided(); // A copy of the primary may contain changes that are not decided yet.
-        archiver.awaitComplete(ARCHIVING_MAX);
+        archiver.awaitComplete(RetryingStore.JOB_RETRY_MAX);
         if (archiver.catalog(archive).walOf(backup).isEmpty()) {
             throw new IOException("The archive lacks WAL between " + copy.startLsn() + " and " + copy.endLsn());
         }

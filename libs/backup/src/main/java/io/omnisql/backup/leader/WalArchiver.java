@@ -31,6 +31,7 @@ final class WalArchiver {
     private static final Duration PERIOD = Duration.ofSeconds(1);
     private static final Duration COMPLETENESS_PERIOD = Duration.ofSeconds(3);
     private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration UPLOAD_WAIT = Duration.ofMillis(400);
     private static final Duration FAILING_MAX = Duration.ofSeconds(10);
     private static final int DELETIONS_MAX = 64;
 
@@ -133,17 +134,20 @@ final class WalArchiver {
     private void round() {
         Problem before = problem;
         try {
-            Instant begun = Instant.now();
             if (stream == null) {
                 stream = open();
             }
-            stream.storeDecided();
-            caughtUpAt = begun;
+            if (!stream.storeDecided()) {
+                return;
+            }
             problem = null;
             if (before != null) {
                 LOG.log(INFO, "The WAL is archived again");
             }
         } catch (IOException | RuntimeException e) {
+            if (stream != null) {
+                stream.writer.abandon(FAILING_MAX);
+            }
             stream = null;
             Problem found = Problem.of(e, before);
             problem = found;
@@ -197,6 +201,9 @@ final class WalArchiver {
         /** Holds as soon as its position is stored. */
         private @Nullable Completeness pending;
 
+        /** The WAL that had been read at some time, and is not all stored yet. */
+        private @Nullable Completeness goal;
+
         Stream(WalArchive archive, WalReader reader, long start) {
             this.archive = archive;
             this.reader = reader;
@@ -204,7 +211,8 @@ final class WalArchiver {
                     archive, start, start, merged -> deletions.execute(() -> deleteParts(archive, merged)));
         }
 
-        void storeDecided() throws IOException {
+        /** Returns whether the archive has caught up with this round or an earlier one. Slow uploads go on into the next round. */
+        boolean storeDecided() throws IOException {
             Instant now = Instant.now();
             boolean isDue = now.isAfter(completeAt.plus(COMPLETENESS_PERIOD)) || awaited.isAfter(completeAt);
             // A deposed leader must not claim that the cluster had no more WAL.
@@ -214,10 +222,37 @@ final class WalArchiver {
             long decided = cluster.decidedPosition();
             while (writer.position() < decided && reader.appendTo(writer)) {
                 if (writer.position() == writer.segmentEnd()) {
-                    flush();
+                    send();
+                    boolean _ = awaitUploads(Duration.ZERO);
                 }
             }
-            flush();
+            Completeness next = goal == null ? new Completeness(new WalPosition(writer.position()), now) : goal;
+            // A part would compete with the running uploads, and its segment would soon replace it.
+            if (lifetime.hasEnded() || awaitUploads(UPLOAD_WAIT)) {
+                send();
+                boolean _ = awaitUploads(lifetime.hasEnded() ? FAILING_MAX : UPLOAD_WAIT);
+            }
+            recordCompleteness();
+            boolean isReached = next.lsn().bytes() <= writer.stored();
+            if (isReached) {
+                caughtUpAt = writer.stored() == writer.position() ? now : next.at();
+            }
+            goal = isReached ? null : next;
+            return isReached;
+        }
+
+        private boolean awaitUploads(Duration timeout) throws IOException {
+            try {
+                return writer.awaitUploads(timeout);
+            } finally {
+                if (writer.stored() > stored) {
+                    stored = writer.stored();
+                    advancedAt = Instant.now();
+                }
+            }
+        }
+
+        private void recordCompleteness() throws IOException {
             if (pending != null && pending.lsn().bytes() <= writer.stored()) {
                 archive.putCompleteness(new WalPosition(writer.stored()), pending.at());
                 completeAt = pending.at();
@@ -225,7 +260,7 @@ final class WalArchiver {
             }
         }
 
-        private void flush() throws IOException {
+        private void send() throws IOException {
             if (writer.position() == writer.stored()) {
                 return;
             }
@@ -233,9 +268,7 @@ final class WalArchiver {
                 archive.putHistories(cluster.histories());
                 timeline = reader.timeline();
             }
-            writer.flush(timeline);
-            stored = writer.stored();
-            advancedAt = Instant.now();
+            writer.send(timeline);
         }
     }
 }

@@ -30,9 +30,6 @@ final class Client implements AutoCloseable {
     /** An estimate for an answer without content, and for each entry of a listing. */
     private static final long SMALL_ANSWER_BYTES = 1024;
 
-    /** Longer than the deadline of any request. */
-    private static final Duration LAST_ANSWER_MAX = Duration.ofMinutes(10);
-
     private static final AtomicLong CLOSINGS_BEGUN = new AtomicLong();
     private static final AtomicLong CLOSINGS_ENDED = new AtomicLong();
 
@@ -66,12 +63,14 @@ final class Client implements AutoCloseable {
         return service;
     }
 
-    /** Starts a request. The result fails with {@link TimeoutException} if the client is closed before the answer. */
-    synchronized <T> CompletableFuture<T> submit(Function<AsyncOperator, CompletableFuture<T>> request) {
+    /** Starts a request. The result fails with {@link TimeoutException} after the timeout, or if the client is closed. */
+    synchronized <T> CompletableFuture<T> submit(
+            Duration timeout, Function<AsyncOperator, CompletableFuture<T>> request) {
         if (isClosed) {
             return CompletableFuture.failedFuture(new TimeoutException());
         }
-        CompletableFuture<T> result = request.apply(operator).copy();
+        CompletableFuture<T> result =
+                request.apply(operator).copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         long number = requests++;
         pending.put(number, result);
         return result.whenComplete((answer, _) -> {
@@ -104,7 +103,6 @@ final class Client implements AutoCloseable {
     /** Blocks until the requests that were submitted have ended, and closes the client. */
     void closeWhenIdle() {
         CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
-                .orTimeout(LAST_ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((_, _) -> this) // Each caller gets the failure of its own request.
                 .join()
                 .close();

@@ -8,9 +8,9 @@ final class Failures {
     private static final Pattern FULL =
             Pattern.compile("(?i)No space left|quota ?exceeded|StorageFull|status: 507|BucketQuota");
     private static final Pattern DENIED = Pattern.compile(
-            "(?i)Permission ?Denied|AccessDenied|status: 40[13]|ExpiredToken|InvalidToken|loading credential");
-    private static final Pattern UNREACHABLE =
-            Pattern.compile("(?i)send http request|error sending request|read data from http response|status: 50[234]");
+            "(?i)Permission ?Denied|AccessDenied|status: 40[13]|ExpiredToken|InvalidToken|loading credential|BlobImmutable");
+    private static final Pattern UNREACHABLE = Pattern.compile(
+            "(?i)send http request|error sending request|read data from http response|status: (429|50[0234])");
     private static final Pattern QUERY = Pattern.compile("\\?[^\\s,)\"]+");
 
     private Failures() {}

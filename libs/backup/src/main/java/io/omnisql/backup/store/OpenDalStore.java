@@ -5,15 +5,17 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.opendal.AsyncOperator;
+import org.apache.opendal.Entry;
 import org.apache.opendal.OpenDALException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +26,17 @@ final class OpenDalStore implements ObjectStore {
 
     private static final int BYTES_PER_SECOND_MIN = 128 << 10;
     private static final int READ_DEADLINES = 4;
+    private static final int LISTING_DEADLINES_MAX = 128;
+    private static final int SLOW_FOLDERS_MAX = 1024;
     private static final int ATTEMPTS_MAX = 3;
     private static final Duration LEFTOVER_AGE = Duration.ofHours(1);
 
     private final StoreSettings settings;
     private final Duration deadline;
+
+    /** OpenDAL fetches all pages of a listing in one call. So a folder gets twice as many deadlines after each timeout. */
+    private final Map<String, Integer> listingDeadlines = new ConcurrentHashMap<>();
+
     private @Nullable Client client; // Guarded by this.
     private boolean isClosed; // Guarded by this.
 
@@ -77,11 +85,26 @@ final class OpenDalStore implements ObjectStore {
 
     private Stream<String> names(String folder) throws IOException {
         String path = folder.isEmpty() ? "/" : folder;
-        return call("list " + path, deadline, store -> store.list(path)).stream()
-                .flatMap(List::stream)
+        return entries(path).stream()
                 .filter(entry -> !entry.path.equals(path))
                 .map(entry -> entry.path.substring(folder.length()))
                 .sorted();
+    }
+
+    private List<Entry> entries(String path) throws IOException {
+        int deadlines = listingDeadlines.getOrDefault(path, 1);
+        long begun = System.nanoTime();
+        try {
+            return call("list " + path, deadline.multipliedBy(deadlines), store -> store.list(path))
+                    .orElse(List.of());
+        } finally {
+            long used = (System.nanoTime() - begun) / deadline.toNanos();
+            if (used == 0) {
+                listingDeadlines.remove(path);
+            } else if (deadlines > 1 || listingDeadlines.size() < SLOW_FOLDERS_MAX) {
+                listingDeadlines.put(path, (int) Math.min(2 * used, LISTING_DEADLINES_MAX));
+            }
+        }
     }
 
     @Override
@@ -120,20 +143,18 @@ final class OpenDalStore implements ObjectStore {
         BooleanSupplier wasAnyClosed = Client.watchClosings();
         Client used;
         CompletableFuture<T> answer;
-        synchronized (this) { // Otherwise a full client could be closed in between.
+        synchronized (this) { // Otherwise a retired client could be closed in between.
             used = client();
-            answer = used.submit(request);
+            answer = used.submit(timeout, request);
         }
         try {
-            return Optional.of(answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
+            return Optional.of(answer.get());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("Cancelled: " + action);
-        } catch (TimeoutException e) {
-            discard(used);
-            throw Failures.late(settings, action);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof TimeoutException) {
+                retire(used);
                 throw Failures.late(settings, action);
             }
             if (e.getCause() instanceof OpenDALException known && known.getCode() == OpenDALException.Code.NotFound) {
@@ -143,7 +164,7 @@ final class OpenDalStore implements ObjectStore {
                 return call(action, timeout, request, attempt + 1);
             }
             if (!used.service().equals(service())) { // The credentials have been replaced.
-                discard(used);
+                retire(used);
             }
             throw Failures.of(settings, action, String.valueOf(e.getCause()));
         }
@@ -154,8 +175,7 @@ final class OpenDalStore implements ObjectStore {
             throw new InterruptedIOException("The store is closed");
         }
         if (client != null && client.isFull()) {
-            inBackground(client::closeWhenIdle);
-            client = null;
+            retire(client);
         }
         if (client == null) {
             Service service = service();
@@ -179,11 +199,12 @@ final class OpenDalStore implements ObjectStore {
         }
     }
 
-    private synchronized void discard(Client used) {
+    /** Further requests get a new client. Those that still run may end first. */
+    private synchronized void retire(Client used) {
         if (used.equals(client)) {
             client = null;
+            inBackground(used::closeWhenIdle);
         }
-        inBackground(used::close);
     }
 
     /** Closing a client waits for system calls, which hang on a lost network file system. */
@@ -195,7 +216,8 @@ final class OpenDalStore implements ObjectStore {
     public synchronized void close() {
         isClosed = true;
         if (client != null) {
-            discard(client);
+            inBackground(client::close);
+            client = null;
         }
     }
 }

@@ -47,6 +47,7 @@ record Service(String scheme, Map<String, String> options) {
 
     private static Service s3(StoreSettings settings, Credentials credentials, Map<String, String> options) {
         options.put("region", settings.region().orElse("us-east-1"));
+        options.put("checksum_algorithm", "md5"); // Object Lock demands a checksum, and every S3 server knows this one.
         if (!settings.workloadIdentity()) {
             options.put("access_key_id", required(credentials.get(Credentials.AWS_KEY_ID), Credentials.AWS_KEY_ID));
             options.put("secret_access_key", required(credentials.get(Credentials.AWS_SECRET), Credentials.AWS_SECRET));

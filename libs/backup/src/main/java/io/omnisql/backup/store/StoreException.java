@@ -30,4 +30,9 @@ public final class StoreException extends IOException {
     public Kind kind() {
         return kind;
     }
+
+    /** Whether the store has refused the request, as a locked bucket does for a replacement or a deletion. */
+    public boolean isDenied() {
+        return kind == Kind.DENIED;
+    }
 }

@@ -17,11 +17,13 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class ArchiveTest {
     private static final ArchiveInfo INFO = new ArchiveInfo(ArchiveInfo.VERSION, "a", "demo", "7", 17, Instant.EPOCH);
     private static final byte[] MANIFEST = "{}".getBytes(StandardCharsets.UTF_8);

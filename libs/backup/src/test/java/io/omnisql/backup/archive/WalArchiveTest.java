@@ -8,15 +8,18 @@ import io.omnisql.backup.store.StoreSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class WalArchiveTest {
     private static final int SEGMENT = WalPosition.SEGMENT_BYTES;
     private static final long START = 255L * SEGMENT;
@@ -72,7 +75,7 @@ class WalArchiveTest {
         write(next, 2, START + 400, 4);
 
         assertThat(wal.ranges()).singleElement().extracting(WalRange::end).isEqualTo(new WalPosition(START + 400));
-        wal.prune(0);
+        wal.prune(_ -> false);
         assertThat(keys()).hasSize(3);
         assertSegment(255, "0000000200000000000000FF", 400);
     }
@@ -118,6 +121,21 @@ class WalArchiveTest {
     }
 
     @Test
+    void pruningKeepsOnlyTheNewestRecordsOfCompleteness() throws IOException {
+        Instant hour = Instant.parse("2020-01-01T12:00:00Z");
+        for (int second = -2; second <= 25; second++) {
+            wal.putCompleteness(new WalPosition(START), hour.plusSeconds(second));
+        }
+        wal.putCompleteness(new WalPosition(START), Instant.now().plus(Duration.ofDays(1)));
+
+        wal.prune(_ -> false);
+
+        assertThat(wal.completeness().orElseThrow().at()).isEqualTo(hour.plusSeconds(25));
+        assertThat(store.folders("a/complete/")).containsExactly("20200101T12");
+        assertThat(store.list("a/complete/20200101T12/")).hasSize(20);
+    }
+
+    @Test
     void encryptedWalIsReadAndEveryDamagedByteIsNoticed() throws IOException {
         for (Keys keys :
                 List.of(Keys.NONE, AgeKey.generate(folder.resolve("key")).keys())) {
@@ -142,7 +160,7 @@ class WalArchiveTest {
     void pruningDeletesOnlyEarlierSegments() throws IOException {
         write(writer(START, START), 1, START + SEGMENT + 8, 1);
 
-        wal.prune(256);
+        wal.prune(segment -> segment < 256);
 
         assertThat(store.folders("a/wal/")).containsExactly("00000001");
         assertThat(wal.readSegment(255)).isEmpty();

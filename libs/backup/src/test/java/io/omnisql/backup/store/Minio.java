@@ -1,14 +1,17 @@
 package io.omnisql.backup.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -108,6 +111,27 @@ public final class Minio implements AutoCloseable {
     public StoreSettings settings(String prefix) {
         return new StoreSettings(
                 location(prefix), Optional.of(endpoint()), Optional.empty(), Optional.of(credentialsFile()), false);
+    }
+
+    /** Creates a versioned bucket whose Object Lock protects each version for a day. Needs curl. */
+    public StoreSettings createLockedBucket() throws IOException {
+        put("/locked", "");
+        put("/locked?object-lock=", """
+                <ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><DefaultRetention>
+                <Mode>COMPLIANCE</Mode><Days>1</Days></DefaultRetention></Rule></ObjectLockConfiguration>""");
+        return new StoreSettings(
+                "s3://locked", Optional.of(endpoint()), Optional.empty(), Optional.of(credentialsFile()), false);
+    }
+
+    private void put(String path, String body) throws IOException {
+        String options = "-sS --fail-with-body --max-time 90 --noproxy * -X PUT --aws-sigv4 aws:amz:us-east-1:s3"
+                + " -H x-amz-content-sha256:UNSIGNED-PAYLOAD -H x-amz-bucket-object-lock-enabled:true -H content-type:text/xml";
+        var curl =
+                new ProcessBuilder("curl", "--user", USER + ":" + password, "--data-binary", body, endpoint() + path);
+        curl.command().addAll(List.of(options.split(" ", -1)));
+        Process request = curl.redirectErrorStream(true).start();
+        String output = new String(request.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(request.onExit().join().exitValue()).as(output).isZero();
     }
 
     /** Kills the server. Its objects stay. */

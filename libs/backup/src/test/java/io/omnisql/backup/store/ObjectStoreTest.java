@@ -1,6 +1,8 @@
 package io.omnisql.backup.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.sun.net.httpserver.HttpServer;
@@ -16,11 +18,17 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class ObjectStoreTest {
     private static final byte[] CONTENT = {1, 2, 3};
 
@@ -135,6 +143,36 @@ class ObjectStoreTest {
                 connection.setSoTimeout(30_000);
                 assertThat(connection.getInputStream().readAllBytes()).startsWith((byte) 'P', (byte) 'U', (byte) 'T');
             }
+        }
+    }
+
+    @Test
+    void slowListingGetsMoreTimeAndItsTimeoutCancelsNoOtherRequest() throws Exception {
+        var uploading = new CountDownLatch(1);
+        var timedOut = new CountDownLatch(1);
+        try (Minio minio = Minio.start(folder);
+                var proxy = new StoreProxy(minio);
+                var store = new OpenDalStore(proxy.settings("slow"), Duration.ofMillis(500));
+                var thread = Executors.newSingleThreadExecutor()) {
+            proxy.follow(_ -> {
+                uploading.countDown();
+                return timedOut.await(1, TimeUnit.MINUTES) ? StoreProxy.PASS : 500;
+            });
+            var upload = thread.submit(() -> {
+                store.put("a/large", new byte[8 << 20]); // Its size gives it a minute.
+                return "stored";
+            });
+            assertThat(uploading.await(1, TimeUnit.MINUTES)).isTrue();
+            assertThatThrownBy(() -> store.list("a/")).hasMessageContaining("in time");
+            timedOut.countDown();
+            assertThat(upload.get()).isEqualTo("stored");
+
+            Executor late = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+            proxy.follow(_ ->
+                    CompletableFuture.supplyAsync(() -> StoreProxy.PASS, late).join());
+            await().atMost(Duration.ofMinutes(2))
+                    .ignoreExceptions()
+                    .until(() -> store.list("a/").contains("large"));
         }
     }
 

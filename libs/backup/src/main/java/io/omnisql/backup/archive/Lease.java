@@ -1,0 +1,92 @@
+package io.omnisql.backup.archive;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.backup.store.RetryingStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the retention from deleting a base backup and the WAL after it while a restore reads them. It is an empty object whose name
+ * says when it ends, so the lease of a lost node ends by itself. A restore that may only read goes on without one. Thread-safe.
+ */
+public final class Lease implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(Lease.class.getName());
+    private static final Duration VALIDITY = Duration.ofDays(2);
+    private static final Duration RENEWAL = Duration.ofHours(1);
+    private static final Pattern NAME = Pattern.compile("lease\\.(\\d{1,12})\\.[0-9a-f-]+\\.(.+)");
+
+    private final ObjectStore store;
+    private final String root;
+    private final String backupId;
+    private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("restore-lease").daemon().factory());
+    private @Nullable String key; // Guarded by this.
+
+    /** A lease in the store. */
+    record Stored(String key, Instant until, String backupId) {
+        boolean hasEnded() {
+            return Instant.now().isAfter(until);
+        }
+    }
+
+    Lease(ObjectStore store, String root, String backupId) {
+        this.store = store;
+        this.root = root;
+        this.backupId = backupId;
+        renew();
+        var _ = renewals.scheduleWithFixedDelay(
+                this::renew, RENEWAL.toSeconds(), RENEWAL.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    static List<Stored> list(ObjectStore store, String root) throws IOException {
+        return store.list(root).stream()
+                .map(NAME::matcher)
+                .filter(Matcher::matches)
+                .map(name -> new Stored(
+                        root + name.group(), Instant.ofEpochSecond(Long.parseLong(name.group(1))), name.group(2)))
+                .toList();
+    }
+
+    private synchronized void renew() {
+        String next = root + "lease." + Instant.now().plus(VALIDITY).getEpochSecond() + "." + UUID.randomUUID() + "."
+                + backupId;
+        try {
+            RetryingStore.briefly(store).put(next, new byte[0]);
+            release();
+            key = next;
+        } catch (IOException e) {
+            LOG.log(
+                    WARNING,
+                    "The restore has no new lease, so the retention may delete its base backup: cause="
+                            + e.getMessage());
+        }
+    }
+
+    private synchronized void release() {
+        try {
+            if (key != null) {
+                store.delete(key);
+            }
+        } catch (IOException e) {
+            LOG.log(WARNING, "The lease of a restore stays until it ends: cause=" + e.getMessage());
+        }
+    }
+
+    /** Ends the lease. */
+    @Override
+    public void close() {
+        var _ = renewals.shutdownNow();
+        release();
+    }
+}
