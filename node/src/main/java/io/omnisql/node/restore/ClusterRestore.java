@@ -1,8 +1,10 @@
 package io.omnisql.node.restore;
 
 import io.omnisql.backup.archive.Archive;
+import io.omnisql.backup.archive.Lease;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.backup.store.RetryingStore;
 import io.omnisql.base.file.DurableFile;
 import io.omnisql.node.cluster.membership.ClusterBootstrap;
 import io.omnisql.node.cluster.membership.FirstData;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a new cluster the data of a backup. The first initial member restores them, and only then creates the cluster, so a restore
- * that fails leaves no cluster. The others get a snapshot. After a crash the restore begins again.
+ * that fails leaves no cluster. The others get a snapshot.
  */
 public final class ClusterRestore implements FirstData {
     private static final Logger LOG = Logger.getLogger(ClusterRestore.class);
@@ -35,6 +37,7 @@ public final class ClusterRestore implements FirstData {
 
     private static final Duration PAUSE_MIN = Duration.ofSeconds(30);
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
+    private static final Duration OUTAGE_MAX = Duration.ofDays(1);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
     private static final Duration STATEMENT_MAX = Duration.ofMinutes(1);
 
@@ -42,15 +45,18 @@ public final class ClusterRestore implements FirstData {
     private static final String DISABLE_SUBSCRIPTIONS =
             "UPDATE pg_subscription SET subenabled = false WHERE subenabled RETURNING subname";
 
+    private static final String INVALID_DATABASES = "SELECT datname FROM pg_database WHERE datconnlimit = -2";
+
     private final RestoreSettings settings;
     private final Path folder;
     private final NodeId self;
     private final Servers servers;
     private final Consumer<@Nullable String> listener;
     private volatile boolean isPrepared;
+    private String shownPhase = "";
     private Duration pause = PAUSE_MIN;
     private long attemptNanos = System.nanoTime();
-    private long loggedNanos = attemptNanos;
+    private volatile long loggedNanos = attemptNanos;
 
     private ClusterRestore(
             RestoreSettings settings, Path folder, NodeId self, Servers servers, Consumer<@Nullable String> listener) {
@@ -137,18 +143,26 @@ public final class ClusterRestore implements FirstData {
 
     private void restore() throws IOException {
         long startNanos = System.nanoTime();
+        shownPhase = "";
         claimFolder();
         report("reading the archive");
-        try (ObjectStore store = settings.openStore()) {
-            Archive archive = settings.openArchive(store);
-            RestorePlan plan = new Planner(archive, settings.backup()).plan(settings.target());
+        try (ObjectStore store = new RetryingStore(
+                settings.openStore(),
+                OUTAGE_MAX,
+                failure -> showOften("waiting for the store: " + failure.getMessage()))) {
+            // Until the plan stands no work is lost, so missing permissions are reported at once.
+            Archive chosen = settings.openArchive(RetryingStore.briefly(store));
+            RestorePlan plan = new Planner(chosen, settings.backup()).plan(settings.target());
+            Archive archive = Archive.open(store, chosen.info().id(), settings.keys());
             String backup = plan.backup().id();
-            try (PostgresServer server = servers.open(Map.of());
+            try (Lease _ = archive.lease(plan.backup());
+                    PostgresServer server = servers.open(Map.of());
                     var restoration = new Restoration(
                             archive, plan, server, (phase, done, total) -> show(backup, phase, done, total))) {
                 WalPosition end = restoration.run();
                 report("finishing");
                 disableSubscriptions(server);
+                warnOfInvalidDatabases(server);
                 restoration.stopWithoutHistory();
                 LOG.infof(
                         "Restore finished: archive=%s backup=%s position=%s milliseconds=%d",
@@ -175,10 +189,34 @@ public final class ClusterRestore implements FirstData {
         }
     }
 
+    private static void warnOfInvalidDatabases(PostgresServer server) throws IOException {
+        try (PostgresSession session = server.session(STATEMENT_MAX)) {
+            session.deadline(STATEMENT_MAX);
+            for (@Nullable String[] row : session.execute(INVALID_DATABASES)) {
+                LOG.warnf(
+                        "DROP DATABASE had begun before the target; choose an earlier one to keep the database: database=%s",
+                        row[0]);
+            }
+        }
+    }
+
     private void show(String backup, String phase, long doneBytes, long totalBytes) {
-        String what = phase.equals(Restoration.FETCHING) ? "fetching base backup " + backup : "replaying WAL";
+        String what = switch (phase) {
+            case Restoration.SEARCHING -> "searching the WAL for the target";
+            case Restoration.FETCHING -> "fetching base backup " + backup;
+            default -> "replaying WAL";
+        };
         String text = what + ", " + 100 * doneBytes / Math.max(1, totalBytes) + " % of " + (totalBytes >> 20) + " MiB";
-        if (doneBytes == 0 || System.nanoTime() - loggedNanos >= LOG_INTERVAL.toNanos()) {
+        if (phase.equals(shownPhase)) {
+            showOften(text);
+        } else {
+            shownPhase = phase;
+            report(text);
+        }
+    }
+
+    private void showOften(String text) {
+        if (System.nanoTime() - loggedNanos >= LOG_INTERVAL.toNanos()) {
             report(text);
         } else {
             listener.accept(RUNS + text);

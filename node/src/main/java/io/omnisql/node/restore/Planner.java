@@ -9,22 +9,14 @@ import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.archive.WalRange;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Chooses the base backup and the WAL for a target. It refuses a target that the archive cannot reach, and never picks an earlier one. */
 final class Planner {
-    private static final DateTimeFormatter POSTGRES_TIME = DateTimeFormatter.ofPattern(
-                    "uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
-
     private final Archive archive;
     private final Optional<WalArchive.Completeness> completeness;
     private final Catalog catalog;
@@ -35,15 +27,20 @@ final class Planner {
         this.archive = archive;
         this.completeness = archive.wal().completeness(); // First, because the archive may be growing.
         this.catalog = archive.catalog();
-        this.backups = catalog.backups().stream()
-                .filter(backup -> chosen.isEmpty()
-                        || chosen.get().equals(backup.id())
-                        || chosen.get().equals(backup.name()))
-                .toList();
+        this.backups = candidates(catalog, chosen);
         if (backups.isEmpty()) {
             throw new IOException("the archive " + archive.info().id() + " has no complete base backup"
                     + chosen.map(name -> " " + name).orElse(""));
         }
+    }
+
+    /** All backups, or those with the chosen id or name. */
+    static List<BaseBackup> candidates(Catalog catalog, Optional<String> chosen) {
+        return catalog.backups().stream()
+                .filter(backup -> chosen.isEmpty()
+                        || chosen.get().equals(backup.id())
+                        || chosen.get().equals(backup.name()))
+                .toList();
     }
 
     RestorePlan plan(Target target) throws IOException {
@@ -91,10 +88,10 @@ final class Planner {
         WalRange wal = walOf(backup);
         String missing = what + " is neither in the archive's list nor in the WAL after base backup " + backup.id()
                 + gapAfter(wal) + ". If it is older, set " + RestoreSettings.KEY + ".backup to an earlier one";
-        return search(backup, wal, Map.of("recovery_target_name", name), Optional.of(missing));
+        return new RestorePlan(backup, wal.end(), new RestorePlan.AtName(name, missing));
     }
 
-    /** PostgreSQL reaches a time only by a later commit, which an idle cluster lacks. */
+    /** A later commit proves that the WAL reaches a time, but an idle cluster has none. */
     private RestorePlan untilTime(Instant time) throws IOException {
         BaseBackup backup = newest(candidate -> !candidate.finishedAt().isAfter(time), time.toString());
         WalRange wal = walOf(backup);
@@ -103,7 +100,7 @@ final class Planner {
                 : Optional.of("the archive does not reach " + time
                         + ": no later transaction is in its WAL, which ends at about " + wal.completeUntil()
                         + gapAfter(wal));
-        return search(backup, wal, Map.of("recovery_target_time", POSTGRES_TIME.format(time)), missing);
+        return new RestorePlan(backup, wal.end(), new RestorePlan.AtTime(time, missing));
     }
 
     /** Only the origin's own word counts. The store's times change with a copy, and say nothing of a lag. */
@@ -111,11 +108,6 @@ final class Planner {
         return completeness
                 .filter(known -> known.lsn().compareTo(wal.end()) <= 0 && !time.isAfter(known.at()))
                 .isPresent();
-    }
-
-    private static RestorePlan search(
-            BaseBackup backup, WalRange wal, Map<String, String> settings, Optional<String> missing) {
-        return new RestorePlan(backup, wal.end(), Optional.of(new RestorePlan.Search(settings, missing)));
     }
 
     private RestorePlan until(WalPosition end, String what) throws IOException {

@@ -2,7 +2,6 @@ package io.omnisql.node.restore;
 
 import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.BaseBackup;
-import io.omnisql.backup.archive.WalObject;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.node.backup.JobProgress;
 import io.omnisql.node.replication.wal.InvalidWal;
@@ -10,15 +9,15 @@ import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.node.replication.wal.RecordListener;
 import io.omnisql.node.replication.wal.WalParser;
 import io.omnisql.postgres.server.ArchiveRecovery;
+import io.omnisql.postgres.server.ControlFile;
+import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -29,6 +28,7 @@ final class Restoration implements AutoCloseable {
     /** The phases that the progress names. */
     static final String FETCHING = "fetching";
 
+    static final String SEARCHING = "searching";
     static final String REPLAYING = "replaying";
 
     /** A verification shares the disk with a running node. */
@@ -40,6 +40,7 @@ final class Restoration implements AutoCloseable {
     /** Between two segments PostgreSQL may write a whole checkpoint. */
     private static final Duration STANDSTILL_MAX = Duration.ofHours(1);
 
+    private static final String TARGET_TIMELINE = "recovery_target_timeline";
     private static final String TARGET_MISSING = "recovery ended before configured recovery target was reached";
 
     private final Archive archive;
@@ -49,46 +50,69 @@ final class Restoration implements AutoCloseable {
     private final ArchiveRecovery recovery;
     private long reportedBytes;
 
-    /** Stops the server and deletes its data. */
+    /** Stops the server, and finds the position of a target time. */
     Restoration(Archive archive, RestorePlan plan, PostgresServer server, JobProgress progress) throws IOException {
+        server.kill();
         this.archive = archive;
-        this.plan = plan;
+        this.plan = plan.stop() instanceof RestorePlan.AtTime time
+                ? RestorePlan.until(plan.backup(), new TimeSearch(plan, time).run(archive.wal(), progress))
+                : plan;
         this.server = server;
         this.progress = progress;
-        server.kill();
-        server.files().deleteAll();
         this.recovery = new ArchiveRecovery(server);
     }
 
-    /** Returns the position at which the recovery has ended. PostgreSQL runs as a primary then. */
+    /**
+     * Continues an interrupted replay of this plan, or replaces the server's data. Returns the position at which the recovery has ended.
+     * PostgreSQL runs as a primary then.
+     */
     WalPosition run() throws IOException {
         SortedMap<String, byte[]> histories = archive.wal().histories();
-        Map<String, String> timeline = Map.of("recovery_target_timeline", targetTimeline(histories));
-        checkDisk(plan.backup().databaseBytes());
-        server.files().stageBaseBackup(folder -> unpack(folder, histories));
-        server.files().replaceByStaged();
-        try (var feed = new WalFeed(archive.wal(), recovery.spool(), plan)) {
-            if (plan.search().isPresent() && finds(plan.search().get(), timeline, feed)) {
-                return WalPosition.parse(recovery.end());
+        String timeline = targetTimeline(histories);
+        try (WalFeed feed = prepare(ReplayRecord.of(archive, plan, timeline), histories)) {
+            if (plan.stop() instanceof RestorePlan.AtName point) {
+                return recoverTo(point, timeline, feed);
             }
-            boolean isRecovered = recover(timeline, feed, true);
+            boolean isRecovered = recover(Map.of(TARGET_TIMELINE, timeline), feed, true);
             feed.checkFetches();
             if (!isRecovered) {
                 throw recoveryFailure();
             }
             WalPosition end = WalPosition.parse(recovery.end());
-            checkNothingFollows(end, feed);
+            checkNothingFollows(end);
             return end;
         }
     }
 
+    private WalFeed prepare(ReplayRecord replay, SortedMap<String, byte[]> histories) throws IOException {
+        DataFolder files = server.files();
+        if (replay.canContinueIn(files)) {
+            replay.writeTo(files);
+            ControlFile control = files.control();
+            return new WalFeed(
+                    archive.wal(),
+                    recovery.spool(),
+                    plan,
+                    control.redo() / Lsn.SEGMENT_BYTES,
+                    control.checkpoint() / Lsn.SEGMENT_BYTES + 1);
+        }
+        ReplayRecord.deleteFrom(files);
+        files.deleteAll();
+        checkDisk(plan.backup().databaseBytes());
+        files.stageBaseBackup(folder -> unpack(folder, histories));
+        files.replaceByStaged();
+        replay.writeTo(files);
+        return new WalFeed(
+                archive.wal(),
+                recovery.spool(),
+                plan,
+                plan.firstSegment(),
+                plan.backup().endLsn().segment());
+    }
+
     /** Without its history PostgreSQL would take the start of a timeline for the end of the WAL. */
     private String targetTimeline(SortedMap<String, byte[]> histories) throws IOException {
-        int timeline = archive.wal().objects().stream()
-                .filter(object -> object.start().compareTo(plan.end()) < 0)
-                .mapToInt(WalObject::timeline)
-                .max()
-                .orElse(0);
+        int timeline = archive.wal().timelineBefore(plan.end());
         if (timeline <= plan.backup().timeline()) {
             return "current";
         }
@@ -131,21 +155,13 @@ final class Restoration implements AutoCloseable {
         }
     }
 
-    /** Returns false if the WAL has ended first, and its end is as good as the target. WAL after the target may be damaged. */
-    private boolean finds(RestorePlan.Search search, Map<String, String> timeline, WalFeed feed) throws IOException {
-        var settings = new HashMap<>(timeline);
-        settings.putAll(search.settings());
-        if (recover(settings, feed, false)) {
-            return true;
+    /** WAL after the restore point may be damaged. */
+    private WalPosition recoverTo(RestorePlan.AtName point, String timeline, WalFeed feed) throws IOException {
+        if (recover(Map.of(TARGET_TIMELINE, timeline, "recovery_target_name", point.name()), feed, false)) {
+            return WalPosition.parse(recovery.end());
         }
         feed.checkFetches();
-        if (!server.endCause().contains(TARGET_MISSING)) {
-            throw recoveryFailure();
-        }
-        if (search.ifMissing().isPresent()) {
-            throw new IOException(search.ifMissing().get());
-        }
-        return false;
+        throw server.endCause().contains(TARGET_MISSING) ? new IOException(point.ifMissing()) : recoveryFailure();
     }
 
     /** Returns whether PostgreSQL has become a primary. */
@@ -155,7 +171,6 @@ final class Restoration implements AutoCloseable {
         long taken = -1;
         long takenNanos = System.nanoTime();
         while (recovery.state() == ArchiveRecovery.State.RECOVERING) {
-            feed.advance();
             if (needsAllWal) {
                 feed.checkFetches();
             }
@@ -165,6 +180,8 @@ final class Restoration implements AutoCloseable {
                 checkDisk(0);
                 progress.report(REPLAYING, taken * Lsn.SEGMENT_BYTES, feed.total() * Lsn.SEGMENT_BYTES);
             }
+            feed.advance();
+            takenNanos = feed.isFetching() ? System.nanoTime() : takenNanos;
             pause(takenNanos);
         }
         return recovery.state() == ArchiveRecovery.State.RECOVERED;
@@ -181,12 +198,14 @@ final class Restoration implements AutoCloseable {
         LockSupport.parkNanos(POLL.toNanos());
     }
 
+    /** The data may be the cause, so the next attempt does not continue with them. */
     private IOException recoveryFailure() throws IOException {
+        ReplayRecord.deleteFrom(server.files());
         return new IOException("PostgreSQL's recovery has failed. " + server.endCause());
     }
 
     /** PostgreSQL takes any invalid record for the end of the WAL. Only the beginning of one record may follow its end. */
-    private void checkNothingFollows(WalPosition end, WalFeed feed) throws IOException {
+    private void checkNothingFollows(WalPosition end) throws IOException {
         var parser = new WalParser(end.bytes(), 0, RecordListener.NONE);
         String early = "PostgreSQL's recovery has ended at " + end + " instead of " + plan.end() + ", in WAL segment "
                 + WalFeed.name(end.segment());
@@ -194,9 +213,7 @@ final class Restoration implements AutoCloseable {
             while (parser.position() < plan.end().bytes() && parser.end() == end.bytes()) {
                 long segment = new WalPosition(parser.position()).segment();
                 int offset = (int) (parser.position() % Lsn.SEGMENT_BYTES);
-                int length =
-                        (int) Math.min(Lsn.SEGMENT_BYTES - offset, plan.end().bytes() - parser.position());
-                parser.read(ByteBuffer.wrap(feed.read(segment), offset, length));
+                parser.read(plan.read(archive.wal(), segment).position(offset));
             }
         } catch (InvalidWal e) {
             throw new IOException(early + ": " + e.getMessage(), e);
@@ -208,6 +225,7 @@ final class Restoration implements AutoCloseable {
 
     /** See {@link ArchiveRecovery#stopWithoutHistory}. */
     void stopWithoutHistory() throws IOException {
+        ReplayRecord.deleteFrom(server.files());
         recovery.stopWithoutHistory();
     }
 

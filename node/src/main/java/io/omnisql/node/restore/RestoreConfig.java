@@ -6,13 +6,13 @@ import java.util.OptionalLong;
 
 /** The backup with which a new cluster begins. Without a target the restore goes to the end of the archive. */
 public interface RestoreConfig extends StoreConfig {
-    /** The id of the archive, or its beginning. Needed only if the location has several archives. */
+    /** The id of the archive, its beginning, or {@code latest}. Needed only if the location has several archives. */
     Optional<String> archive();
 
     /** The id or name of the base backup; by default the newest one before the target. */
     Optional<String> backup();
 
-    /** Keeps the transactions that committed until this time, which must have an offset from UTC. */
+    /** Keeps the transactions that committed until this time, which must have a time zone. */
     Optional<String> targetTime();
 
     /** Keeps the writes up to this index of the origin's log. */

@@ -2,27 +2,37 @@ package io.omnisql.node.restore;
 
 import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.ArchiveInfo;
+import io.omnisql.backup.archive.BaseBackup;
+import io.omnisql.backup.archive.Catalog;
 import io.omnisql.backup.archive.Keys;
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.node.backup.BackupSettings;
 import io.omnisql.node.backup.StoreConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.format.DateTimeParseException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jboss.logging.Logger;
 
 /** The settings of a restore. */
 record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<String> backup, Target target) {
     static final String KEY = "omnisql.restore";
 
+    private static final Logger LOG = Logger.getLogger(RestoreSettings.class);
+    private static final Optional<String> LATEST = Optional.of("latest");
     private static final int NAME_BYTES_MAX = 63;
 
     /** Empty without a location. Throws {@link IllegalArgumentException} with the key's name if a setting is invalid. */
     static Optional<RestoreSettings> of(RestoreConfig config) {
         Target target = target(config);
+        if (target instanceof Target.Index && config.archive().equals(LATEST)) {
+            throw new IllegalArgumentException(
+                    KEY
+                            + ".archive: each archive has log indexes of its own, so target-index needs an id instead of latest");
+        }
         if (config.location().isPresent()) {
             return Optional.of(new RestoreSettings(config, config.archive(), config.backup(), target));
         }
@@ -48,10 +58,9 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
 
     private static Target time(String text) {
         try {
-            return Target.Time.parse(text);
-        } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException(
-                    KEY + ".target-time: '" + text + "' is not a time with an offset, such as 2030-01-31T12:00:00Z", e);
+            return new Target.Time(TimeText.parse(text));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(KEY + ".target-time: " + e.getMessage(), e);
         }
     }
 
@@ -76,7 +85,7 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
         return ObjectStore.open(BackupSettings.store(store, KEY));
     }
 
-    /** Opens the only archive that matches. A choice among several could restore the data of another cluster. */
+    /** Opens the only archive that matches. An unrequested choice among several could restore the data of another cluster. */
     Archive openArchive(ObjectStore objects) throws IOException {
         String location = store.location().orElseThrow();
         List<ArchiveInfo> all = Archive.list(objects);
@@ -86,12 +95,41 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
         if (all.isEmpty()) {
             throw new IOException(location + " has no archive");
         }
+        if (archive.equals(LATEST)) {
+            return latest(objects, keys(), backup, target);
+        }
         if (matching.size() != 1) {
             throw new IOException("set " + KEY + ".archive to one of the archives in " + location + ": "
                     + all.stream()
                             .map(info -> info.id() + " (created " + info.createdAt() + ")")
                             .collect(Collectors.joining(", ")));
         }
-        return Archive.open(objects, matching.getFirst().id(), Keys.of(List.of(), store.ageIdentityFile()));
+        return Archive.open(objects, matching.getFirst().id(), keys());
+    }
+
+    Keys keys() {
+        return Keys.of(List.of(), store.ageIdentityFile());
+    }
+
+    /** The newest archive that has a base backup for this restore. Missing WAL is no reason to take an older one. */
+    static Archive latest(ObjectStore objects, Keys keys, Optional<String> backup, Target target) throws IOException {
+        for (ArchiveInfo info : Archive.list(objects).reversed()) {
+            Archive candidate = Archive.open(objects, info.id(), keys);
+            Catalog catalog = candidate.catalog();
+            if (Planner.candidates(catalog, backup).stream().anyMatch(base -> leadsTo(base, target, catalog))) {
+                return candidate;
+            }
+            LOG.warnf("The restore skips an archive without a base backup for its target: archive=%s", info.id());
+        }
+        throw new IOException("no archive has a complete base backup for this target");
+    }
+
+    private static boolean leadsTo(BaseBackup base, Target target, Catalog catalog) {
+        return switch (target) {
+            case Target.Time(Instant time) -> !base.finishedAt().isAfter(time);
+            case Target.Name(String name) ->
+                catalog.restorePoints().stream().anyMatch(point -> point.name().equals(name));
+            case Target.End _, Target.Index _ -> true;
+        };
     }
 }

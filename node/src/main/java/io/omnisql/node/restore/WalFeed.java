@@ -1,18 +1,16 @@
 package io.omnisql.node.restore;
 
 import io.omnisql.backup.archive.WalArchive;
-import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.postgres.server.WalSpool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Fetches the WAL of a plan a few segments ahead of PostgreSQL, so that the disk need not hold all of it. For PostgreSQL the WAL ends
@@ -23,28 +21,32 @@ final class WalFeed implements AutoCloseable {
     private static final int TIMELINE_DIGITS = 8;
 
     /** Each fetch holds a segment and its compressed form in the heap. */
-    private static final int FETCHES = Math.clamp(Runtime.getRuntime().maxMemory() / (16L * Lsn.SEGMENT_BYTES), 1, 4);
+    static final int FETCHES = Math.clamp(Runtime.getRuntime().maxMemory() / (16L * Lsn.SEGMENT_BYTES), 1, 4);
 
     private final WalArchive archive;
     private final WalSpool spool;
     private final RestorePlan plan;
     private final long first;
     private final long last;
+    private final long checkpointEnd;
+    private final AtomicInteger fetches = new AtomicInteger();
     private final ExecutorService fetchers = Executors.newFixedThreadPool(
             FETCHES, Thread.ofPlatform().name("restore-wal").factory());
     private final ConcurrentNavigableMap<Long, IOException> failures = new ConcurrentSkipListMap<>();
     private long nextFetched;
     private long nextTaken;
 
-    WalFeed(WalArchive archive, WalSpool spool, RestorePlan plan) throws IOException {
+    /** The replay begins in segment {@code from}. Before that PostgreSQL reads a checkpoint record, which ends by segment {@code checkpointEnd}. */
+    WalFeed(WalArchive archive, WalSpool spool, RestorePlan plan, long from, long checkpointEnd) throws IOException {
         this.archive = archive;
         this.spool = spool;
         this.plan = plan;
-        this.first = plan.backup().startLsn().segment();
-        this.last = new WalPosition(plan.end().bytes() - 1).segment();
-        this.nextFetched = first;
-        this.nextTaken = first;
-        spool.announce(name(first));
+        this.first = plan.firstSegment();
+        this.last = plan.lastSegment();
+        this.checkpointEnd = checkpointEnd;
+        this.nextFetched = from;
+        this.nextTaken = from;
+        spool.announce(name(from));
     }
 
     /** The name of a segment without its timeline. */
@@ -57,22 +59,21 @@ final class WalFeed implements AutoCloseable {
         while (nextTaken < nextFetched && !spool.holds(name(nextTaken))) {
             nextTaken++;
         }
-        // PostgreSQL reads the backup's checkpoint first, which may be many segments after the start of the replay.
-        long until = Math.min(
-                last,
-                Math.max(nextTaken + SEGMENTS_AHEAD, plan.backup().endLsn().segment()));
+        long until = Math.min(last, Math.max(nextTaken + SEGMENTS_AHEAD, checkpointEnd));
         for (; nextFetched <= until; nextFetched++) {
             long segment = nextFetched;
             if (segment < last) {
                 spool.announce(name(segment + 1)); // Before PostgreSQL can ask for it.
             }
+            fetches.incrementAndGet();
             fetchers.execute(() -> fetch(segment));
         }
     }
 
     private void fetch(long segment) {
         try {
-            byte[] bytes = read(segment);
+            @SuppressWarnings("ByteBufferBackingArray") // The array is the whole segment.
+            byte[] bytes = plan.read(archive, segment).array();
             spool.deliver(name(segment), out -> out.write(bytes));
         } catch (IOException | RuntimeException e) {
             failures.put(segment, e instanceof IOException known ? known : new IOException(e.toString(), e));
@@ -81,21 +82,14 @@ final class WalFeed implements AutoCloseable {
             } catch (IOException unwritable) {
                 throw new UncheckedIOException(unwritable);
             }
+        } finally {
+            fetches.decrementAndGet();
         }
     }
 
-    /** The bytes of a segment, with zeros from the end of the plan on. */
-    byte[] read(long segment) throws IOException {
-        long start = segment * Lsn.SEGMENT_BYTES;
-        int needed = (int) Math.min(Lsn.SEGMENT_BYTES, plan.end().bytes() - start);
-        Optional<WalArchive.Segment> found = archive.readSegment(segment);
-        int length = found.map(WalArchive.Segment::length).orElse(0);
-        if (length < needed) {
-            throw new IOException(Planner.lack(new WalPosition(start + length)));
-        }
-        byte[] bytes = found.orElseThrow().bytes();
-        Arrays.fill(bytes, needed, bytes.length, (byte) 0);
-        return bytes;
+    /** Whether PostgreSQL may be waiting for the store. */
+    boolean isFetching() {
+        return fetches.get() > 0;
     }
 
     /** The number of segments that PostgreSQL has taken. */

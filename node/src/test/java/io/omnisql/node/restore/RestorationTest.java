@@ -2,32 +2,40 @@ package io.omnisql.node.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.omnisql.backup.archive.Archive;
+import io.omnisql.backup.archive.ArchiveInfo;
 import io.omnisql.backup.archive.BaseBackup;
+import io.omnisql.backup.archive.Keys;
 import io.omnisql.backup.archive.WalObject;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.StoreSettings;
+import io.omnisql.node.backup.JobProgress;
 import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.postgres.server.PostgresBinaries;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.TestPostgres;
 import io.omnisql.postgres.server.TestSidecar;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The origin commits the numbers 1 to 9, each in a segment of its own, and is idle after that. */
+/** The origin commits the numbers 1 to 9, each in a segment of its own, and is idle after that. It drops a database after the 2. */
 @Tag("long")
 class RestorationTest {
     private static final Duration STEP_MAX = Duration.ofSeconds(90);
@@ -51,12 +59,16 @@ class RestorationTest {
             TestArchive writer = TestArchive.create(origin.server(), store);
             archive = writer.archive();
             session.execute("CREATE TABLE public.numbers (n int)");
+            session.execute("CREATE DATABASE shop STRATEGY file_copy");
             backup = writer.backUp("20300131T120000Z-0001");
             for (int n = 1; n <= LAST; n++) {
                 session.execute("SELECT pg_create_restore_point('before " + n + "'), pg_switch_wal()");
                 session.execute("INSERT INTO public.numbers VALUES (" + n + ")");
                 if (n == 2) {
+                    session.execute("BEGIN; INSERT INTO public.numbers VALUES (0); PREPARE TRANSACTION 'open'");
                     afterTwo = Instant.now();
+                    session.execute("DROP DATABASE shop");
+                    session.execute("COMMIT PREPARED 'open'");
                 }
             }
             // The archive ends within this record.
@@ -75,19 +87,23 @@ class RestorationTest {
 
     /** Returns the highest number in the restored data, which a primary serves after a restart. */
     private int restore(Target target) throws IOException {
+        return restore(target, (_, _, _) -> {}, "SELECT max(n) FROM public.numbers");
+    }
+
+    private int restore(Target target, JobProgress progress, String query) throws IOException {
         RestorePlan plan = new Planner(archive, Optional.empty()).plan(target);
         var settings = new PostgresServer.Settings(
                 folder, PostgresServer.defaultSocketFolder(folder), 10, Map.of("fsync", "off"));
         try (var server = PostgresServer.embedded(
                         settings, PostgresBinaries.unpackedIn(PostgresBinaries.defaultCache()));
-                var restoration = new Restoration(archive, plan, server, (_, _, _) -> {})) {
+                var restoration = new Restoration(archive, plan, server, progress)) {
             var _ = restoration.run();
             restoration.stopWithoutHistory();
             assertThat(server.files().walFiles()).allMatch(name -> name.startsWith("00000002"));
             server.startPrimary();
             server.awaitSessions(STEP_MAX);
             try (PostgresSession session = server.session(STEP_MAX)) {
-                return Integer.parseInt(session.single("SELECT max(n) FROM public.numbers"));
+                return Integer.parseInt(session.single(query));
             }
         }
     }
@@ -105,6 +121,64 @@ class RestorationTest {
         assertThat(restore(new Target.Time(idle))).isEqualTo(LAST);
         assertThatThrownBy(() -> restore(new Target.Time(idle.plusMillis(1))))
                 .hasMessageContaining("the archive does not reach");
+    }
+
+    @Test
+    void timeBeforeDropDatabaseKeepsTheDatabaseAndAPreparedTransaction() throws IOException {
+        String both =
+                "SELECT count(*) FROM pg_database, pg_prepared_xacts WHERE datname = 'shop' AND datconnlimit = -1";
+
+        assertThat(restore(new Target.Time(afterTwo), (_, _, _) -> {}, both)).isEqualTo(1);
+    }
+
+    @Test
+    void interruptedReplayContinuesWithoutFetchingTheBaseBackup() throws IOException {
+        interruptReplay();
+        Set<String> phases = new HashSet<>();
+
+        assertThat(restore(new Target.End(), (phase, _, _) -> phases.add(phase), "SELECT count(*) FROM public.numbers"))
+                .isEqualTo(LAST + 1);
+        assertThat(phases).containsExactly(Restoration.REPLAYING);
+    }
+
+    @Test
+    void interruptedReplayIsDiscardedForAnEarlierTarget() throws IOException {
+        interruptReplay();
+
+        assertThat(restore(new Target.Time(afterTwo))).isEqualTo(2);
+    }
+
+    /** Stops the restore when PostgreSQL has begun its replay, and cannot have the last segment yet. */
+    private void interruptReplay() {
+        Path label = DataFolder.at(folder).data().resolve("backup_label");
+        JobProgress failing = (phase, _, _) -> {
+            if (phase.equals(Restoration.REPLAYING)) {
+                await().atMost(STEP_MAX).until(() -> !Files.exists(label));
+                throw new IllegalStateException("interrupted");
+            }
+        };
+        assertThatThrownBy(() -> restore(new Target.End(), failing, "SELECT 1")).hasMessage("interrupted");
+    }
+
+    @Test
+    void latestArchiveIsTheNewestWithABackupForTheTarget() throws IOException {
+        Archive newer = Archive.create(
+                store, new ArchiveInfo(ArchiveInfo.VERSION, "newer", "test", "1", 17, Instant.now()), Keys.NONE);
+        assertThat(latest(new Target.End())).isEqualTo("origin");
+        try (var files = newer.writeBackup("one")) {
+            newer.commit(new BaseBackup(
+                    "one", null, 1, idle, idle, 1, backup.startLsn(), backup.endLsn(), 0, files.finish(), false));
+        }
+
+        assertThat(latest(new Target.End())).isEqualTo("newer");
+        assertThat(latest(new Target.Time(afterTwo))).isEqualTo("origin");
+        assertThatThrownBy(() -> latest(new Target.Time(Instant.EPOCH))).hasMessageContaining("no archive has");
+    }
+
+    private static String latest(Target target) throws IOException {
+        return RestoreSettings.latest(store, Keys.NONE, Optional.empty(), target)
+                .info()
+                .id();
     }
 
     @Test
