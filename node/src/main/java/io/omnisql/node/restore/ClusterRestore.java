@@ -53,6 +53,7 @@ public final class ClusterRestore implements FirstData {
     private final Servers servers;
     private final Consumer<@Nullable String> listener;
     private volatile boolean isPrepared;
+    private @Nullable Lease lastLease;
     private String shownPhase = "";
     private Duration pause = PAUSE_MIN;
     private long attemptNanos = System.nanoTime();
@@ -151,12 +152,12 @@ public final class ClusterRestore implements FirstData {
                 OUTAGE_MAX,
                 failure -> showOften("waiting for the store: " + failure.getMessage()))) {
             // Until the plan stands no work is lost, so missing permissions are reported at once.
-            Archive chosen = settings.openArchive(RetryingStore.briefly(store));
+            Archive chosen = settings.openArchive(RetryingStore.failingOnRefusal(store));
             RestorePlan plan = new Planner(chosen, settings.backup()).plan(settings.target());
             Archive archive = Archive.open(store, chosen.info().id(), settings.keys());
             String backup = plan.backup().id();
-            try (Lease _ = archive.lease(plan.backup());
-                    PostgresServer server = servers.open(Map.of());
+            Lease lease = replaceLease(archive.lease(plan.backup()));
+            try (PostgresServer server = servers.open(Map.of());
                     var restoration = new Restoration(
                             archive, plan, server, (phase, done, total) -> show(backup, phase, done, total))) {
                 WalPosition end = restoration.run();
@@ -170,8 +171,19 @@ public final class ClusterRestore implements FirstData {
                         backup,
                         end,
                         Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
+            } finally {
+                lease.suspend();
             }
+            lease.close(); // Not after a failure, because the next attempt needs the backup.
         }
+    }
+
+    private Lease replaceLease(Lease next) {
+        if (lastLease != null) {
+            next.replace(lastLease);
+        }
+        lastLease = next;
+        return next;
     }
 
     private void claimFolder() throws IOException {

@@ -119,6 +119,13 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
             if (Planner.candidates(catalog, backup).stream().anyMatch(base -> leadsTo(base, target, catalog))) {
                 return candidate;
             }
+            if (target instanceof Target.Time(Instant time)
+                    && !catalog.backups().isEmpty()
+                    && (info.createdAt() == null || !info.createdAt().isAfter(time))) {
+                throw new IOException("the archive " + info.id() + " existed at " + time
+                        + " but has no base backup for this restore, and an older archive may have another history."
+                        + " Choose a later time, or set " + KEY + ".archive to an id");
+            }
             LOG.warnf("The restore skips an archive without a base backup for its target: archive=%s", info.id());
         }
         throw new IOException("no archive has a complete base backup for this target");

@@ -163,7 +163,9 @@ class RestorationTest {
     @Test
     void latestArchiveIsTheNewestWithABackupForTheTarget() throws IOException {
         Archive newer = Archive.create(
-                store, new ArchiveInfo(ArchiveInfo.VERSION, "newer", "test", "1", 17, Instant.now()), Keys.NONE);
+                store,
+                new ArchiveInfo(ArchiveInfo.VERSION, "newer", "test", "1", 17, afterTwo.plusNanos(1)),
+                Keys.NONE);
         assertThat(latest(new Target.End())).isEqualTo("origin");
         try (var files = newer.writeBackup("one")) {
             newer.commit(new BaseBackup(
@@ -172,6 +174,8 @@ class RestorationTest {
 
         assertThat(latest(new Target.End())).isEqualTo("newer");
         assertThat(latest(new Target.Time(afterTwo))).isEqualTo("origin");
+        assertThatThrownBy(() -> latest(new Target.Time(newer.info().createdAt())))
+                .hasMessageContaining("another history");
         assertThatThrownBy(() -> latest(new Target.Time(Instant.EPOCH))).hasMessageContaining("no archive has");
     }
 

@@ -25,9 +25,6 @@ public final class Archive {
     private static final String BACKUP = "backup.json";
     private static final String VERIFICATION = "verification.json";
 
-    /** Has the results after the first, because a locked bucket replaces nothing. */
-    private static final String VERIFICATIONS = "verifications/";
-
     private final ObjectStore store;
     private final ArchiveInfo info;
     private final String root;
@@ -132,13 +129,13 @@ public final class Archive {
     private Optional<Verification> lastVerification(String backupId) throws IOException {
         String folder = folderOf(backupId);
         Optional<Verification> first = undamaged(folder + VERIFICATION, Verification.class);
-        List<String> later = store.list(folder + VERIFICATIONS);
+        List<String> later = store.list(verificationsOf(backupId));
         if (later.isEmpty()) {
             return first;
         }
         return Stream.concat(
                         first.stream(),
-                        undamaged(folder + VERIFICATIONS + later.getLast(), Verification.class).stream())
+                        undamaged(verificationsOf(backupId) + later.getLast(), Verification.class).stream())
                 .max(Comparator.comparing(Verification::at));
     }
 
@@ -158,6 +155,11 @@ public final class Archive {
 
     private String folderOf(String backupId) throws IOException {
         return root + "base/" + checked(backupId) + "/";
+    }
+
+    /** Has the results after the first, because a locked bucket replaces nothing. Older releases cannot delete a backup with a subfolder. */
+    private String verificationsOf(String backupId) throws IOException {
+        return root + "verifications/" + checked(backupId) + "/";
     }
 
     /** The tar archive of a backup. A read throws {@link DamagedObject} before it would return a wrong byte. */
@@ -222,7 +224,7 @@ public final class Archive {
         String folder = folderOf(backupId);
         boolean isFirst = store.storedAt(folder + VERIFICATION).isEmpty();
         store.put(
-                folder + (isFirst ? VERIFICATION : VERIFICATIONS + ArchiveJson.nameAt(result.at())),
+                isFirst ? folder + VERIFICATION : verificationsOf(backupId) + ArchiveJson.nameAt(result.at()),
                 ArchiveJson.write(result));
     }
 
@@ -257,7 +259,7 @@ public final class Archive {
         boolean isWalUnneeded = failures.isEmpty();
         attempt(failures, () -> wal.prune(segment -> isWalUnneeded && plan.covers(segment)));
         for (String id : withdrawn) {
-            attempt(failures, () -> deleteFiles(deletions, folderOf(id)));
+            attempt(failures, () -> deleteFiles(deletions, id));
         }
         for (String name : isWalUnneeded ? plan.restorePoints() : List.<String>of()) {
             attempt(failures, () -> deletions.tryDelete(List.of(keyOfPoint(name))));
@@ -274,10 +276,11 @@ public final class Archive {
         }
     }
 
-    private static void deleteFiles(Deletions deletions, String folder) throws IOException {
+    private void deleteFiles(Deletions deletions, String backupId) throws IOException {
+        String folder = folderOf(backupId);
         boolean _ = deletions.tryDeletePieces(folder + BackupWriter.TAR + Encoding.suffix(false))
                 && deletions.tryDeletePieces(folder + BackupWriter.TAR + Encoding.suffix(true))
-                && deletions.tryDeleteFolder(folder + VERIFICATIONS)
+                && deletions.tryDeleteFolder(verificationsOf(backupId))
                 && deletions.tryDeleteFolder(folder);
     }
 

@@ -22,7 +22,7 @@ public record Expiry(
      * failed its verification, and all that follows. Without a restorable backup it keeps all WAL. No backup may be running, because
      * incomplete ones go.
      *
-     * @param leased the ids of the backups that restores read; they stay with all later WAL
+     * @param leased the ids of the backups that restores read; they stay with all later WAL and restore points
      */
     public static Expiry of(Catalog catalog, Instant oldest, Set<String> leased) {
         List<BaseBackup> restorable = catalog.restorable();
@@ -45,13 +45,17 @@ public record Expiry(
         Optional<BaseBackup> verified = restorable.reversed().stream()
                 .filter(backup -> catalog.isVerifiedAs(backup, true))
                 .findFirst();
+        BaseBackup firstInUse = all.stream()
+                .filter(backup -> backup.equals(first) || leased.contains(backup.id()))
+                .findFirst()
+                .orElseThrow();
         Stream<String> deleted = expired.stream()
                 .filter(backup -> !verified.equals(Optional.of(backup)))
                 .map(BaseBackup::id);
         return new Expiry(
                 Stream.concat(catalog.incomplete().stream(), deleted).toList(),
                 catalog.restorePoints().stream()
-                        .filter(point -> point.lsn().compareTo(first.endLsn()) < 0)
+                        .filter(point -> point.lsn().compareTo(firstInUse.endLsn()) < 0)
                         .map(RestorePoint::name)
                         .toList(),
                 firstSegment,

@@ -62,8 +62,8 @@ public final class Lease implements AutoCloseable {
         String next = root + "lease." + Instant.now().plus(VALIDITY).getEpochSecond() + "." + UUID.randomUUID() + "."
                 + backupId;
         try {
-            RetryingStore.briefly(store).put(next, new byte[0]);
-            release();
+            RetryingStore.failingOnRefusal(store).put(next, new byte[0]);
+            release(key);
             key = next;
         } catch (IOException e) {
             LOG.log(
@@ -73,20 +73,38 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    private synchronized void release() {
+    private void release(@Nullable String held) {
         try {
-            if (key != null) {
-                store.delete(key);
+            if (held != null) {
+                store.delete(held);
             }
         } catch (IOException e) {
             LOG.log(WARNING, "The lease of a restore stays until it ends: cause=" + e.getMessage());
         }
     }
 
+    /** Stops the renewals, but leaves the lease in the store for the next attempt. */
+    public void suspend() {
+        var _ = renewals.shutdownNow();
+    }
+
+    /** Ends the suspended lease of an earlier attempt at the same location, as soon as this one is stored. */
+    public synchronized void replace(Lease earlier) {
+        if (key == null) {
+            key = earlier.key();
+        } else {
+            release(earlier.key());
+        }
+    }
+
+    private synchronized @Nullable String key() {
+        return key;
+    }
+
     /** Ends the lease. */
     @Override
     public void close() {
-        var _ = renewals.shutdownNow();
-        release();
+        suspend();
+        release(key());
     }
 }

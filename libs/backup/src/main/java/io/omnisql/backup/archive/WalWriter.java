@@ -31,6 +31,9 @@ public final class WalWriter {
     private long stored;
     private int parts;
 
+    /** The first upload runs alone: it may begin a run, and a hole before a run's first object cannot be seen. */
+    private int uploadsMax = 1;
+
     /**
      * @param start the position of the first byte that will be appended
      * @param stored the end of the archive, in the same segment and not before {@code start}. Earlier bytes only complete the segment
@@ -92,6 +95,7 @@ public final class WalWriter {
     private void awaitOldest() throws IOException {
         WalObject object = uploads.element().transfer().await();
         uploads.remove();
+        uploadsMax = UPLOADS_MAX;
         if (object.start().bytes() < stored) {
             onMerged.accept(object);
         }
@@ -112,7 +116,7 @@ public final class WalWriter {
     public void send(int timeline) throws IOException {
         long end = position();
         if (end > sent) {
-            while (uploads.size() == UPLOADS_MAX
+            while (uploads.size() == uploadsMax
                     || uploads.stream().mapToLong(WalArchive.Upload::bytes).sum() > UPLOAD_BYTES_MAX) {
                 awaitOldest();
             }

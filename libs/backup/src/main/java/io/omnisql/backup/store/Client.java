@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.opendal.AsyncExecutor;
 import org.apache.opendal.AsyncOperator;
 import org.jspecify.annotations.Nullable;
@@ -63,20 +64,31 @@ final class Client implements AutoCloseable {
         return service;
     }
 
-    /** Starts a request. The result fails with {@link TimeoutException} after the timeout, or if the client is closed. */
+    /** Starts a request. The result fails with {@link TimeoutException} after the timeout, which may grow, or if the client is closed. */
     synchronized <T> CompletableFuture<T> submit(
-            Duration timeout, Function<AsyncOperator, CompletableFuture<T>> request) {
+            Supplier<Duration> timeout, Function<AsyncOperator, CompletableFuture<T>> request) {
         if (isClosed) {
             return CompletableFuture.failedFuture(new TimeoutException());
         }
-        CompletableFuture<T> result =
-                request.apply(operator).copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<T> result = request.apply(operator).copy();
+        failWhenLate(result, System.nanoTime(), timeout);
         long number = requests++;
         pending.put(number, result);
         return result.whenComplete((answer, _) -> {
             keptBytes.addAndGet(SMALL_ANSWER_BYTES + contentBytes(answer));
             pending.remove(number);
         });
+    }
+
+    private static void failWhenLate(CompletableFuture<?> result, long begunNanos, Supplier<Duration> timeout) {
+        long leftNanos = timeout.get().toNanos() - (System.nanoTime() - begunNanos);
+        if (leftNanos <= 0) {
+            result.completeExceptionally(new TimeoutException());
+        } else if (!result.isDone()) {
+            var _ = result.copy()
+                    .orTimeout(leftNanos, TimeUnit.NANOSECONDS)
+                    .whenComplete((_, _) -> failWhenLate(result, begunNanos, timeout));
+        }
     }
 
     private static long contentBytes(@Nullable Object answer) {

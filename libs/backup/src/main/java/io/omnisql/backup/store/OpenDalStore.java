@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.opendal.AsyncOperator;
 import org.apache.opendal.Entry;
@@ -24,8 +25,9 @@ final class OpenDalStore implements ObjectStore {
     /** For a request without much data. */
     static final Duration DEADLINE = Duration.ofSeconds(20);
 
-    private static final int BYTES_PER_SECOND_MIN = 128 << 10;
-    private static final int READ_DEADLINES = 4;
+    /** The size of an object is unknown before it is read. This is that of a piece of a base backup. */
+    private static final int READ_BYTES = 8 << 20;
+
     private static final int LISTING_DEADLINES_MAX = 128;
     private static final int SLOW_FOLDERS_MAX = 1024;
     private static final int ATTEMPTS_MAX = 3;
@@ -33,6 +35,7 @@ final class OpenDalStore implements ObjectStore {
 
     private final StoreSettings settings;
     private final Duration deadline;
+    private final Bandwidth bandwidth = new Bandwidth();
 
     /** OpenDAL fetches all pages of a listing in one call. So a folder gets twice as many deadlines after each timeout. */
     private final Map<String, Integer> listingDeadlines = new ConcurrentHashMap<>();
@@ -47,9 +50,11 @@ final class OpenDalStore implements ObjectStore {
 
     @Override
     public void put(String key, byte[] content) throws IOException {
-        Duration timeout = deadline.plusSeconds(content.length / BYTES_PER_SECOND_MIN);
         try {
-            if (call("write " + key, timeout, store -> store.write(key, content).thenApply(_ -> key))
+            if (transfer(
+                            "write " + key,
+                            content.length,
+                            store -> store.write(key, content).thenApply(_ -> key))
                     .isEmpty()) {
                 throw Failures.of(settings, "write " + key, "the bucket or folder does not exist");
             }
@@ -61,7 +66,7 @@ final class OpenDalStore implements ObjectStore {
 
     @Override
     public Optional<byte[]> get(String key) throws IOException {
-        return call("read " + key, deadline.multipliedBy(READ_DEADLINES), store -> store.read(key));
+        return transfer("read " + key, READ_BYTES, store -> store.read(key));
     }
 
     @Override
@@ -130,15 +135,25 @@ final class OpenDalStore implements ObjectStore {
         }
     }
 
+    private <T> Optional<T> transfer(String action, long bytes, Function<AsyncOperator, CompletableFuture<T>> request)
+            throws IOException {
+        try (Bandwidth.Share share = bandwidth.share(bytes)) {
+            return call(action, () -> deadline.plus(share.time()), request, 1);
+        }
+    }
+
     /** Empty if the object does not exist. */
     private <T> Optional<T> call(String action, Duration timeout, Function<AsyncOperator, CompletableFuture<T>> request)
             throws IOException {
-        return call(action, timeout, request, 1);
+        return call(action, () -> timeout, request, 1);
     }
 
     /** Repeats a request whose connection another client may have broken. All requests are idempotent. */
     private <T> Optional<T> call(
-            String action, Duration timeout, Function<AsyncOperator, CompletableFuture<T>> request, int attempt)
+            String action,
+            Supplier<Duration> timeout,
+            Function<AsyncOperator, CompletableFuture<T>> request,
+            int attempt)
             throws IOException {
         BooleanSupplier wasAnyClosed = Client.watchClosings();
         Client used;

@@ -1,5 +1,7 @@
 package io.omnisql.backup.store;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -20,12 +22,16 @@ public final class RetryingStore implements ObjectStore {
     /** How long a base backup or a verification repeats one request. */
     public static final Duration JOB_RETRY_MAX = Duration.ofMinutes(15);
 
+    private static final System.Logger LOG = System.getLogger(RetryingStore.class.getName());
+    private static final int ATTEMPTS_PER_LOG_LINE = 16;
+    private static final Duration REFUSAL_MAX = Duration.ofMinutes(2);
     private static final Duration FIRST_ANSWER_MAX = Duration.ofSeconds(15);
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 5000;
 
     private final ObjectStore store;
     private final Duration retryMax;
+    private final Duration refusalMax;
     private final Consumer<StoreException> onRetry;
     private volatile boolean hasAnswered;
 
@@ -34,32 +40,53 @@ public final class RetryingStore implements ObjectStore {
         T send() throws IOException;
     }
 
-    /** Repeats each request for {@code retryMax}. {@code onRetry} gets the failure before each pause, on the request's thread. */
+    /**
+     * Repeats each request for {@code retryMax}, but a refused one for two minutes. {@code onRetry} gets the failure before each pause,
+     * on the request's thread.
+     */
     public RetryingStore(ObjectStore store, Duration retryMax, Consumer<StoreException> onRetry) {
+        this(store, retryMax, REFUSAL_MAX, onRetry);
+    }
+
+    RetryingStore(ObjectStore store, Duration retryMax, Duration refusalMax, Consumer<StoreException> onRetry) {
         this.store = store;
         this.retryMax = retryMax;
+        this.refusalMax = refusalMax;
         this.onRetry = onRetry;
     }
 
-    /** The store for requests that may well be refused. It waits only for an unreachable store, and only for seconds. */
-    public static ObjectStore briefly(ObjectStore store) {
-        return new RetryingStore(
-                store instanceof RetryingStore retrying ? retrying.store : store, Duration.ZERO, _ -> {});
+    /** The store for requests that may well be refused. It waits only for an unreachable store, as long as the given one does. */
+    public static ObjectStore failingOnRefusal(ObjectStore store) {
+        return store instanceof RetryingStore retrying
+                ? new RetryingStore(retrying.store, retrying.retryMax, Duration.ZERO, retrying.onRetry)
+                : store;
     }
 
     private <T> T repeated(Request<T> request) throws IOException {
         long begun = System.nanoTime();
-        for (long pauseMillis = PAUSE_MILLIS_MIN; ; pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX)) {
+        long reachableSince = begun; // A token may expire during an outage, so refusals have their own clock.
+        long pauseMillis = PAUSE_MILLIS_MIN;
+        for (int attempt = 1; ; attempt++) {
             try {
                 T answer = request.send();
                 hasAnswered = true;
                 return answer;
             } catch (StoreException e) {
-                if (System.nanoTime() - begun >= limitFor(e).toNanos()) {
+                long now = System.nanoTime();
+                boolean isUnreachable = e.kind() == StoreException.Kind.UNREACHABLE;
+                if (now - (isUnreachable ? begun : reachableSince)
+                        >= limitFor(e).toNanos()) {
                     throw e;
+                }
+                reachableSince = isUnreachable ? now : reachableSince;
+                if (attempt % ATTEMPTS_PER_LOG_LINE == 1) {
+                    LOG.log(
+                            WARNING,
+                            "A request to the store is repeated: attempt=" + attempt + " cause=" + e.getMessage());
                 }
                 onRetry.accept(e);
                 pause(pauseMillis);
+                pauseMillis = Math.min(2 * pauseMillis, PAUSE_MILLIS_MAX);
             }
         }
     }
@@ -67,8 +94,8 @@ public final class RetryingStore implements ObjectStore {
     private Duration limitFor(StoreException failure) {
         return switch (failure.kind()) {
             case FULL -> Duration.ZERO; // The retention may free space, but it waits for the job.
-            case UNREACHABLE -> hasAnswered && retryMax.isPositive() ? retryMax : FIRST_ANSWER_MAX;
-            case DENIED, FAILED -> hasAnswered ? retryMax : Duration.ZERO;
+            case UNREACHABLE -> hasAnswered ? retryMax : FIRST_ANSWER_MAX;
+            case DENIED, FAILED -> hasAnswered ? refusalMax : Duration.ZERO;
         };
     }
 

@@ -22,6 +22,9 @@ class ExpiryTest {
 
         assertThat(Expiry.of(catalog, day(25), Set.of()))
                 .isEqualTo(new Expiry(List.of("half", "10"), List.of("old"), 20, Optional.empty()));
+        assertThat(Expiry.of(catalog, day(25), Set.of("10")))
+                .as("a leased backup keeps its restore points")
+                .isEqualTo(new Expiry(List.of("half"), List.of(), 10, Optional.empty()));
         assertThat(Expiry.of(catalog, day(1), Set.of()))
                 .isEqualTo(new Expiry(List.of("half"), List.of(), 10, Optional.empty()));
     }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -97,11 +98,10 @@ class StoreFaultsTest {
     @Test
     void segmentsThatOvertakeAFailedUploadLeaveNoGap() throws IOException {
         WalArchive wal = archive.wal();
-        send(254, 255).flush(1);
         wal.putCompleteness(segment(255), Instant.now());
         proxy.follow(head -> head.contains("000000FF.zst") ? 503 : PASS);
 
-        WalWriter failing = send(255, 258);
+        WalWriter failing = send(254, 258);
         await().atMost(WAIT_MAX).until(() -> wal.objects().size() == 3);
 
         assertThatThrownBy(() -> failing.flush(1)).isInstanceOf(StoreException.class);
@@ -117,6 +117,38 @@ class StoreFaultsTest {
 
         store.delete(wal.objects().get(1).key());
         assertThat(wal.ranges()).as("the loss of a confirmed segment is a gap").hasSize(2);
+    }
+
+    @Test
+    void nothingOvertakesTheFirstSegmentOfARun() throws IOException {
+        proxy.follow(head -> head.contains("000000FF.zst") ? 503 : PASS);
+
+        assertThatThrownBy(() -> send(255, 257)).isInstanceOf(StoreException.class);
+        assertThat(archive.wal().end()).isEmpty();
+    }
+
+    @Test
+    void leaseOfAFailedAttemptStaysUntilTheNextReplacesIt() throws IOException {
+        Lease failed = archive.lease(backUp("old", 1));
+        failed.suspend();
+        assertThat(archive.leased()).containsExactly("old");
+
+        try (Lease next = archive.lease(backUp("new", 2))) {
+            next.replace(failed);
+            assertThat(archive.leased()).containsExactly("new");
+        }
+        assertThat(archive.leased()).isEmpty();
+    }
+
+    @Test
+    void laterVerificationsAreOutsideTheBackupAndGoWithIt() throws IOException {
+        fill();
+        assertThat(store.folders("a/base/new/")).isEmpty();
+        assertThat(store.folders("a/verifications/")).containsExactly("new");
+
+        archive.expire(new Expiry(List.of("new"), List.of(), 0, Optional.empty()));
+
+        assertThat(store.folders("a/verifications/")).isEmpty();
     }
 
     @Test

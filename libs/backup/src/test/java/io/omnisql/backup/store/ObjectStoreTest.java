@@ -17,12 +17,15 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -173,6 +176,30 @@ class ObjectStoreTest {
             await().atMost(Duration.ofMinutes(2))
                     .ignoreExceptions()
                     .until(() -> store.list("a/").contains("large"));
+        }
+    }
+
+    @Test
+    void outageIsWaitedForLongerThanARefusal() throws IOException {
+        List<StoreException> retried = new ArrayList<>();
+        try (Minio minio = Minio.start(folder);
+                var proxy = new StoreProxy(minio);
+                var store = new RetryingStore(
+                        ObjectStore.open(proxy.settings("a")),
+                        Duration.ofDays(1),
+                        Duration.ofMillis(200),
+                        retried::add)) {
+            ObjectStore planning = RetryingStore.failingOnRefusal(store);
+            store.put("key", CONTENT);
+            assertThat(planning.list("")).containsExactly("key");
+            var requests = new AtomicInteger();
+            proxy.follow(_ -> requests.incrementAndGet() <= 4 ? 503 : 403);
+
+            assertThatThrownBy(() -> planning.list("")).hasMessageContaining("refuses access");
+            assertThat(retried).isNotEmpty().noneMatch(StoreException::isDenied);
+            assertThat(CompletableFuture.supplyAsync(() -> failureOf(store).kind()))
+                    .succeedsWithin(Duration.ofMinutes(1))
+                    .isEqualTo(StoreException.Kind.DENIED);
         }
     }
 
