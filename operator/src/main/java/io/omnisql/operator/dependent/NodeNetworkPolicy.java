@@ -9,6 +9,8 @@ import java.util.Optional;
  * another policy, such as the one for clients.
  */
 final class NodeNetworkPolicy {
+    static final String SUFFIX = "nodes";
+
     private NodeNetworkPolicy() {}
 
     static Optional<NetworkPolicy> desired(DesiredState desired) {
@@ -21,7 +23,7 @@ final class NodeNetworkPolicy {
         var betweenPeers = desired.pooled()
                 ? List.of(NetworkRules.tcp(Ports.PEER), NetworkRules.tcp(Ports.POOLER))
                 : List.of(NetworkRules.tcp(Ports.PEER));
-        return Optional.of(NetworkRules.of(desired, "nodes")
+        return Optional.of(NetworkRules.of(desired, SUFFIX)
                 .editSpec()
                 .withPolicyTypes("Ingress", "Egress")
                 .addNewIngress()

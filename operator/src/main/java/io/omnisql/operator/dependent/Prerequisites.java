@@ -15,7 +15,8 @@ import java.util.Optional;
 public record Prerequisites(Names names) {
     /**
      * Whether {@code object} may only be applied after {@code other}. Pods need what they mount, and never begin without their network
-     * policies. A certificate needs its stored authority, and clients must get that first.
+     * policies. A certificate needs its stored authority, and clients must get that first. Without the network policy of the nodes,
+     * any other one would separate them from each other.
      *
      * @param exists whether the object exists already
      */
@@ -25,9 +26,20 @@ public record Prerequisites(Names names) {
             int place = order.indexOf(other.getMetadata().getName());
             return place >= 0 && place < order.indexOf(object.getMetadata().getName());
         }
+        if (object instanceof NetworkPolicy && other instanceof NetworkPolicy) {
+            return !exists && other.getMetadata().getName().equals(names.cluster() + "-" + NodeNetworkPolicy.SUFFIX);
+        }
         return podOf(object)
                 .filter(pod -> other instanceof NetworkPolicy ? !exists : uses(pod, other))
                 .isPresent();
+    }
+
+    /** Whether {@code object} has the settings of wanted pods that need {@code other}. Old pods might not restart with new settings. */
+    public static boolean configuresPodsThatNeed(HasMetadata object, HasMetadata other, List<HasMetadata> wanted) {
+        return object instanceof ConfigMap
+                && wanted.stream()
+                        .flatMap(owner -> podOf(owner).stream())
+                        .anyMatch(pod -> uses(pod, object) && uses(pod, other));
     }
 
     /** Whether the object has a pod template. */

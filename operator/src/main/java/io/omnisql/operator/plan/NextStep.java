@@ -25,6 +25,7 @@ public final class NextStep {
                 RepairPlan::pods,
                 RepairPlan::volumes,
                 RepairPlan::replacement,
+                StoragePlan::smallerSize,
                 RolloutPlan::next,
                 MembershipPlan::next,
                 PodCountPlan::surplus,

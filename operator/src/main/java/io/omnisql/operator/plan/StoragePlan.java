@@ -34,6 +34,14 @@ final class StoragePlan {
         return view.initialized() || view.voters().isPresent() ? Optional.empty() : size(view);
     }
 
+    /** A size that was set back is corrected before any wait for a pod, whose claim may be refused for the larger one. */
+    static Optional<Action> smallerSize(ClusterView view) {
+        return view.podSet() != null
+                        && view.podSet().claimBytes() > view.wanted().storageBytes()
+                ? size(view)
+                : Optional.empty();
+    }
+
     static Optional<Action> size(ClusterView view) {
         return view.podSet() != null
                         && view.podSet().claimBytes() != view.wanted().storageBytes()

@@ -1,6 +1,7 @@
 package io.omnisql.operator.plan;
 
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,14 +35,17 @@ public record VolumePlan(long specBytes, @Nullable Growth growth, List<VolumeVie
                 : volumes.stream().mapToLong(growth::neededBytes).reduce(reachedBytes(), Math::max);
     }
 
-    /** The size for new volumes. It is at least that of the smallest member, whose data they must hold. */
+    /**
+     * The size for new volumes. It is at least that of the smallest member, whose data they must hold, and at most what Kubernetes has
+     * accepted for a member.
+     */
     public long templateBytes() {
         long smallest = volumes.stream()
                 .filter(VolumeView::ofMember)
                 .mapToLong(volume -> Math.min(volume.requestedBytes(), volume.capacityBytes()))
                 .min()
                 .orElse(0);
-        return Math.max(reachedBytes(), smallest);
+        return Math.clamp(reachedBytes(), smallest, largestRequest().orElse(Long.MAX_VALUE));
     }
 
     /** The volumes whose request must change. Kubernetes lets the request of a failed expansion be lowered, but not to the capacity. */
@@ -63,12 +67,15 @@ public record VolumePlan(long specBytes, @Nullable Growth growth, List<VolumeVie
         return bytes % MIB == 0 ? bytes / MIB + "Mi" : Long.toString(bytes);
     }
 
-    private long reachedBytes() {
-        long largest = volumes.stream()
+    private OptionalLong largestRequest() {
+        return volumes.stream()
                 .filter(VolumeView::ofMember)
                 .mapToLong(VolumeView::requestedBytes)
-                .max()
-                .orElse(0);
+                .max();
+    }
+
+    private long reachedBytes() {
+        long largest = largestRequest().orElse(0);
         return growth == null ? specBytes : Math.max(specBytes, Math.min(largest, growth.limitBytes()));
     }
 }

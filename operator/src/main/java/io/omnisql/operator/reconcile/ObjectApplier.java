@@ -138,7 +138,9 @@ public final class ObjectApplier {
         for (HasMetadata object : wanted) {
             HasMetadata found = existing(object.getClass(), object.getMetadata().getName(), context)
                     .orElse(null);
-            if (missed.stream().anyMatch(other -> prerequisites.needs(object, found != null, other))) {
+            if (missed.stream()
+                    .anyMatch(other -> prerequisites.needs(object, found != null, other)
+                            || Prerequisites.configuresPodsThatNeed(object, other, wanted))) {
                 missed.add(object);
             } else if (found == null || isDue(object, found, context)) {
                 if (refusals.attempt(() -> applyOne(object, found, context))) {

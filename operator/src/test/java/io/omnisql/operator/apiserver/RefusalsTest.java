@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.omnisql.operator.api.Condition;
 import java.io.IOException;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,7 +58,7 @@ class RefusalsTest {
                         .contains("second"));
         assertThat(operator.nodes().roles()).containsKey("shop");
         assertThat(operator.awaitReady(1).holds(Condition.RECONCILED)).isFalse();
-        assertThat(operator.events()).containsOnlyOnce("ExpansionRefused");
+        assertThat(operator.events()).containsOnlyOnce("ExpansionRefused").doesNotContain("RenewPodSet");
 
         // when
         operator.apply("{replicas: 1, storage: {size: 5Gi}}");
@@ -80,8 +82,11 @@ class RefusalsTest {
 
     @Test
     void statefulSetThatCouldNotBeRecreatedIsNotDeleted() {
+        allowExpansion();
         forbidPriorityClasses();
         String uid = podSet().require().getMetadata().getUid();
+        operator.apply("{replicas: 1, storage: {size: 6Gi}, scheduling: {priorityClassName: urgent}}");
+        operator.awaitReason(Condition.VOLUMES_READY, "Resizing");
 
         operator.apply(
                 "{replicas: 1, storage: {size: 6Gi}, scheduling: {priorityClassName: urgent}, roles: [{name: shop}]}");
@@ -118,7 +123,100 @@ class RefusalsTest {
                 .contains("refused join");
     }
 
+    @Test
+    void sizeCanBeSetBackWhileNewMembersAreAwaited() {
+        allowExpansion();
+        operator.apply("{replicas: 1, storage: {size: 6Gi}}");
+        awaitTemplateSize("6Gi");
+        operator.nodes().refuseJoins();
+        operator.awaitReason(Condition.VOLUMES_READY, "Resizing");
+
+        operator.apply("{replicas: 3, storage: {size: 5Gi}}");
+
+        awaitTemplateSize("5Gi");
+    }
+
+    @Test
+    void noNetworkPolicyIsCreatedWithoutThatOfTheNodes() {
+        var policies = client.network().networkPolicies().inNamespace(operator.namespace());
+        forbid("networkpolicies", "object.metadata.name != \"db-nodes\"", policies.withName("db-nodes")::require);
+        operator.apply("{replicas: 1, storage: {size: 5Gi}, networkPolicy: {enabled: false}}");
+        await().atMost(RunningOperator.TIMEOUT)
+                .until(() -> policies.list().getItems().isEmpty());
+
+        operator.apply("{replicas: 1, storage: {size: 5Gi}}");
+
+        operator.awaitStatus(status -> !status.holds(Condition.RECONCILED));
+        assertThat(policies.list().getItems()).isEmpty();
+    }
+
+    @Test
+    void runningPodIsNotDeletedWhileItsStatefulSetIsRefused() {
+        forbidPriorityClasses();
+        operator.apply("{replicas: 1, storage: {size: 5Gi}, scheduling: {priorityClassName: urgent}}");
+        operator.awaitReason(Condition.PROGRESSING, "ObjectRefused");
+        var pod = client.pods().inNamespace(operator.namespace()).withName("db-0");
+        String uid = pod.require().getMetadata().getUid();
+
+        MergePatch.apply(pod, "{\"metadata\": {\"labels\": {\"controller-revision-hash\": \"older\"}}}");
+        operator.apply(
+                "{replicas: 1, storage: {size: 5Gi}, scheduling: {priorityClassName: urgent}, roles: [{name: shop}]}");
+
+        operator.awaitStatus(status -> status.holds(Condition.ROLES_READY));
+        assertThat(pod.require().getMetadata().getUid()).isEqualTo(uid);
+        assertThat(operator.events()).doesNotContain("DeletePod");
+    }
+
+    @Test
+    void settingsWaitWithTheirPods() {
+        var account = client.serviceAccounts()
+                .inNamespace(operator.namespace())
+                .withName(podSet().require().getSpec().getTemplate().getSpec().getServiceAccountName());
+        forbid("serviceaccounts", "false", account::require);
+        account.delete();
+        operator.awaitReason(Condition.PROGRESSING, "ObjectRefused");
+
+        operator.apply(
+                "{replicas: 1, storage: {size: 5Gi}, postgresql: {parameters: {work_mem: 8MB}}, roles: [{name: shop}]}");
+
+        operator.awaitStatus(status -> status.holds(Condition.ROLES_READY));
+        var settings = client.configMaps().inNamespace(operator.namespace()).withName("db-settings");
+        assertThat(settings.require().getData().get("node.properties")).doesNotContain("work_mem");
+    }
+
+    private void awaitTemplateSize(String size) {
+        await().atMost(RunningOperator.TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+            var claim = podSet().require().getSpec().getVolumeClaimTemplates().getFirst();
+            assertThat(claim.getSpec().getResources().getRequests().get("storage"))
+                    .hasToString(size);
+        });
+    }
+
+    private void allowExpansion() {
+        client.resource("""
+                apiVersion: storage.k8s.io/v1
+                kind: StorageClass
+                metadata: {name: growable}
+                provisioner: example.org/nobody
+                allowVolumeExpansion: true
+                """).serverSideApply();
+        MergePatch.apply(
+                client.persistentVolumeClaims()
+                        .inNamespace(operator.namespace())
+                        .withName("data-db-0"),
+                "{\"spec\": {\"storageClassName\": \"growable\"}}");
+    }
+
     private void forbidPriorityClasses() {
+        forbid("statefulsets", "!has(object.spec.template.spec.priorityClassName)", () -> {
+            var urgent = podSet().require();
+            urgent.getSpec().getTemplate().getSpec().setPriorityClassName("urgent");
+            return urgent;
+        });
+    }
+
+    /** Returns when the API server refuses the example. */
+    private void forbid(String resources, String unless, Supplier<HasMetadata> example) {
         var policy = client.resourceList("""
                 apiVersion: admissionregistration.k8s.io/v1
                 kind: ValidatingAdmissionPolicy
@@ -126,19 +224,18 @@ class RefusalsTest {
                 spec:
                   matchConstraints:
                     namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %1$s}}
-                    resourceRules: [{apiGroups: [apps], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [statefulsets]}]
-                  validations: [{expression: '!has(object.spec.template.spec.priorityClassName)', message: no priority}]
+                    resourceRules: [{apiGroups: ['*'], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [%2$s]}]
+                  validations: [{expression: '%3$s', message: not here}]
                 ---
                 apiVersion: admissionregistration.k8s.io/v1
                 kind: ValidatingAdmissionPolicyBinding
                 metadata: {name: %1$s}
                 spec: {policyName: %1$s, validationActions: [Deny]}
-                """.formatted(operator.namespace()));
+                """.formatted(operator.namespace(), resources, unless));
         policy.create();
-        await().atMost(RunningOperator.TIMEOUT).untilAsserted(() -> {
-            var urgent = podSet().require();
-            urgent.getSpec().getTemplate().getSpec().setPriorityClassName("urgent");
-            assertThatThrownBy(() -> client.resource(urgent).dryRun().update()).hasMessageContaining("no priority");
-        });
+        await().atMost(RunningOperator.TIMEOUT)
+                .untilAsserted(() -> assertThatThrownBy(
+                                () -> client.resource(example.get()).dryRun().update())
+                        .hasMessageContaining("not here"));
     }
 }

@@ -71,6 +71,14 @@ class VolumePlanTest {
     }
 
     @Test
+    void newVolumesGetOnlyASizeThatKubernetesHasAccepted() {
+        assertThat(new VolumePlan(20 * GIB, null, List.of(member(10, 10, null))).templateBytes())
+                .isEqualTo(10 * GIB);
+        assertThat(new VolumePlan(20 * GIB, null, List.of(member(20, 10, null))).templateBytes())
+                .isEqualTo(20 * GIB);
+    }
+
+    @Test
     void failedExpansionIsReportedAndRepeatedWithASmallerSize() {
         var failed = List.of(member(9000, 10, "too large"));
         var plan = new VolumePlan(11 * GIB, null, failed);
