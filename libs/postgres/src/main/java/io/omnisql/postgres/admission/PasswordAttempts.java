@@ -64,6 +64,13 @@ public final class PasswordAttempts {
         return Duration.ZERO;
     }
 
+    /** Whether {@link #admit} would make the client wait now. It does not count as an attempt. */
+    public synchronized boolean isPaused(ClientNetwork client, String role) {
+        long now = nanoTime.getAsLong();
+        Failures known = current(Pair.of(client, role), now);
+        return known != null && known.count >= FREE_FAILURES && known.nextNanos - now > 0;
+    }
+
     /** The password was wrong, or there is no such role. */
     public synchronized void failed(ClientNetwork client, String role) {
         long now = nanoTime.getAsLong();

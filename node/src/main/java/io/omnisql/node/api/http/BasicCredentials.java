@@ -30,6 +30,8 @@ record BasicCredentials(String role, String password) {
         boolean isPossible = !role.isEmpty()
                 && !password.isEmpty()
                 && (role + password).indexOf('\0') < 0
+                && StandardCharsets.UTF_8.newEncoder().canEncode(role)
+                && StandardCharsets.UTF_8.newEncoder().canEncode(password)
                 && role.getBytes(StandardCharsets.UTF_8).length <= ROLE_BYTES_MAX;
         return isPossible ? Optional.of(new BasicCredentials(role, password)) : Optional.empty();
     }

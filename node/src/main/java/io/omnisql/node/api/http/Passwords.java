@@ -49,6 +49,12 @@ final class Passwords {
         CompletionStage<ScramVerifier> of(String role);
     }
 
+    /** A check that precedes that of the password, and may ask other nodes. */
+    @FunctionalInterface
+    interface Precondition<T> {
+        T check() throws RequestRefused;
+    }
+
     /**
      * Remembers no password yet.
      *
@@ -64,18 +70,30 @@ final class Passwords {
         this.secret = new SecretKeySpec(bytes, "HmacSHA256");
     }
 
+    /** Checks the precondition, unless {@link #login} would now refuse the client for its wrong passwords. */
+    <T> T unlessPaused(BasicCredentials credentials, ClientNetwork client, Precondition<T> precondition)
+            throws RequestRefused {
+        if (!attempts.isPaused(client, credentials.role())) {
+            return precondition.check();
+        }
+        if (rememberedLogin(credentials).isEmpty()) {
+            throw tooManyWrongPasswords();
+        }
+        try {
+            return precondition.check();
+        } catch (RequestRefused _) {
+            throw tooManyWrongPasswords(); // Another error would show that the password is right.
+        }
+    }
+
     /** The login; empty if the credentials are wrong. Blocks for PostgreSQL, and for the check of a new password. */
     Optional<Login> login(BasicCredentials credentials, ClientNetwork client) throws RequestRefused {
-        var known = new Login(
-                credentials.role(), verifier(local, credentials.role()).text());
-        if (isRemembered(hash(known.role(), known.verifier(), credentials.password()))) {
-            return Optional.of(known);
+        Optional<Login> known = rememberedLogin(credentials);
+        if (known.isPresent()) {
+            return known;
         }
         if (!attempts.admit(client, credentials.role()).isZero()) {
-            throw new RequestRefused(SqlError.withHint(
-                    SqlState.TOO_MANY_CONNECTIONS,
-                    "too many wrong passwords for this role came from this address",
-                    "Try again in some seconds, with the right password."));
+            throw tooManyWrongPasswords();
         }
         ScramVerifier verifier = verifier(current, credentials.role());
         var login = new Login(credentials.role(), verifier.text());
@@ -91,6 +109,21 @@ final class Passwords {
     /** Whether the role can still log in with the same password, as far as this node has replayed. */
     CompletionStage<Boolean> isValid(Login login) {
         return local.of(login.role()).thenApply(verifier -> verifier.text().equals(login.verifier()));
+    }
+
+    private Optional<Login> rememberedLogin(BasicCredentials credentials) throws RequestRefused {
+        String role = credentials.role();
+        String verifier = verifier(local, role).text();
+        return isRemembered(hash(role, verifier, credentials.password()))
+                ? Optional.of(new Login(role, verifier))
+                : Optional.empty();
+    }
+
+    private static RequestRefused tooManyWrongPasswords() {
+        return new RequestRefused(SqlError.withHint(
+                SqlState.TOO_MANY_CONNECTIONS,
+                "too many wrong passwords for this role came from this address",
+                "Try again in some seconds, with the right password."));
     }
 
     private static ScramVerifier verifier(Verifiers verifiers, String role) throws RequestRefused {

@@ -80,16 +80,21 @@ public final class SqlService implements AutoCloseable {
 
     private Authenticated login(Optional<BasicCredentials> given, Client client) throws RequestRefused {
         BasicCredentials credentials = given.orElseThrow(SqlService::wrongPassword);
+        var network = ClientNetwork.of(client.address());
+        RoleRules rules = passwords.unlessPaused(credentials, network, () -> checkRules(credentials.role(), client));
+        Login login = passwords.login(credentials, network).orElseThrow(SqlService::wrongPassword);
+        return new Authenticated(login, client, rules);
+    }
+
+    private RoleRules checkRules(String role, Client client) throws RequestRefused {
         RoleRules rules;
         try {
-            rules = Blocking.await(server.rules(credentials.role()), LOOKUP_MAX, "No memberships");
+            rules = Blocking.await(server.rules(role), LOOKUP_MAX, "No memberships");
         } catch (IOException e) {
             throw RequestRefused.tryAgain(SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not answer");
         }
         HttpRules.checkAnyDatabase(rules, client);
-        Login login =
-                passwords.login(credentials, ClientNetwork.of(client.address())).orElseThrow(SqlService::wrongPassword);
-        return new Authenticated(login, client, rules);
+        return rules;
     }
 
     private static RequestRefused wrongPassword() {

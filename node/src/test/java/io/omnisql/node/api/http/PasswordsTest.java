@@ -113,6 +113,39 @@ class PasswordsTest {
                 .isEmpty();
     }
 
+    @Test
+    void pausedClientCausesLookupsOnlyWithAKnownPassword() throws RequestRefused {
+        var attempts = new PasswordAttempts();
+        var guarded = new Passwords(this::stored, this::stored, attempts, new SecureRandom());
+        var right = new BasicCredentials("somebody", "secret");
+        var wrong = new BasicCredentials("somebody", "wrong");
+        var lookups = new AtomicInteger();
+        Passwords.Precondition<Integer> rejection = () -> {
+            throw new RequestRefused("28000", "rejected");
+        };
+        verifiers.put("somebody", verifier("secret"));
+        assertThat(guarded.login(right, CLIENT)).isPresent();
+        assertThatThrownBy(() -> guarded.unlessPaused(wrong, CLIENT, rejection)).hasMessageContaining("rejected");
+
+        for (int i = 0; i < 20; i++) {
+            attempts.failed(CLIENT, "somebody");
+        }
+
+        assertThatThrownBy(() -> guarded.unlessPaused(wrong, CLIENT, lookups::incrementAndGet))
+                .hasMessageContaining("too many wrong passwords");
+        assertThatThrownBy(() -> guarded.unlessPaused(right, CLIENT, rejection))
+                .hasMessageContaining("too many wrong passwords");
+        assertThat(guarded.unlessPaused(right, CLIENT, lookups::incrementAndGet))
+                .isEqualTo(1);
+    }
+
+    @Test
+    void refusesHalfOfASurrogatePair() {
+        assertThat(BasicCredentials.of("a" + Character.MIN_HIGH_SURROGATE, "b")).isEmpty();
+        assertThat(BasicCredentials.of("a", "b" + Character.MIN_LOW_SURROGATE)).isEmpty();
+        assertThat(BasicCredentials.of("a" + Character.toString(0x1F600), "b")).isPresent();
+    }
+
     private static Optional<BasicCredentials> parsed(@Nullable String header) {
         return BasicCredentials.parse(header);
     }
