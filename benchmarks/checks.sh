@@ -66,7 +66,7 @@ export PGPASSFILE=$work/passwords
 (umask 077 && touch "$PGPASSFILE")
 shopt -s inherit_errexit
 baseline=$(at_baseline prepare)
-ours=$(prepare)
+ours=$(OMNISQL_EARLY_WAL_READ=false prepare) # Its gain would hide the cost of the checks.
 
 machine
 printf '\n| 16 connections | per second | baseline | ratio ± two standard errors |\n|---|--:|--:|--:|\n| upserts '
