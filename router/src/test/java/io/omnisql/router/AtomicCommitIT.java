@@ -2,6 +2,7 @@ package io.omnisql.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -49,7 +50,9 @@ class AtomicCommitIT {
     void nothingIsLostOrDoubled() throws Exception {
         System.out.println("-Dseed=" + SEED);
         try (var database = new TestDatabase(folder)) {
-            List<TestCluster> groups = List.of(database.addGroup(3, settings()), database.addGroup(3, settings()));
+            List<TestCluster> groups = List.of(
+                    database.addGroup(3, PostgresPrograms.settings()),
+                    database.addGroup(3, PostgresPrograms.settings()));
             TestRouter first = database.addRouter(Map.of());
             TestRouter second = database.addRouter(Map.of());
             Bank.create(first);
@@ -86,11 +89,6 @@ class AtomicCommitIT {
             assertThat(second.query("SELECT count(*) > 0 FROM omnisql.moves WHERE state = 'done'"))
                     .containsExactly("t");
         }
-    }
-
-    private static Map<String, String> settings() {
-        String programs = System.getenv("OMNISQL_TEST_POSTGRES_PROGRAMS");
-        return programs == null ? Map.of() : Map.of("OMNISQL_POSTGRES_PROGRAMS_FOLDER", programs);
     }
 
     private void strike(TestRouter router, Phase phase, Runnable fault) {

@@ -1,12 +1,12 @@
 package io.omnisql.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnisql.certificates.CertificateIssuer;
 import io.omnisql.certificates.KeyedCertificate;
 import io.omnisql.certificates.Lifetime;
 import io.omnisql.certificates.Pem;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
 import java.io.OutputStream;
@@ -84,8 +84,13 @@ class LoginMethodsIT {
             String uri = "postgresql://127.0.0.1:%d/omnisql?sslmode=verify-full&sslrootcert=%s&user=%s&%s"
                     .formatted(port, folder.resolve("ca.crt"), role, String.join("&", parameters));
             if (isLibpq) {
-                assumeTrue(Program.isInstalled("psql"), "SKIPPED: psql is not installed");
-                return Program.run(folder, TestCluster.TIMEOUT, "psql", "-XwAtc", "SELECT current_user", uri)
+                return Program.run(
+                                folder,
+                                TestCluster.TIMEOUT,
+                                PostgresPrograms.path("psql"),
+                                "-XwAtc",
+                                "SELECT current_user",
+                                uri)
                         .output()
                         .strip();
             }

@@ -1,6 +1,7 @@
 package io.omnisql.node.cluster;
 
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -39,7 +40,7 @@ class ConsistencyIT {
     @BeforeAll
     static void startThreeNodes() throws IOException {
         Map<String, String> settings = new HashMap<>(TestCluster.PRODUCT_TIMING);
-        settings.putAll(Rewind.settings());
+        settings.putAll(PostgresPrograms.settings());
         settings.put("OMNISQL_LOG_RETAINED_BYTES", Integer.toString(64 << 20));
         cluster = TestCluster.configure(folder, 3, settings);
         DISKS.mount(cluster);

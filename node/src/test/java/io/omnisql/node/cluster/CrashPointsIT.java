@@ -3,6 +3,7 @@ package io.omnisql.node.cluster;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 
 import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -75,7 +76,7 @@ class CrashPointsIT {
 
     @BeforeAll
     static void startThreeNodes() throws IOException {
-        cluster = TestCluster.start(folder, 3, Rewind.settings());
+        cluster = TestCluster.start(folder, 3, PostgresPrograms.settings());
     }
 
     @BeforeEach
@@ -102,7 +103,7 @@ class CrashPointsIT {
     @MethodSource("crashPoints")
     void nothingIsLostOrDoubled(Step step, Crash crash) throws Exception {
         if (step == Step.REWIND_RECORDED || step == Step.REWOUND) {
-            Rewind.assumeAvailable();
+            PostgresPrograms.assumeAvailable();
         }
         try (var load = new CheckedLoad(cluster)) {
             load.awaitProgress("at first");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -37,7 +38,7 @@ class DamageIT {
 
     @BeforeAll
     static void startThreeNodes() throws IOException {
-        cluster = TestCluster.start(folder, 3, Rewind.settings());
+        cluster = TestCluster.start(folder, 3, PostgresPrograms.settings());
     }
 
     @BeforeEach
@@ -84,7 +85,7 @@ class DamageIT {
     /** The third node is down, so only the target of the rewind has the pages. */
     @Test
     void rewindDoesNotCopyAShortFile() throws Exception {
-        Rewind.assumeAvailable();
+        PostgresPrograms.assumeAvailable();
         TestNode former = isolatedFormerLeaderThatNeedsARewind();
         TestNode source = cluster.leader();
         Path file = former.postgresData().resolve(source.postgresData().relativize(Damage.file(source, "item")));
@@ -108,7 +109,7 @@ class DamageIT {
 
     @Test
     void rewindCopiesATruncationByVacuum() throws Exception {
-        Rewind.assumeAvailable();
+        PostgresPrograms.assumeAvailable();
         TestNode former = isolatedFormerLeaderThatNeedsARewind();
         TestNode source = cluster.leader();
         cluster.execute("DELETE FROM item");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import io.omnisql.postgres.server.Names;
 import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
@@ -139,9 +140,7 @@ final class OldData implements AutoCloseable {
     }
 
     private static List<String> dump(String uri) {
-        Rewind.assumeAvailable(); // The same programs have pg_dump.
-        String programs = System.getenv("OMNISQL_TEST_POSTGRES_PROGRAMS");
-        Program.Result dump = Program.run(Path.of("."), Duration.ofMinutes(1), programs + "/pg_dump", uri);
+        Program.Result dump = Program.run(Path.of("."), Duration.ofMinutes(1), PostgresPrograms.path("pg_dump"), uri);
         assertThat(dump.exitCode()).as(dump.output()).isZero();
         // pg_dump writes a random key, and only later minor versions give each column an option with a position of
         // their WAL.

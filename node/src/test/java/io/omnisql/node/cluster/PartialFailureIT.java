@@ -6,6 +6,7 @@ import static io.omnisql.testkit.TestCluster.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -37,7 +38,7 @@ class PartialFailureIT {
 
     @BeforeAll
     static void startThreeNodes() throws IOException, SQLException {
-        cluster = TestCluster.start(folder, 3, Rewind.settings());
+        cluster = TestCluster.start(folder, 3, PostgresPrograms.settings());
         cluster.execute("CREATE TABLE item (id serial)");
     }
 

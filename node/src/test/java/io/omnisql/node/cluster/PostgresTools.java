@@ -1,5 +1,6 @@
 package io.omnisql.node.cluster;
 
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
 import java.nio.file.Path;
@@ -15,8 +16,8 @@ final class PostgresTools {
 
     /** Runs a script of bash, not as root, which PostgreSQL refuses. Skips the test without the programs. */
     static Program.Result run(Path folder, Map<String, String> variables, String script) {
-        Rewind.assumeAvailable();
-        String programs = Objects.requireNonNull(Rewind.settings().get("OMNISQL_POSTGRES_PROGRAMS_FOLDER"));
+        PostgresPrograms.assumeAvailable();
+        String programs = Objects.requireNonNull(PostgresPrograms.settings().get("OMNISQL_POSTGRES_PROGRAMS_FOLDER"));
         var environment = new HashMap<>(variables);
         environment.put("PATH", programs + ":" + System.getenv("PATH"));
         List<String> command = new ArrayList<>();

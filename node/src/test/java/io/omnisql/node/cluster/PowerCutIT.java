@@ -8,6 +8,7 @@ import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.node.replication.wal.WalEnd;
 import io.omnisql.node.replication.wal.WalFiles;
 import io.omnisql.postgres.server.DataFolder;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -37,7 +38,7 @@ class PowerCutIT {
     @Test
     void clusterOfOneNodeGetsItsWalBackFromTheLog() throws Exception {
         try (disks;
-                var cluster = TestCluster.configure(folder, 1, Rewind.settings());
+                var cluster = TestCluster.configure(folder, 1, PostgresPrograms.settings());
                 var load = start(cluster)) {
             loseDecidedWal(cluster, load, true);
             load.stopAndCheck();
@@ -46,9 +47,9 @@ class PowerCutIT {
 
     @Test
     void formerPrimaryNeedsNoSnapshotAfterACutOfItsMachineOrOfAll() throws Exception {
-        Rewind.assumeAvailable();
+        PostgresPrograms.assumeAvailable();
         try (disks;
-                var cluster = TestCluster.configure(folder, 3, Rewind.settings());
+                var cluster = TestCluster.configure(folder, 3, PostgresPrograms.settings());
                 var load = start(cluster)) {
             loseDecidedWal(cluster, load, false);
             loseDecidedWal(cluster, load, true);

@@ -2,9 +2,9 @@ package io.omnisql.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.omnisql.admin.MembershipView;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
@@ -245,7 +245,6 @@ class ReadReplicaIT {
             }
         }
 
-        assumeTrue(Program.isInstalled("psql"), "SKIPPED: psql is not installed");
         String memberPort = Integer.toString(cluster.node(1).sqlPort());
         String readerPort = Integer.toString(cluster.node(READER).sqlPort());
         assertThat(connectionInfo(member + "," + reader, "standby")).contains(readerPort);
@@ -266,7 +265,7 @@ class ReadReplicaIT {
     private static String connectionInfo(String hosts, String attributes) {
         String uri = "postgresql://app:" + TestCluster.PASSWORD.replace(" ", "%20") + "@" + hosts
                 + "/omnisql?target_session_attrs=" + attributes;
-        return Program.run(folder, TIMEOUT, "psql", "-X", uri, "-c", "\\conninfo")
+        return Program.run(folder, TIMEOUT, PostgresPrograms.path("psql"), "-X", uri, "-c", "\\conninfo")
                 .output();
     }
 

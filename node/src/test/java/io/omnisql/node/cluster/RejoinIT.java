@@ -5,6 +5,7 @@ import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -35,7 +36,7 @@ class RejoinIT {
 
     @BeforeAll
     static void startThreeNodes() throws IOException {
-        cluster = TestCluster.start(folder, 3, Rewind.settings());
+        cluster = TestCluster.start(folder, 3, PostgresPrograms.settings());
     }
 
     @BeforeEach
@@ -53,7 +54,7 @@ class RejoinIT {
     /** Crash recovery makes the undecided commit visible in PostgreSQL. */
     @Test
     void formerPrimaryHidesItsUndecidedCommitAndIsRewound() throws SQLException {
-        Rewind.assumeAvailable();
+        PostgresPrograms.assumeAvailable();
         TestNode leader = killLeaderWithUndecidedRow();
         var steps = new ReplicationSteps(leader);
 
@@ -87,7 +88,7 @@ class RejoinIT {
     /** Its WAL changes a page of a file that is empty by the time of the crash. A standby would end with "invalid pages". */
     @Test
     void primaryThatCrashesBeforeItsFirstCheckpointNeedsNoSnapshot() throws Exception {
-        Rewind.assumeAvailable();
+        PostgresPrograms.assumeAvailable();
         changeAPageWithoutItsImage();
         cluster.execute("CREATE TABLE slows_the_checkpoint AS SELECT generate_series(1, 200000)");
         TestNode promoted = handOver();
@@ -146,7 +147,7 @@ class RejoinIT {
 
     @Test
     void regularStopLetsARewindFinish() throws SQLException {
-        Rewind.assumeAvailable();
+        PostgresPrograms.assumeAvailable();
         TestNode former = killLeaderWithUndecidedRow();
         var steps = new ReplicationSteps(former);
         cluster.execute("INSERT INTO item VALUES (2)");
@@ -163,7 +164,7 @@ class RejoinIT {
 
     @Test
     void rewindThatCannotReachItsSourceIsRepeatedWithoutASnapshot() throws IOException, SQLException {
-        Rewind.assumeAvailable();
+        PostgresPrograms.assumeAvailable();
         TestNode former = killLeaderWithUndecidedRow();
         var steps = new ReplicationSteps(former);
         former.start();

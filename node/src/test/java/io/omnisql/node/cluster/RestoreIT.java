@@ -18,6 +18,7 @@ import io.omnisql.node.restore.TestArchive;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.TestPostgres;
 import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -96,7 +97,7 @@ class RestoreIT {
     }
 
     private TestCluster restoring(int members, Map<String, String> more) throws IOException {
-        var settings = new HashMap<>(Rewind.settings());
+        var settings = new HashMap<>(PostgresPrograms.settings());
         settings.put(RESTORE + "LOCATION", location.toString());
         settings.putAll(more);
         return TestCluster.configure(folder, members, settings);

@@ -3,6 +3,7 @@ package io.omnisql.node.cluster;
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.nio.file.Path;
@@ -22,8 +23,8 @@ class RewindWithShortLogIT {
 
     @Test
     void longCheckpointCostsNoSnapshot(@TempDir Path folder) throws Exception {
-        Rewind.assumeAvailable();
-        Map<String, String> settings = new HashMap<>(Rewind.settings());
+        PostgresPrograms.assumeAvailable();
+        Map<String, String> settings = new HashMap<>(PostgresPrograms.settings());
         settings.put("OMNISQL_LOG_RETAINED_BYTES", Integer.toString(24 << 20));
         try (TestCluster cluster = TestCluster.start(folder, 3, settings)) {
             TestNode former = cluster.leader();

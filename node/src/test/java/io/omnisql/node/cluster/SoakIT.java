@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.admin.client.AdminException;
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import io.omnisql.postgres.server.Names;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
@@ -101,7 +102,7 @@ class SoakIT {
 
     @BeforeEach
     void configureNodes() throws IOException {
-        Rewind.assumeAvailable();
+        PostgresPrograms.assumeAvailable();
         cluster = TestCluster.configure(folder, MEMBERS.size(), settings());
     }
 
@@ -130,7 +131,7 @@ class SoakIT {
 
     private Map<String, String> settings() throws IOException {
         Map<String, String> settings = new HashMap<>(TestCluster.PRODUCT_TIMING);
-        settings.putAll(Rewind.settings());
+        settings.putAll(PostgresPrograms.settings());
         settings.put("OMNISQL_VERIFY_PERIOD", "20s");
         settings.put("OMNISQL_LOG_RETAINED_BYTES", Integer.toString(64 << 20));
         settings.put("OMNISQL_POSTGRES_PARAMETERS_MAX_WAL_SIZE", "128MB");
@@ -264,7 +265,7 @@ class SoakIT {
     private void assertBackupsRestore() throws IOException, SQLException {
         var _ = new BackupClient(cluster.leader()).awaitRestorable();
         String digests = String.join(" UNION ALL ", cluster.query(TABLE_DIGESTS));
-        Map<String, String> settings = new HashMap<>(Rewind.settings());
+        Map<String, String> settings = new HashMap<>(PostgresPrograms.settings());
         settings.put("OMNISQL_RESTORE_LOCATION", folder.resolve("backups").toString());
         try (TestCluster restored = TestCluster.start(restoreFolder, 1, settings)) {
             assertThat(restored.query(digests)).containsExactlyInAnyOrderElementsOf(cluster.query(digests));
@@ -276,7 +277,7 @@ class SoakIT {
         Program.Result result = Program.run(
                 node.postgresData(),
                 TIMEOUT,
-                Rewind.settings(),
+                PostgresPrograms.settings(),
                 "bash",
                 "-euc",
                 "$OMNISQL_POSTGRES_PROGRAMS_FOLDER/pg_amcheck --heapallindexed -h \"$(sed -n 5p postmaster.pid)\" -U $0 $1",

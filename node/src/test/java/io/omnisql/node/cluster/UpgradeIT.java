@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.postgres.server.TestSidecar;
 import io.omnisql.testkit.Folders;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
@@ -186,11 +187,11 @@ class UpgradeIT {
     /** The embedded PostgreSQL has a much older ICU than a system's. */
     @Test
     void nodeWithAnotherIcuIsReadyOnlyWhileNoDatabaseUsesIt() throws IOException, SQLException {
-        Rewind.assumeAvailable();
-        try (TestCluster cluster = TestCluster.start(folder, 3, Rewind.settings())) {
+        PostgresPrograms.assumeAvailable();
+        try (TestCluster cluster = TestCluster.start(folder, 3, PostgresPrograms.settings())) {
             TestNode other = cluster.followers().getFirst();
             other.stop();
-            Rewind.settings().keySet().forEach(setting -> other.set(setting, ""));
+            PostgresPrograms.settings().keySet().forEach(setting -> other.set(setting, ""));
             cluster.startAll();
 
             cluster.execute("CREATE TABLE word (text text COLLATE unicode PRIMARY KEY)");

@@ -3,6 +3,7 @@ package io.omnisql.node.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;
@@ -137,12 +138,11 @@ class DriversIT {
 
     @Test
     void psql() {
-        assumeTrue(Program.isInstalled("psql"), "SKIPPED: psql is not installed");
 
         Program.Result result = Program.run(
                 folder,
                 RUN,
-                "psql",
+                PostgresPrograms.path("psql"),
                 "-X",
                 "-v",
                 "ON_ERROR_STOP=1",
@@ -167,7 +167,6 @@ class DriversIT {
     @ParameterizedTest
     @ValueSource(strings = {"simple", "extended", "prepared"})
     void pgbench(String mode) throws IOException {
-        assumeTrue(Program.isInstalled("pgbench"), "SKIPPED: pgbench is not installed");
         Path script = folder.resolve("upsert-" + mode + ".sql");
         Files.writeString(script, """
                 \\set k random(1, 1000)
@@ -176,14 +175,26 @@ class DriversIT {
         succeeds(
                 folder,
                 RUN,
-                "psql",
+                PostgresPrograms.path("psql"),
                 "-X",
                 uri,
                 "-c",
                 "CREATE TABLE IF NOT EXISTS pgbench_upsert (k int PRIMARY KEY, v int)");
 
         Program.Result upserts = Program.run(
-                folder, RUN, "pgbench", "-n", "-M", mode, "-f", script.toString(), "-c", "4", "-t", "100", uri);
+                folder,
+                RUN,
+                PostgresPrograms.path("pgbench"),
+                "-n",
+                "-M",
+                mode,
+                "-f",
+                script.toString(),
+                "-c",
+                "4",
+                "-t",
+                "100",
+                uri);
 
         assertThat(upserts.exitCode()).as(upserts.output()).isZero();
         assertThat(upserts.output()).contains("400/400");
@@ -191,10 +202,10 @@ class DriversIT {
 
     @Test
     void pgbenchLoadsItsTablesAndRunsItsStandardScript() {
-        assumeTrue(Program.isInstalled("pgbench"), "SKIPPED: pgbench is not installed");
-        succeeds(folder, RUN, "pgbench", "-i", uri);
+        succeeds(folder, RUN, PostgresPrograms.path("pgbench"), "-i", uri);
 
-        Program.Result result = Program.run(folder, RUN, "pgbench", "-M", "prepared", "-c", "4", "-t", "50", uri);
+        Program.Result result = Program.run(
+                folder, RUN, PostgresPrograms.path("pgbench"), "-M", "prepared", "-c", "4", "-t", "50", uri);
 
         assertThat(result.exitCode()).as(result.output()).isZero();
         assertThat(result.output()).contains("200/200");

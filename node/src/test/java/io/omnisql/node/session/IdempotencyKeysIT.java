@@ -3,10 +3,10 @@ package io.omnisql.node.session;
 import static io.omnisql.node.session.WireClient.EXECUTE;
 import static io.omnisql.node.session.WireClient.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.omnisql.node.session.ClientMessage.Bind;
 import io.omnisql.node.session.ClientMessage.Parse;
+import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;
@@ -224,13 +224,10 @@ class IdempotencyKeysIT {
 
     @Test
     void ownerCanStillDumpTheDatabase(@TempDir Path folder) {
-        String programs = System.getenv().getOrDefault("OMNISQL_TEST_POSTGRES_PROGRAMS", "");
-        assumeFalse(
-                programs.isEmpty(), "SKIPPED: set OMNISQL_TEST_POSTGRES_PROGRAMS to the bin folder of a PostgreSQL 17");
         first.run(INSERT);
 
-        Program.Result dump =
-                Program.run(folder, Duration.ofMinutes(1), programs + "/pg_dump", CLUSTER.uri(CLUSTER.follower()));
+        Program.Result dump = Program.run(
+                folder, Duration.ofMinutes(1), PostgresPrograms.path("pg_dump"), CLUSTER.uri(CLUSTER.follower()));
 
         assertThat(dump.exitCode()).as(dump.output()).isZero();
         assertThat(dump.output()).contains("CREATE TABLE public.t").doesNotContain("pg_omnisql");
