@@ -64,6 +64,16 @@ public final class OmniPaxos {
         enterNextConfiguration();
     }
 
+    /**
+     * How many of the next ticks only advance the time. The host may defer them until its next call. They are less than half of a heartbeat
+     * round, so that a host which was paused meanwhile has time left to receive the replies.
+     */
+    public int deferrableTicks() {
+        int untilResend = settings.resendTicks() - resendTicks;
+        int untilTimeout = voter == null ? untilResend : Math.min(untilResend, voter.ticksUntilElectionTimeout());
+        return Math.min(untilTimeout, Math.ceilDiv(settings.electionTimeoutTicks(), 2)) - 1;
+    }
+
     private void resend() {
         if (voter != null) {
             voter.resend();

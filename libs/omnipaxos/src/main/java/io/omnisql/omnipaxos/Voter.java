@@ -41,6 +41,10 @@ final class Voter {
         }
     }
 
+    int ticksUntilElectionTimeout() {
+        return settings.electionTimeoutTicks() - electionTicks;
+    }
+
     void resend() {
         sequencePaxos.resend();
     }

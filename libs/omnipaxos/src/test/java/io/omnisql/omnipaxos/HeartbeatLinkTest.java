@@ -3,6 +3,8 @@ package io.omnisql.omnipaxos;
 import static io.omnisql.omnipaxos.ReplicaGroup.touching;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Elections when the host reports links that open and break. By default one tick is one election timeout. */
@@ -24,6 +26,21 @@ class HeartbeatLinkTest {
         timeOut(3, 1, 1, 2, 3, 1, 2, 3);
 
         assertThat(group.node(1).status().promise()).isEqualTo(new Ballot(1, 1, 0, 3));
+    }
+
+    @Test
+    void deferrableTicksEndBeforeEachTimeoutAndWithinHalfARound() {
+        OmniPaxos core = ReplicaGroup.of(new Settings(0, 10, 7, 1L << 20, 100, 1_000, 64L << 20), 1, 2, 3)
+                .node(1)
+                .core;
+        List<Integer> deferrable = new ArrayList<>();
+
+        for (int tick = 0; tick < 10; tick++) {
+            deferrable.add(core.deferrableTicks());
+            core.tick();
+        }
+
+        assertThat(deferrable).containsExactly(4, 4, 4, 3, 2, 1, 0, 2, 1, 0);
     }
 
     @Test

@@ -138,7 +138,6 @@ class DriversIT {
 
     @Test
     void psql() {
-
         Program.Result result = Program.run(
                 folder,
                 RUN,

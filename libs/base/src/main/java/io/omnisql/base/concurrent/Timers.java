@@ -10,12 +10,21 @@ public final class Timers {
 
     /** The time until the next multiple of the period: more than zero, and at most the period. */
     public static Duration atMost(Duration period) {
-        return period.minusNanos(Math.floorMod(System.nanoTime() - ORIGIN_NANOS, period.toNanos()));
+        return atMost(period, System.nanoTime());
+    }
+
+    private static Duration atMost(Duration period, long nowNanos) {
+        return period.minusNanos(Math.floorMod(nowNanos - ORIGIN_NANOS, period.toNanos()));
     }
 
     /** The time until the next multiple of the period that is at least half a period away. */
     public static Duration about(Duration period) {
-        Duration next = atMost(period);
+        return about(period, System.nanoTime());
+    }
+
+    /** The same, from this value of {@link System#nanoTime}. */
+    public static Duration about(Duration period, long nowNanos) {
+        Duration next = atMost(period, nowNanos);
         return 2 * next.toNanos() < period.toNanos() ? next.plus(period) : next;
     }
 }

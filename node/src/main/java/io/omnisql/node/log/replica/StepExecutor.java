@@ -1,6 +1,6 @@
 package io.omnisql.node.log.replica;
 
-import io.omnisql.base.concurrent.Timers;
+import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.omnipaxos.Ballot;
 import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.Message;
@@ -48,7 +48,8 @@ final class StepExecutor implements Runnable {
     private final OutputHandler handler;
     private final List<ReplicaInput> batch = new ArrayList<>(INPUTS_PER_STEP);
     private final ProposalBatcher held = new ProposalBatcher();
-    private long nextTickNanos;
+    private final Idleness idleness = new Idleness();
+    private final Ticker ticker;
 
     StepExecutor(ReplicaLoop.Parts parts, InputQueue inputs, FatalError fatalError, ExecutorService blocking) {
         this.parts = parts;
@@ -57,7 +58,7 @@ final class StepExecutor implements Runnable {
         this.coalescer = new MessageCoalescer(parts.links());
         this.handler = new OutputHandler(parts, coalescer, blocking);
         this.status = parts.core().status();
-        this.nextTickNanos = System.nanoTime() + parts.tick().toNanos();
+        this.ticker = new Ticker(parts.tick(), System.nanoTime());
     }
 
     void start() {
@@ -152,7 +153,7 @@ final class StepExecutor implements Runnable {
      * because an unpark costs the other thread more than a timed wake-up costs this one. Called with the lock held.
      */
     private long untilNext(long now) {
-        long untilTick = nextTickNanos - now;
+        long untilTick = ticker.dueNanos() - now;
         boolean shortSleeps = now - lastHeldNanos < SHORT_SLEEPS_PERIOD.toNanos();
         long most = shortSleeps ? Math.min(untilTick, ProposalBatcher.HOLD_MAX.toNanos()) : untilTick;
         return coalescer.untilRelease(held.untilRelease(most, now), now);
@@ -203,12 +204,15 @@ final class StepExecutor implements Runnable {
     private boolean stepNow() {
         batch.clear();
         inputs.drainTo(batch, INPUTS_PER_STEP);
+        long now = System.nanoTime();
+        while (ticker.takeDeferred(now)) {
+            parts.core().tick();
+        }
         long token = inputs.durableToken();
         if (token != tokenSeen) {
             tokenSeen = token;
             handler.durable(token, parts.core());
         }
-        long now = System.nanoTime();
         boolean busy = handler.isLogBusy();
         held.release(busy, now, this::open);
         coalescer.release(now);
@@ -217,28 +221,33 @@ final class StepExecutor implements Runnable {
                 open(input);
             }
         }
-        if (now - nextTickNanos >= 0) {
+        if (ticker.takeDue(now)) {
             parts.core().tick();
-            // After a pause (a long garbage collection, a suspended machine) missed ticks are not repeated: the
-            // protocol would count each of them as silence of the peers.
-            nextTickNanos = System.nanoTime() + Timers.about(parts.tick()).toNanos();
         }
         if (parts.core().hasOutput()) {
-            Output output = parts.core().takeOutput();
-            Status before = status;
-            // Reads at level leader wait for this decided index, so it must cover all that the output acknowledges.
-            status = parts.core().status();
-            if (status.decidedIndex() > before.decidedIndex()) {
-                coalescer.decided(status);
-            }
-            handler.handle(output);
-            reportChange(before, status);
+            handleOutput();
+        }
+        if (ticker.defer(idleness.isIdle() ? parts.core().deferrableTicks() : 0)) {
+            LockSupport.unpark(thread);
         }
         isLogBusy = handler.isLogBusy();
         if (!held.isEmpty() || coalescer.isAwaited()) {
             wakeInTime();
         }
         return parts.core().hasOutput();
+    }
+
+    private void handleOutput() {
+        Output output = parts.core().takeOutput();
+        Status before = status;
+        // Reads at level leader wait for this decided index, so it must cover all that the output acknowledges.
+        status = parts.core().status();
+        if (status.decidedIndex() > before.decidedIndex()) {
+            idleness.end();
+            coalescer.decided(status);
+        }
+        handler.handle(output);
+        reportChange(before, status);
     }
 
     private void open(ReplicaInput input) {
