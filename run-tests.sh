@@ -123,7 +123,7 @@ select_postgresql() {
   if programs=$(find_postgresql_17); then
     export OMNISQL_TEST_POSTGRES_PROGRAMS=$programs
   else
-    echo "SKIPPED: the tests that need pg_rewind: no complete PostgreSQL 17 is installed (see --help)" >&2
+    echo "SKIPPED: the tests that need pg_rewind, psql or pgbench: no complete PostgreSQL 17 is installed (see --help)" >&2
   fi
 }
 
@@ -177,14 +177,14 @@ test_java() {
 test_programs() {
   step "applications and the commands of the documents"
   scripts/build.sh node router cli client # The checks would build at the same time.
-  side_by_side check-applications.sh tour.sh
+  side_by_side scripts/check-applications.sh scripts/tour.sh
   step "compatibility with the last release, and the web console"
-  side_by_side check-compatibility.py "check-console.sh test"
+  side_by_side scripts/check-compatibility.py "scripts/check-console.sh test"
 }
 
 test_deployment() {
   step "Terraform and Helm"
-  side_by_side check-terraform.sh check-helm.sh
+  side_by_side scripts/check-terraform.sh scripts/check-helm.sh
 }
 
 # side_by_side CHECK...: runs the scripts at once. Each uses about one core, and their clusters have different ports. The output of those that
@@ -196,15 +196,15 @@ side_by_side() {
   for check in "$@"; do
     # Their nodes end before the optimising compiler pays off.
     # shellcheck disable=SC2086 # A check may have an argument.
-    OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} scripts/$check >"$logs/$check" 2>&1 &
+    OMNISQL_JAVA_OPTS=${OMNISQL_JAVA_OPTS:--XX:TieredStopAtLevel=1} $check >"$logs/${check##*/}" 2>&1 &
     processes[$check]=$!
   done
   for check in "$@"; do
-    if wait "${processes[$check]}"; then cat "$logs/$check"; else failed+=("$check"); fi
+    if wait "${processes[$check]}"; then cat "$logs/${check##*/}"; else failed+=("$check"); fi
   done
   for check in "${failed[@]}"; do
-    cat "$logs/$check"
-    echo "run-tests.sh: scripts/$check has failed" >&2
+    cat "$logs/${check##*/}"
+    echo "run-tests.sh: $check has failed" >&2
   done
   rm -r "$logs"
   [ ${#failed[@]} = 0 ]
@@ -241,7 +241,7 @@ case "$what" in
     export HELM
     if [ -z "${OMNISQL_E2E_NODE_IMAGE:-}" ] || [ -z "${OMNISQL_E2E_POSTGRES_IMAGE:-}" ] || [ -z "${OMNISQL_E2E_OPERATOR_IMAGE:-}" ]; then
       step "images"
-      images/build.sh
+      side_by_side "images/build.sh node operator" "images/build.sh postgres"
     fi
     step "tests on Kubernetes"
     maven -pl e2e verify -De2e.skip=false "$@"

@@ -12,7 +12,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 ADDED_MAX = 2
 
-# A turn takes about four minutes on two cores. The classes that are not named here are in every run.
+# The classes that are not named here are in every run.
 JAVA_TURNS = (
     "DamageIT PartialFailureIT SingleNodeIT ReadersTest ClientMessagesFuzzTest",
     "MachinesIT OperatorMemoryIT RecoveryTimeTest",

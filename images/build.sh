@@ -72,10 +72,14 @@ runtime() { # FOLDER
   cp -r "$work/runtime" "$1/runtime"
 }
 
-application() { # MODULE FOLDER [ALL MODULES TO BUILD]
-  echo "Building the $1 ..."
-  (cd "$root" && mvn -q -B -pl "${3:-$1}" -am package -Dquick)
-  cp -r "$root/$1/target/quarkus-app" "$2/app"
+# One run of Maven builds the programs of all images.
+build_programs() {
+  local modules=()
+  [[ ${images[*]} != *node* ]] || modules+=(node router)
+  [[ ${images[*]} != *operator* ]] || modules+=(operator)
+  [ ${#modules[@]} -gt 0 ] || return 0
+  echo "Building: ${modules[*]} ..."
+  (cd "$root" && IFS=, && mvn -q -B -T 2 -pl "${modules[*]}" -am package -Dquick)
 }
 
 # OpenDAL would unpack its 45 MB to /tmp at each start, and a killed container would leave them there until its pod is evicted.
@@ -87,6 +91,7 @@ unpack_opendal() { # FOLDER
   rm "$1"/app/lib/main/org.apache.opendal.*-linux-*.jar
 }
 
+build_programs
 for image in "${images[@]}"; do
   context=${contexts:-$work}/$image
   mkdir -p "$context"
@@ -94,7 +99,7 @@ for image in "${images[@]}"; do
   case "$image" in
     node)
       cp "$root/images/node/psql" "$root/images/node/omnisql-router" "$context/"
-      application node "$context" node,router
+      cp -r "$root/node/target/quarkus-app" "$context/app"
       cp "$root/router/target/omnisql-router.jar" "$root/config/jvm.options" "$context/app/"
       unpack_opendal "$(cd "$context" && pwd)"
       # The embedded PostgreSQL is for machines without containers. Here only the training for the ahead-of-time cache uses it.
@@ -104,7 +109,7 @@ for image in "${images[@]}"; do
       runtime "$context"
       ;;
     operator)
-      application operator "$context"
+      cp -r "$root/operator/target/quarkus-app" "$context/app"
       runtime "$context"
       ;;
     postgres)
