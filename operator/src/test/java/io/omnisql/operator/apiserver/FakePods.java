@@ -24,7 +24,7 @@ final class FakePods {
     static String revision(StatefulSet set) {
         return "r"
                 + Integer.toHexString(
-                        Serialization.asYaml(set.getSpec().getTemplate()).hashCode());
+                        Serialization.asJson(set.getSpec().getTemplate()).hashCode());
     }
 
     List<Pod> of(StatefulSet set) {

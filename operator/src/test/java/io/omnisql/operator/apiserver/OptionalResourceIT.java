@@ -39,7 +39,9 @@ class OptionalResourceIT {
                 folder)) {
             var pods = client.apps().statefulSets().inNamespace("default").withName("unsharded");
 
-            await().atMost(TIMEOUT).until(() -> pods.get() != null || !operator.isAlive());
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> pods.get() != null || !operator.isAlive());
 
             assertThat(operator.log()).contains("A resource is ignored", "kind=OmniSqlShardedDatabase");
             assertThat(pods.get()).as(operator.log()).isNotNull();

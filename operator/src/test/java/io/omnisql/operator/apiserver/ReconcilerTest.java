@@ -85,6 +85,7 @@ class ReconcilerTest {
 
         // then
         await().atMost(RunningOperator.TIMEOUT)
+                .pollInterval(RunningOperator.POLL_INTERVAL)
                 .untilAsserted(() -> assertThat(
                                 client
                                         .persistentVolumeClaims()
@@ -126,6 +127,7 @@ class ReconcilerTest {
 
     private void awaitServiceTo(String pod) {
         await().atMost(RunningOperator.TIMEOUT)
+                .pollInterval(RunningOperator.POLL_INTERVAL)
                 .untilAsserted(() -> assertThat(client.services()
                                 .inNamespace(operator.namespace())
                                 .withName("db-rw")
@@ -174,6 +176,7 @@ class ReconcilerTest {
 
         // then
         await().atMost(RunningOperator.TIMEOUT)
+                .pollInterval(RunningOperator.POLL_INTERVAL)
                 .until(() ->
                         sets.get() != null && !sets.get().getMetadata().getUid().equals(uid));
         var after = operator.awaitStatus(status -> "Running".equals(status.phase())
@@ -244,6 +247,7 @@ class ReconcilerTest {
                 .inNamespace(operator.namespace())
                 .withName("data-db-0");
         await().atMost(RunningOperator.TIMEOUT)
+                .pollInterval(RunningOperator.POLL_INTERVAL)
                 .untilAsserted(() -> assertThat(Stream.of(claim, operator.secret("db-app"), operator.secret("db-ca")))
                         .allSatisfy(object -> assertThat(
                                         object.require().getMetadata().getOwnerReferences())

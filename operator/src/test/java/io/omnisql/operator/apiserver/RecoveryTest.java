@@ -78,7 +78,7 @@ class RecoveryTest {
         String kept = volume("data-db-1");
         operator.nodes().silence(0);
         operator.nodes().silence(2);
-        operator.awaitStatus(status -> RunningOperator.holds(status, Condition.AVAILABLE, Condition.FALSE));
+        operator.reconcileUntil(status -> RunningOperator.holds(status, Condition.AVAILABLE, Condition.FALSE));
 
         // when
         operator.apply(ORDERED.formatted(before.clusterUid()));
@@ -126,7 +126,7 @@ class RecoveryTest {
         // when
         operator.nodes().silence(0);
         operator.nodes().silence(2);
-        operator.awaitStatus(status -> RunningOperator.holds(status, Condition.AVAILABLE, Condition.FALSE));
+        operator.reconcileUntil(status -> RunningOperator.holds(status, Condition.AVAILABLE, Condition.FALSE));
         clock.set(Duration.ofMinutes(55));
         operator.awaitStatus(status -> RunningOperator.holds(status, Condition.DEGRADED, Condition.TRUE));
         operator.nodes().restore();
@@ -145,7 +145,7 @@ class RecoveryTest {
         operator.nodes().silence(0);
         operator.nodes().silence(2);
         operator.nodes().refuseRecovery();
-        operator.awaitStatus(status -> RunningOperator.holds(status, Condition.AVAILABLE, Condition.FALSE));
+        operator.reconcileUntil(status -> RunningOperator.holds(status, Condition.AVAILABLE, Condition.FALSE));
 
         // when
         operator.apply(ORDERED.formatted(before.clusterUid()));

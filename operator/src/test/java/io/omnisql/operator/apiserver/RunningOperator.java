@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.javaoperatorsdk.operator.Operator;
 import io.omnisql.operator.api.Condition;
@@ -42,9 +43,14 @@ import java.util.stream.Stream;
 
 /** A running operator with its installed rights and one cluster {@code db} of fake nodes, in its own namespace. */
 final class RunningOperator implements AutoCloseable {
+    private static final int POLLS_PER_SECOND = 4;
+    static final Duration POLL_INTERVAL = Duration.ofSeconds(1).dividedBy(POLLS_PER_SECOND);
     static final Duration TIMEOUT = Duration.ofSeconds(60);
     static final String USER = "system:serviceaccount:omnisql-system:omnisql-operator";
     private static final AtomicInteger NUMBER = new AtomicInteger();
+
+    /** Shared by all operators, because each new one inspects the classes of all kinds again. */
+    private static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
 
     private final KubernetesClient client;
     private final Clock clock;
@@ -97,6 +103,7 @@ final class RunningOperator implements AutoCloseable {
 
     private static KubernetesClient impersonating(KubernetesClient administrator, String user) {
         return new KubernetesClientBuilder()
+                .withKubernetesSerialization(SERIALIZATION)
                 .withConfig(new ConfigBuilder(administrator.getConfiguration())
                         .withImpersonateUsername(user)
                         .withImpersonateGroups("system:serviceaccounts", "system:authenticated")
@@ -204,7 +211,7 @@ final class RunningOperator implements AutoCloseable {
 
     OmniSqlClusterStatus awaitStatus(Predicate<OmniSqlClusterStatus> wanted) {
         return await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(250))
+                .pollInterval(POLL_INTERVAL)
                 .until(
                         () -> Optional.ofNullable(cluster().get()).map(OmniSqlCluster::getStatus),
                         status -> status.filter(wanted).isPresent())
@@ -213,16 +220,23 @@ final class RunningOperator implements AutoCloseable {
 
     /** Waits until the condition has this reason. It causes reconciliations meanwhile, because nodes and Secrets of users cause none. */
     Condition awaitReason(String type, String reason) {
-        return await().atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(250))
-                .until(
-                        () -> {
-                            touchSettings();
-                            return Optional.ofNullable(cluster().require().getStatus())
-                                    .flatMap(status -> status.condition(type));
-                        },
-                        found -> found.map(Condition::reason).equals(Optional.of(reason)))
+        return reconcileUntil(
+                        status -> status.condition(type).map(Condition::reason).equals(Optional.of(reason)))
+                .condition(type)
                 .orElseThrow();
+    }
+
+    /** Waits for the status, and causes a reconciliation each second instead of waiting for the operator's timer. */
+    OmniSqlClusterStatus reconcileUntil(Predicate<OmniSqlClusterStatus> wanted) {
+        var polls = new AtomicInteger();
+        touchSettings();
+        return awaitStatus(status -> {
+            boolean isReached = wanted.test(status);
+            if (!isReached && polls.incrementAndGet() % POLLS_PER_SECOND == 0) {
+                touchSettings();
+            }
+            return isReached;
+        });
     }
 
     private void touchSettings() {

@@ -257,7 +257,10 @@ class ShardingTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(RunningOperator.TIMEOUT).ignoreExceptions().untilAsserted(assertion);
+        await().atMost(RunningOperator.TIMEOUT)
+                .pollInterval(RunningOperator.POLL_INTERVAL)
+                .ignoreExceptions()
+                .untilAsserted(assertion);
     }
 
     private Resource<OmniSqlShardedDatabase> database() {
