@@ -21,6 +21,9 @@ public final class NodeConfigMap {
     /** Name of the settings file. */
     public static final String FILE = "node.properties";
 
+    static final String MEMBERS = "omnisql.bootstrap.members";
+    static final String NONCE = "omnisql.bootstrap.nonce";
+
     private static final int TICK_MILLIS = 50;
     private static final int DIGEST_LENGTH = 16;
 
@@ -70,9 +73,9 @@ public final class NodeConfigMap {
     private static Map<String, String> bootstrap(DesiredState desired) {
         var names = desired.names();
         return Map.of(
-                "omnisql.bootstrap.members",
+                MEMBERS,
                 addresses(names, desired.initialMembers()),
-                "omnisql.bootstrap.nonce",
+                NONCE,
                 nonce(desired.cluster(), desired.initialMembers()));
     }
 

@@ -27,11 +27,23 @@ public record Prerequisites(Names names) {
             return place >= 0 && place < order.indexOf(object.getMetadata().getName());
         }
         if (object instanceof NetworkPolicy && other instanceof NetworkPolicy) {
-            return !exists && other.getMetadata().getName().equals(names.cluster() + "-" + NodeNetworkPolicy.SUFFIX);
+            return !exists && connectsNodes(other);
         }
         return podOf(object)
                 .filter(pod -> other instanceof NetworkPolicy ? !exists : uses(pod, other))
                 .isPresent();
+    }
+
+    /** Whether this network policy is the one that lets the nodes reach each other. */
+    public boolean connectsNodes(HasMetadata policy) {
+        return policy.getMetadata().getName().equals(names.cluster() + "-" + NodeNetworkPolicy.SUFFIX);
+    }
+
+    /** The wanted object whose pods mount these settings. */
+    public static Optional<HasMetadata> configuredBy(ConfigMap settings, List<HasMetadata> wanted) {
+        return wanted.stream()
+                .filter(owner -> podOf(owner).filter(pod -> uses(pod, settings)).isPresent())
+                .findFirst();
     }
 
     /** Whether {@code object} has the settings of wanted pods that need {@code other}. Old pods might not restart with new settings. */

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  */
 final class ReaderConfigMap {
     private static final String READ_LEVEL = "omnisql.sql.default-read-level";
-    private static final String MEMBERS = "omnisql.reader.members";
+    static final String MEMBERS = "omnisql.reader.members";
 
     private ReaderConfigMap() {}
 

@@ -23,20 +23,21 @@ final class RouterConfigMap {
     private static final String PREFIX = "omnisql.router.";
     private static final String ANY_ADDRESS = "0.0.0.0";
 
+    static final String AUTOMATIC = PREFIX + "rebalance.automatic";
+    static final String GROUPS = PREFIX + "groups.";
+    static final String RETIRED_GROUPS = PREFIX + "retired-groups";
+
     private RouterConfigMap() {}
 
     static ConfigMap desired(DesiredRouters desired) {
         var groups = desired.groups();
         var settings = readAtStart(desired);
-        settings.put(
-                PREFIX + "rebalance.automatic",
-                Boolean.toString(desired.spec().rebalance().automatic()));
+        settings.put(AUTOMATIC, Boolean.toString(desired.spec().rebalance().automatic()));
         groups.offered()
-                .forEach(number -> settings.put(
-                        PREFIX + "groups." + number, addresses(desired.names().group(number))));
+                .forEach(number ->
+                        settings.put(GROUPS + number, addresses(desired.names().group(number))));
         settings.put(
-                PREFIX + "retired-groups",
-                groups.retired().stream().map(String::valueOf).collect(Collectors.joining(",")));
+                RETIRED_GROUPS, groups.retired().stream().map(String::valueOf).collect(Collectors.joining(",")));
         var files = new TreeMap<>(Map.of(FILE, NodeConfigMap.text(settings), AUTHORITIES, groups.authorities()));
         HbaEntry.of(desired).ifPresent(rules -> files.put(rules.name(), rules.text()));
         return new ConfigMapBuilder()

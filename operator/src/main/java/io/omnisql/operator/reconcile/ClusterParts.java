@@ -10,8 +10,8 @@ public final class ClusterParts {
 
     private ClusterParts(KubernetesClient client, NodeAdminClient admin, ReconcilerParts shared) {
         this.planner = new StepPlanner(client, admin, shared.observer());
-        this.executor = new StepExecutor(client, admin, shared);
-        this.reporter = new StatusReporter(client, shared);
+        this.executor = new StepExecutor(ClientRetries.limited(client), admin, shared);
+        this.reporter = new StatusReporter(ClientRetries.limited(client), shared);
     }
 
     /** Creates the components. */

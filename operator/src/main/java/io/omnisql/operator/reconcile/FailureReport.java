@@ -7,6 +7,8 @@ import io.omnisql.operator.api.OmniSqlCluster;
 import java.net.HttpURLConnection;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +21,11 @@ import java.util.stream.Stream;
 record FailureReport(String reason, String message, boolean passing) {
     private static final String FORBIDDEN = "Forbidden";
     private static final String INVALID = "Invalid";
+    private static final String WEBHOOK_FAILED = "WebhookFailed";
+
+    /** Only the message tells the status of a webhook from that of the API server itself. */
+    private static final Pattern WEBHOOK = Pattern.compile("(failed calling|admission) webhook \"");
+
     private static final int UNPROCESSABLE = 422;
     private static final int CAUSES_MAX = 10;
 
@@ -59,15 +66,21 @@ record FailureReport(String reason, String message, boolean passing) {
         return Optional.ofNullable(cluster.getStatus())
                 .flatMap(status -> status.condition(Condition.RECONCILED))
                 .filter(found -> found.observedGeneration() == metadata.getGeneration())
-                .filter(found ->
-                        found.reason().equals(FORBIDDEN) || found.reason().equals(INVALID))
+                .filter(found -> Set.of(FORBIDDEN, INVALID, WEBHOOK_FAILED).contains(found.reason()))
                 .map(found -> new FailureReport(found.reason(), metadata.getName() + ": " + found.message(), false));
     }
 
     private static FailureReport of(KubernetesClientException failure) {
         String said =
                 Optional.ofNullable(failure.getStatus()).map(Status::getMessage).orElseGet(() -> text(failure));
-        return switch (failure.getCode()) {
+        var report = ofStatus(failure.getCode(), said);
+        return report.passing() && WEBHOOK.matcher(said).find()
+                ? new FailureReport(WEBHOOK_FAILED, "an admission webhook stops a step: " + said, false)
+                : report;
+    }
+
+    private static FailureReport ofStatus(int code, String said) {
+        return switch (code) {
             case HttpURLConnection.HTTP_FORBIDDEN ->
                 new FailureReport(
                         FORBIDDEN,

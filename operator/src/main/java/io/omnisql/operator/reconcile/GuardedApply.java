@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.omnisql.operator.dependent.ConnectionSecret;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,21 @@ final class GuardedApply {
 
     /** Applies the wanted object. {@code seen} is the existing object with its name, or null if there was none. */
     static void apply(KubernetesClient client, HasMetadata wanted, @Nullable HasMetadata seen, String manager) {
+        send(client, wanted, seen, new PatchContext.Builder().withFieldManager(manager));
+    }
+
+    /** Throws what {@link #apply} would throw, and stores nothing. */
+    static void dryRun(KubernetesClient client, HasMetadata wanted, @Nullable HasMetadata seen, String manager) {
+        var copy = client.getKubernetesSerialization().clone(wanted); // The guard is written into the object.
+        send(
+                client,
+                copy,
+                seen,
+                new PatchContext.Builder().withFieldManager(manager).withDryRun(List.of("All")));
+    }
+
+    private static void send(
+            KubernetesClient client, HasMetadata wanted, @Nullable HasMetadata seen, PatchContext.Builder options) {
         var metadata = wanted.getMetadata();
         if (seen == null) {
             metadata.setResourceVersion(VERSION_OF_NONE);
@@ -30,9 +46,7 @@ final class GuardedApply {
             }
         }
         client.resource(wanted)
-                .patch(new PatchContext.Builder()
-                        .withPatchType(PatchType.SERVER_SIDE_APPLY)
-                        .withFieldManager(manager)
+                .patch(options.withPatchType(PatchType.SERVER_SIDE_APPLY)
                         .withForce(true)
                         .build());
     }

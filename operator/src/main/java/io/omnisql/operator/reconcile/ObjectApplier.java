@@ -19,6 +19,7 @@ import io.omnisql.operator.dependent.ClusterObjects;
 import io.omnisql.operator.dependent.ConnectionSecret;
 import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.dependent.Prerequisites;
+import io.omnisql.operator.dependent.StartSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -84,25 +85,26 @@ public final class ObjectApplier {
      * @param unchanged selects objects that must not be created or changed now
      */
     Applied apply(List<HasMetadata> wanted, Predicate<HasMetadata> unchanged, Context<?> context, Refusals refusals) {
-        var applied = apply(wanted.stream().filter(unchanged.negate()).toList(), context, refusals);
-        boolean keepsOldPods = applied.missed().stream().anyMatch(Prerequisites::hasPods);
+        var applied = applyUnlessForeign(wanted, unchanged, context, refusals);
         if (!applied.blocked()) {
-            KINDS.forEach(kind -> context.getSecondaryResourcesAsStream(kind)
-                    .filter(existing -> isOwned(existing, context.getPrimaryResource()))
-                    .filter(existing -> wanted.stream().noneMatch(object -> isSame(object, existing)))
-                    .filter(existing -> !keepsOldPods || !servesPods(existing))
-                    .forEach(existing -> refusals.attempt(() -> remove(existing, context.getPrimaryResource()))));
+            boolean keepsOldPods = applied.missed().stream().anyMatch(Prerequisites::hasPods);
+            new ObjectRemover(client, context, refusals).removeAllBut(wanted, keepsOldPods);
         }
         return applied;
     }
 
     /** Applies the wanted objects and deletes none. */
     Applied apply(List<HasMetadata> wanted, Context<?> context, Refusals refusals) {
+        return applyUnlessForeign(wanted, _ -> false, context, refusals);
+    }
+
+    private Applied applyUnlessForeign(
+            List<HasMetadata> wanted, Predicate<HasMetadata> unchanged, Context<?> context, Refusals refusals) {
         List<String> foreign = new ArrayList<>();
         boolean blocked = false;
         boolean readersBlocked = false;
         for (HasMetadata object : wanted) {
-            var found = foreign(object, context);
+            List<HasMetadata> found = unchanged.test(object) ? List.of() : foreign(object, context);
             found.stream()
                     .filter(other -> !Ownership.isOfFormer(other, context.getPrimaryResource()))
                     .forEach(other -> foreign.add(
@@ -118,7 +120,7 @@ public final class ObjectApplier {
                         .filter(object -> !ClusterObjects.isForReaders(object))
                         .toList()
                 : wanted;
-        return applyEach(free, foreign, context, refusals);
+        return applyEach(free, unchanged, foreign, context, refusals);
     }
 
     /** Gives the volume claims of the cluster the labels and annotations of its spec. */
@@ -131,19 +133,33 @@ public final class ObjectApplier {
                                 () -> GuardedApply.apply(client, change, claim, ClaimMetadata.MANAGER))));
     }
 
-    private Applied applyEach(List<HasMetadata> wanted, List<String> foreign, Context<?> context, Refusals refusals) {
+    private Applied applyEach(
+            List<HasMetadata> wanted,
+            Predicate<HasMetadata> unchanged,
+            List<String> foreign,
+            Context<?> context,
+            Refusals refusals) {
         var prerequisites = new Prerequisites(Names.of(context.getPrimaryResource()));
-        List<HasMetadata> missed = new ArrayList<>();
+        var changeable = wanted.stream().filter(unchanged.negate()).toList();
+        List<HasMetadata> missed = new ArrayList<>(refusedFirstPolicies(changeable, context, refusals));
         boolean changed = false;
-        for (HasMetadata object : wanted) {
-            HasMetadata found = existing(object.getClass(), object.getMetadata().getName(), context)
-                    .orElse(null);
+        for (HasMetadata object : changeable) {
+            if (missed.contains(object)) {
+                continue;
+            }
+            HasMetadata found = existing(object, context);
             if (missed.stream()
                     .anyMatch(other -> prerequisites.needs(object, found != null, other)
-                            || Prerequisites.configuresPodsThatNeed(object, other, wanted))) {
+                            || Prerequisites.configuresPodsThatNeed(object, other, changeable))) {
                 missed.add(object);
-            } else if (found == null || isDue(object, found, context)) {
-                if (refusals.attempt(() -> applyOne(object, found, context))) {
+                continue;
+            }
+            var heldPods = podsToRestart(object, found, wanted)
+                    .filter(pods -> unchanged.test(pods) || !passesDryRun(pods, context, refusals));
+            heldPods.filter(unchanged.negate()).ifPresent(missed::add);
+            var next = heldPods.isPresent() ? withOldStartSettings((ConfigMap) object) : object;
+            if (found == null || isDue(next, found, context)) {
+                if (refusals.attempt(() -> applyOne(next, found, context))) {
                     changed = true;
                 } else {
                     missed.add(object);
@@ -153,8 +169,36 @@ public final class ObjectApplier {
         return new Applied(changed, foreign, false, missed);
     }
 
-    private static boolean servesPods(HasMetadata object) {
-        return object instanceof Secret || object instanceof ConfigMap || object instanceof NetworkPolicy;
+    /** All wanted network policies, if none exists yet and one is refused. The others would block the traffic that it allows. */
+    private List<HasMetadata> refusedFirstPolicies(List<HasMetadata> wanted, Context<?> context, Refusals refusals) {
+        var policies = wanted.stream().filter(NetworkPolicy.class::isInstance).toList();
+        boolean isIsolated = context.getSecondaryResourcesAsStream(NetworkPolicy.class)
+                .anyMatch(policy -> Ownership.isOwn(policy, context.getPrimaryResource()));
+        return isIsolated || policies.stream().allMatch(policy -> passesDryRun(policy, context, refusals))
+                ? List.of()
+                : policies;
+    }
+
+    /** The StatefulSet or Deployment whose template must change together with this object. */
+    private static Optional<HasMetadata> podsToRestart(
+            HasMetadata object, @Nullable HasMetadata found, List<HasMetadata> wanted) {
+        return object instanceof ConfigMap settings
+                        && found instanceof ConfigMap old
+                        && StartSettings.differ(settings, old)
+                ? Prerequisites.configuredBy(settings, wanted)
+                : Optional.empty();
+    }
+
+    /** Reads them from the API server, because the cache may have those of an earlier template. */
+    private ConfigMap withOldStartSettings(ConfigMap wanted) {
+        return StartSettings.kept(wanted, client.resource(wanted).require());
+    }
+
+    private boolean passesDryRun(HasMetadata object, Context<?> context, Refusals refusals) {
+        HasMetadata found = existing(object, context);
+        String manager = context.getControllerConfiguration().fieldManager();
+        return (found != null && !isDue(object, found, context))
+                || refusals.attempt(() -> GuardedApply.dryRun(client, object, found, manager));
     }
 
     /** Foreign objects that have the name of the wanted object, or the name of a volume claim that its next pods would use. */
@@ -195,6 +239,11 @@ public final class ObjectApplier {
                         .get()));
     }
 
+    private @Nullable HasMetadata existing(HasMetadata wanted, Context<?> context) {
+        return existing(wanted.getClass(), wanted.getMetadata().getName(), context)
+                .orElse(null);
+    }
+
     /** A password that a person has just changed is not overwritten: the next reconciliation reads it. */
     private static boolean isDue(HasMetadata wanted, HasMetadata existing, Context<?> context) {
         return !matches(existing, wanted, context) && !ConnectionSecret.isOvertaken(wanted, existing);
@@ -212,29 +261,5 @@ public final class ObjectApplier {
 
     private static <T extends HasMetadata> boolean matches(T existing, T object, Context<?> context) {
         return SSABasedGenericKubernetesResourceMatcher.<T>getInstance().matches(existing, object, context);
-    }
-
-    /** Whether the cluster owns the object. Secrets that are kept with the volumes have no owner, so they are not deleted here. */
-    private static boolean isOwned(HasMetadata existing, HasMetadata cluster) {
-        return existing.getMetadata().getOwnerReferences().stream()
-                .anyMatch(owner -> owner.getUid().equals(cluster.getMetadata().getUid()));
-    }
-
-    private static boolean isSame(HasMetadata one, HasMetadata other) {
-        return one.getClass() == other.getClass()
-                && one.getMetadata().getName().equals(other.getMetadata().getName());
-    }
-
-    /** Whether the StatefulSet has no pods. One with pods is never deleted just because it is no longer wanted. */
-    private static boolean isEmpty(StatefulSet podSet) {
-        return Integer.valueOf(0).equals(podSet.getSpec().getReplicas())
-                && podSet.getStatus() != null
-                && Integer.valueOf(0).equals(podSet.getStatus().getReplicas());
-    }
-
-    private void remove(HasMetadata object, HasMetadata cluster) {
-        if (!(object instanceof StatefulSet podSet) || isEmpty(podSet)) {
-            Ownership.deleteOwn(client, client.resource(object), cluster);
-        }
     }
 }

@@ -18,8 +18,8 @@ public record ReconcilerParts(
         return new ReconcilerParts(
                 new ClusterObserver(client, admin, clock),
                 new CertificateWork(),
-                new ObjectApplier(client),
-                new ClusterEvents(client, clock),
+                new ObjectApplier(ClientRetries.limited(client)),
+                new ClusterEvents(ClientRetries.limited(client), clock),
                 images,
                 clock);
     }

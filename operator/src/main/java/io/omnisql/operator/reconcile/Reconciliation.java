@@ -61,7 +61,7 @@ record Reconciliation(
         boolean waits = switch (step) {
             case Action.RenewPodSet _ -> !applied.canRecreate(names.cluster());
             case Action.KeepPods _, Action.Idle _ -> applied.misses(StatefulSet.class, names.cluster());
-            // A running node would restart from the old template, which may not fit the new settings.
+            // A running node would restart from the old template, and again when the new one is accepted.
             case Action.DeletePod delete
             when delete.pod().ready() || delete.pod().answer() != null ->
                 podsCannotStart || applied.misses(StatefulSet.class, names.cluster());

@@ -14,7 +14,7 @@ public final class ShardingParts {
         this.credentials = new CredentialsGenerator(client);
         this.certificates = new CertificateObserver(client, clock);
         this.routers = new RouterObserver(client, adminPort, clock);
-        this.groups = new GroupClusters(client);
+        this.groups = new GroupClusters(ClientRetries.limited(client));
     }
 
     /** Creates the components. They ask routers at this port. */

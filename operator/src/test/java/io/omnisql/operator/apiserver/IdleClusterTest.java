@@ -72,7 +72,9 @@ class IdleClusterTest {
         // given
         var versions = operator.versions();
         int writes = writes();
-        assertThat(writes).as("the audit log contains the bootstrap").isPositive();
+        assertThat(audit.writes(RunningOperator.USER, operator.namespace()))
+                .as("the audit log contains the bootstrap")
+                .anyMatch(request -> request.contains("statefulsets/db"));
 
         // when
         awaitReconciliations(2);

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.omnisql.operator.api.Condition;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Supplier;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,14 +74,16 @@ class RefusalsTest {
     }
 
     @Test
-    void refusedServiceDoesNotStopScaling() {
+    void refusedServiceAndFailingWebhookDoNotStopScaling() {
+        addFailingWebhookForBudgets();
+
         operator.apply("{replicas: 3, storage: {size: 5Gi}, services: {client: {annotations: {'no key': x}}}}");
 
         assertThat(operator.awaitReady(3)
                         .condition(Condition.RECONCILED)
                         .orElseThrow()
                         .message())
-                .contains("Service", "no key");
+                .contains("Service", "no key", "failed calling webhook");
     }
 
     @Test
@@ -100,8 +106,7 @@ class RefusalsTest {
 
     @Test
     void podsAreNotReplacedForSettingsThatWereRefused() {
-        var settings = client.configMaps().inNamespace(operator.namespace()).withName("db-settings");
-        MergePatch.apply(settings, "{\"immutable\": true}");
+        MergePatch.apply(settings(), "{\"immutable\": true}");
         var template = podSet().require().getSpec().getTemplate();
 
         operator.apply("{replicas: 1, storage: {size: 5Gi}, postgresql: {parameters: {work_mem: 8MB}}}");
@@ -137,34 +142,59 @@ class RefusalsTest {
     }
 
     @Test
-    void noNetworkPolicyIsCreatedWithoutThatOfTheNodes() {
-        var policies = client.network().networkPolicies().inNamespace(operator.namespace());
-        forbid("networkpolicies", "object.metadata.name != \"db-nodes\"", policies.withName("db-nodes")::require);
+    void networkPoliciesAreCreatedTogetherOrNotAtAll() {
         operator.apply("{replicas: 1, storage: {size: 5Gi}, networkPolicy: {enabled: false}}");
-        await().atMost(RunningOperator.TIMEOUT)
-                .until(() -> policies.list().getItems().isEmpty());
+        await().atMost(RunningOperator.TIMEOUT).until(() -> policies().isEmpty());
 
-        operator.apply("{replicas: 1, storage: {size: 5Gi}}");
+        for (String name : List.of("db-nodes", "db-clients")) {
+            forbid(
+                    "CREATE",
+                    "networkpolicies",
+                    "object.metadata.name != \"%s\"".formatted(name),
+                    () -> policy(name).dryRun().create());
+            operator.apply("{replicas: 1, storage: {size: 5Gi}}");
 
-        operator.awaitStatus(status -> !status.holds(Condition.RECONCILED));
-        assertThat(policies.list().getItems()).isEmpty();
+            awaitRefusalOf(name);
+            assertThat(policies()).isEmpty();
+        }
     }
 
     @Test
-    void runningPodIsNotDeletedWhileItsStatefulSetIsRefused() {
+    void networkPoliciesAreDeletedTogetherOrNotAtAll() {
+        for (String name : List.of("db-clients", "db-nodes")) {
+            forbid(
+                    "DELETE",
+                    "networkpolicies",
+                    "oldObject.metadata.name != \"%s\"".formatted(name),
+                    () -> policy(name).dryRun().delete());
+            operator.apply("{replicas: 1, storage: {size: 5Gi}, networkPolicy: {enabled: false}}");
+
+            awaitRefusalOf(name);
+            assertThat(policies()).containsExactlyInAnyOrder("db-clients", "db-nodes");
+        }
+    }
+
+    @Test
+    void runningPodAndItsSettingsStayWhileItsStatefulSetIsRefused() {
         forbidPriorityClasses();
-        operator.apply("{replicas: 1, storage: {size: 5Gi}, scheduling: {priorityClassName: urgent}}");
+        String spec = "{replicas: 1, storage: {size: 5Gi}, postgresql: {parameters: {work_mem: 8MB}}, %s}";
+        operator.apply(spec.formatted("scheduling: {priorityClassName: urgent}"));
         operator.awaitReason(Condition.PROGRESSING, "ObjectRefused");
         var pod = client.pods().inNamespace(operator.namespace()).withName("db-0");
         String uid = pod.require().getMetadata().getUid();
 
         MergePatch.apply(pod, "{\"metadata\": {\"labels\": {\"controller-revision-hash\": \"older\"}}}");
-        operator.apply(
-                "{replicas: 1, storage: {size: 5Gi}, scheduling: {priorityClassName: urgent}, roles: [{name: shop}]}");
+        operator.apply(spec.formatted("scheduling: {priorityClassName: urgent}, roles: [{name: shop}]"));
 
         operator.awaitStatus(status -> status.holds(Condition.ROLES_READY));
         assertThat(pod.require().getMetadata().getUid()).isEqualTo(uid);
         assertThat(operator.events()).doesNotContain("DeletePod");
+        assertThat(settings().require().getData().get("node.properties")).doesNotContain("work_mem");
+
+        operator.apply(spec.formatted("roles: [{name: shop}]"));
+
+        operator.awaitStatus(status -> status.holds(Condition.RECONCILED));
+        assertThat(settings().require().getData().get("node.properties")).contains("work_mem");
     }
 
     @Test
@@ -180,8 +210,31 @@ class RefusalsTest {
                 "{replicas: 1, storage: {size: 5Gi}, postgresql: {parameters: {work_mem: 8MB}}, roles: [{name: shop}]}");
 
         operator.awaitStatus(status -> status.holds(Condition.ROLES_READY));
-        var settings = client.configMaps().inNamespace(operator.namespace()).withName("db-settings");
-        assertThat(settings.require().getData().get("node.properties")).doesNotContain("work_mem");
+        assertThat(settings().require().getData().get("node.properties")).doesNotContain("work_mem");
+    }
+
+    private Resource<ConfigMap> settings() {
+        return client.configMaps().inNamespace(operator.namespace()).withName("db-settings");
+    }
+
+    private List<String> policies() {
+        return client.network().networkPolicies().inNamespace(operator.namespace()).list().getItems().stream()
+                .map(policy -> policy.getMetadata().getName())
+                .toList();
+    }
+
+    private Resource<HasMetadata> policy(String name) {
+        return client.resource("""
+                apiVersion: networking.k8s.io/v1
+                kind: NetworkPolicy
+                metadata: {name: %s, namespace: %s}
+                spec: {podSelector: {}}
+                """.formatted(name, operator.namespace()));
+    }
+
+    private void awaitRefusalOf(String name) {
+        operator.reconcileUntil(status ->
+                status.condition(Condition.RECONCILED).orElseThrow().message().contains(name));
     }
 
     private void awaitTemplateSize(String size) {
@@ -215,8 +268,42 @@ class RefusalsTest {
         });
     }
 
-    /** Returns when the API server refuses the example. */
+    /** The Service of the webhook does not exist, so the API server answers with status 500. */
+    private void addFailingWebhookForBudgets() {
+        client.resource("""
+                apiVersion: admissionregistration.k8s.io/v1
+                kind: ValidatingWebhookConfiguration
+                metadata: {name: %1$s}
+                webhooks:
+                - name: budgets.example.org
+                  admissionReviewVersions: [v1]
+                  sideEffects: None
+                  clientConfig: {service: {name: missing, namespace: %1$s}}
+                  namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %1$s}}
+                  rules: [{apiGroups: [policy], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [poddisruptionbudgets]}]
+                """.formatted(operator.namespace())).create();
+        var once = new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                .withRequestRetryBackoffLimit(0)
+                .build();
+        var example =
+                client.newClient(once).adapt(KubernetesClient.class).resource("""
+                apiVersion: policy/v1
+                kind: PodDisruptionBudget
+                metadata: {name: example, namespace: %s}
+                """.formatted(operator.namespace()));
+        awaitFailure(() -> example.dryRun().create(), "code=500");
+    }
+
     private void forbid(String resources, String unless, Supplier<HasMetadata> example) {
+        forbid(
+                "CREATE, UPDATE",
+                resources,
+                unless,
+                () -> client.resource(example.get()).dryRun().update());
+    }
+
+    /** Replaces the admission policy of the namespace, and returns when the API server refuses the example. */
+    private void forbid(String operations, String resources, String unless, ThrowingCallable example) {
         var policy = client.resourceList("""
                 apiVersion: admissionregistration.k8s.io/v1
                 kind: ValidatingAdmissionPolicy
@@ -224,18 +311,21 @@ class RefusalsTest {
                 spec:
                   matchConstraints:
                     namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %1$s}}
-                    resourceRules: [{apiGroups: ['*'], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [%2$s]}]
+                    resourceRules: [{apiGroups: ['*'], apiVersions: [v1], operations: [%4$s], resources: [%2$s]}]
                   validations: [{expression: '%3$s', message: not here}]
                 ---
                 apiVersion: admissionregistration.k8s.io/v1
                 kind: ValidatingAdmissionPolicyBinding
                 metadata: {name: %1$s}
                 spec: {policyName: %1$s, validationActions: [Deny]}
-                """.formatted(operator.namespace(), resources, unless));
-        policy.create();
+                """.formatted(operator.namespace(), resources, unless, operations));
+        policy.serverSideApply();
+        awaitFailure(example, "not here");
+    }
+
+    private static void awaitFailure(ThrowingCallable request, String message) {
         await().atMost(RunningOperator.TIMEOUT)
-                .untilAsserted(() -> assertThatThrownBy(
-                                () -> client.resource(example.get()).dryRun().update())
-                        .hasMessageContaining("not here"));
+                .pollInterval(RunningOperator.POLL_INTERVAL)
+                .untilAsserted(() -> assertThatThrownBy(request).hasMessageContaining(message));
     }
 }
