@@ -29,6 +29,7 @@ public final class CacheTraining {
             HTTP/1.0 200 OK\r
             \r
             {"status": "UP", "state": "Voting", "memberId": 1, "leader": 1, "incarnation": "0-0-0-0-0", "address": "localhost:1",
+             "checks": [{"name": "node", "data": {"postgres": true, "diskSizeBytes": 1, "diskFreeBytes": 1}}],
              "configuration": {"members": [{"memberId": 1, "incarnation": "0-0-0-0-0", "address": "localhost:1"}]}}""";
 
     private CacheTraining() {}

@@ -1,6 +1,8 @@
 package io.omnisql.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.admin.backup.Job;
+import io.omnisql.admin.backup.Report;
 import io.omnisql.admin.client.AdminClient;
 import io.omnisql.cli.output.Progress;
 import io.omnisql.cli.output.Table;
@@ -9,6 +11,8 @@ import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,8 +40,8 @@ final class BackupCommand implements Runnable {
 
     @Override
     public void run() {
-        JsonNode job = runJob("backups", name == null ? Map.of() : Map.of("name", name));
-        invocation.print(job, "The backup " + job.path("id").asText() + " is complete.");
+        Job job = runJob(admin -> admin.startBackup(name));
+        invocation.print(job.json(), "The backup " + job.id() + " is complete.");
     }
 
     @Command(
@@ -45,8 +49,8 @@ final class BackupCommand implements Runnable {
             abbreviateSynopsis = true,
             description = "List the backups, and the periods that can be restored.")
     void list() {
-        JsonNode status = invocation.node(null).admin().get("backups");
-        invocation.print(status, BackupList.text(status));
+        Report report = invocation.node(null).admin().backups();
+        invocation.print(report.json(), BackupList.text(report));
     }
 
     @Command(
@@ -55,8 +59,8 @@ final class BackupCommand implements Runnable {
             description = "Restore a backup into a scratch folder of a node, and check it.")
     void verify(
             @Parameters(arity = "0..1", paramLabel = "ID", description = "Default: the newest.") @Nullable String id) {
-        JsonNode job = runJob("backups/verify", id == null ? Map.of() : Map.of("backupId", id));
-        invocation.print(job, "The backup is good: " + job.path("message").asText());
+        Job job = runJob(admin -> admin.verifyBackup(id));
+        invocation.print(job.json(), "The backup is good: " + job.message());
     }
 
     @Command(
@@ -68,30 +72,25 @@ final class BackupCommand implements Runnable {
         invocation.print(point, "The restore point " + pointName + " is archived.");
     }
 
-    private JsonNode runJob(String call, Map<String, String> request) {
+    private Job runJob(Function<AdminClient, Job> start) {
         AdminClient admin = invocation.node(null).admin();
-        JsonNode job = admin.post(call, request);
+        Job job = start.apply(admin);
         try (Progress progress = invocation.progress(JOB_MAX)) {
-            while (!job.path("state").asText().equals("succeeded")) {
-                if (job.path("state").asText().equals("failed")) {
-                    throw new Failure(
-                            ExitCode.FAILED,
-                            "The " + job.path("kind").asText() + " has failed: "
-                                    + job.path("message").asText());
+            while (!job.hasSucceeded()) {
+                if (job.hasFailed()) {
+                    throw new Failure(ExitCode.FAILED, "The " + job.kind() + " has failed: " + job.message());
                 }
                 progress.waitFor(step(job));
-                job = admin.get("backups/jobs/" + job.path("id").asText());
+                job = admin.backupJob(job.id());
             }
         }
         return job;
     }
 
-    private static String step(JsonNode job) {
-        String phase = job.path("phase").asText(job.path("state").asText());
-        long total = job.path("totalBytes").asLong();
-        return total == 0
+    private static String step(Job job) {
+        String phase = Objects.requireNonNullElse(job.phase(), job.state());
+        return job.totalBytes() == 0
                 ? phase
-                : "%s, %s of %s"
-                        .formatted(phase, Table.size(job.path("doneBytes").asLong()), Table.size(total));
+                : "%s, %s of %s".formatted(phase, Table.size(job.doneBytes()), Table.size(job.totalBytes()));
     }
 }

@@ -1,13 +1,15 @@
 package io.omnisql.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.omnisql.admin.client.Json;
+import io.omnisql.admin.backup.Job;
+import io.omnisql.admin.backup.Report;
+import io.omnisql.admin.backup.Summary;
 import io.omnisql.cli.system.Deadline;
 import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.TextFiles;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** The command {@code start} for all servers, with its options. The data folder keeps those that later commands need. */
 record DemoStart(Caller caller, Place place, DemoOptions options) {
@@ -89,27 +91,43 @@ record DemoStart(Caller caller, Place place, DemoOptions options) {
     private void awaitBackup(LocalNode member) {
         caller.say("Waiting for the first backup ...");
         Deadline deadline = caller.deadline();
-        for (JsonNode status = backups(member); !status.hasNonNull("lastBackupAt"); status = backups(member)) {
-            if (!status.path("enabled").asBoolean(true)) {
-                throw Caller.failure("the nodes run without backups. Stop them with " + caller.command()
-                        + " stop, and start them again");
-            }
+        for (Optional<String> why = whyNoBackup(member); why.isPresent(); why = whyNoBackup(member)) {
             member.checkRuns(caller.terminal());
             if (!deadline.pause(Caller.POLL)) {
                 throw Caller.failure("no backup after %s s: %s. See: omnisql backup list"
-                        .formatted(
-                                caller.readySeconds(),
-                                status.findPath("message").asText("")));
+                        .formatted(caller.readySeconds(), why.get()));
             }
         }
     }
 
-    private static JsonNode backups(LocalNode member) {
+    /** Empty if a backup exists. Fails if backups are off. */
+    private Optional<String> whyNoBackup(LocalNode member) {
+        Report report;
         try {
-            return member.admin().get("backups");
+            report = member.admin().backups();
         } catch (Failure mayPass) {
-            return Json.object().put("message", mayPass.getMessage());
+            return Optional.of(mayPass.getMessage());
         }
+        if (report.summary().lastBackupAt() != null) {
+            return Optional.empty();
+        }
+        if (!report.enabled()) {
+            throw Caller.failure("the nodes run without backups. Stop them with " + caller.command()
+                    + " stop, and start them again");
+        }
+        return Optional.of(firstMessage(report));
+    }
+
+    private static String firstMessage(Report report) {
+        Summary.Problem problem = report.summary().problem();
+        if (problem != null) {
+            return problem.message();
+        }
+        return report.jobs().stream()
+                .map(Job::message)
+                .filter(message -> !message.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     private void advise(String console, LocalCluster cluster, String server) {

@@ -1,8 +1,10 @@
 package io.omnisql.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.admin.Readiness;
 import io.omnisql.cli.system.Deadline;
 import java.util.List;
+import java.util.Objects;
 
 /** Waits until nodes accept clients and agree on a leader. It shows the steps of a restore, each of which renews the deadline. */
 final class LeaderWait {
@@ -34,10 +36,9 @@ final class LeaderWait {
         boolean all = true;
         for (LocalNode node : nodes) {
             node.checkRuns(caller.terminal());
-            JsonNode readiness = node.readiness();
-            if (!readiness.path("status").asText().equals("UP")
-                    || !Loopback.isOpen(node.ports().sql())) {
-                follow(node, readiness.findPath("problem").asText());
+            Readiness readiness = node.readiness();
+            if (!readiness.ready() || !Loopback.isOpen(node.ports().sql())) {
+                follow(node, Objects.requireNonNullElse(readiness.problem(), ""));
                 all = false;
             }
         }
@@ -68,7 +69,7 @@ final class LeaderWait {
     }
 
     private void showProblem(LocalNode node) {
-        String problem = node.readiness().findPath("problem").asText();
+        String problem = Objects.requireNonNullElse(node.readiness().problem(), "");
         if (!problem.isEmpty()) {
             caller.terminal().note(node.name() + ": " + problem);
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.MembershipView;
+import io.omnisql.admin.Readiness;
 import io.omnisql.admin.client.AdminClient;
 import io.omnisql.admin.client.Json;
 import io.omnisql.admin.client.UrlTransport;
@@ -109,8 +110,8 @@ record LocalNode(int number, DataFolder folder, LocalPorts ports) {
         }
     }
 
-    JsonNode readiness() {
-        return Loopback.get(ports.admin(), "/q/health/ready");
+    Readiness readiness() {
+        return Readiness.of(Loopback.get(ports.admin(), Readiness.PATH));
     }
 
     JsonNode status() {

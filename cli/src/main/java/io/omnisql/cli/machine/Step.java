@@ -17,7 +17,7 @@ sealed interface Step {
     /** The last step, for a node that votes or is about to. */
     static Step readiness(AdminClient node) {
         MembershipView view = node.membership();
-        return view.votes() && node.readiness().path("status").asText().equals("UP")
+        return view.votes() && node.readiness().ready()
                 ? new Done(view)
                 : new Waiting("Waiting until the node is ready");
     }

@@ -1,7 +1,10 @@
 package io.omnisql.cli.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.admin.backup.Report;
+import io.omnisql.admin.backup.Summary;
 import io.omnisql.cli.output.Table;
+import java.time.Instant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The state of the backups, for people. */
@@ -9,46 +12,44 @@ public final class BackupList {
     private BackupList() {}
 
     /** The text for an answer of the admin API's call {@code backups}. */
-    public static String text(JsonNode status) {
-        if (!status.path("enabled").asBoolean()) {
+    public static String text(Report report) {
+        if (!report.enabled()) {
             return "Backups are off. Set omnisql.backup.location on all nodes.";
         }
         var table = new Table("ID", "NAME", "FINISHED", "DATABASE", "STORED", "VERIFICATION");
-        for (JsonNode backup : status.path("backups")) {
+        for (Report.Backup backup : report.backups()) {
             table.add(
-                    backup.path("id").asText(),
-                    backup.path("name").textValue(),
-                    backup.path("finishedAt").asText(),
-                    Table.size(backup.path("databaseBytes").asLong()),
-                    Table.size(backup.path("storedBytes").asLong()),
-                    verification(backup.path("verification")));
+                    backup.id(),
+                    backup.name(),
+                    time(backup.finishedAt()),
+                    Table.size(backup.databaseBytes()),
+                    Table.size(backup.storedBytes()),
+                    verification(backup));
         }
-        var text = new StringBuilder("%s\n\nArchive %s in %s"
-                .formatted(
-                        table,
-                        status.path("archive").asText("-"),
-                        status.path("location").asText()));
-        for (JsonNode period : status.path("periods")) {
-            text.append("\nRestorable from %s until %s"
-                    .formatted(
-                            period.path("from").asText(), period.path("until").asText()));
+        String archive = Objects.requireNonNullElse(report.archive(), "-");
+        var text = new StringBuilder("%s\n\nArchive %s in %s".formatted(table, archive, report.location()));
+        for (Report.Period period : report.periods()) {
+            text.append("\nRestorable from %s until %s".formatted(time(period.from()), time(period.until())));
         }
-        for (JsonNode point : status.path("restorePoints")) {
-            text.append("\nRestore point %s at %s"
-                    .formatted(
-                            point.path("name").asText(), point.path("createdAt").asText()));
+        for (Report.RestorePoint point : report.restorePoints()) {
+            text.append("\nRestore point %s at %s".formatted(point.name(), time(point.createdAt())));
         }
-        if (status.has("problem")) {
-            text.append("\nProblem: ").append(status.at("/problem/message").asText());
+        Summary.Problem problem = report.summary().problem();
+        if (problem != null) {
+            text.append("\nProblem: ").append(problem.message());
         }
         return text.toString();
     }
 
-    private static @Nullable String verification(JsonNode result) {
-        if (!result.has("ok")) {
+    private static @Nullable String verification(Report.Backup backup) {
+        Report.Verification result = backup.verification();
+        if (result == null) {
             return null;
         }
-        return (result.path("ok").asBoolean() ? "passed " : "failed ")
-                + result.path("at").asText();
+        return (result.ok() ? "passed " : "failed ") + time(result.at());
+    }
+
+    private static String time(@Nullable Instant time) {
+        return time == null ? "" : time.toString();
     }
 }

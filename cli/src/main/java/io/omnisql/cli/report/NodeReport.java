@@ -1,8 +1,8 @@
 package io.omnisql.cli.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.admin.MembershipView;
 import io.omnisql.admin.Metrics;
+import io.omnisql.admin.Readiness;
 import io.omnisql.cli.cluster.Node;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.system.Failure;
@@ -42,24 +42,22 @@ public record NodeReport(
     }
 
     private static NodeReport of(Node node, MembershipView membership) {
-        JsonNode readiness = node.admin().readiness();
-        boolean isReady = readiness.path("status").asText().equals("UP");
-        JsonNode facts = readiness.findPath("data");
+        Readiness readiness = node.admin().readiness();
         Metrics metrics = node.admin().metrics();
         Long canLead = metrics.gauge("omnisql_can_lead");
         return new NodeReport(
                 node.name(),
                 membership.memberId(),
                 role(membership),
-                isReady,
-                facts.path("activity").textValue(),
+                readiness.ready(),
+                readiness.activity(),
                 canLead == null ? null : Boolean.valueOf(canLead == 1),
                 membership.acceptedIndex(),
                 membership.appliedIndex(),
                 membership.lagEntries(),
                 metrics.gauge("omnisql_sql_connections"),
                 membership.version(),
-                isReady ? null : problem(facts));
+                readiness.ready() ? null : problem(readiness));
     }
 
     private static NodeReport unreachable(Node node, Failure failure) {
@@ -86,28 +84,25 @@ public record NodeReport(
     }
 
     /** The most specific cause among the facts of the readiness check. */
-    private static String problem(JsonNode facts) {
-        String activity = facts.path("activity").asText();
-        if (facts.has("problem")) {
-            return facts.path("problem").asText();
+    private static String problem(Readiness facts) {
+        if (facts.problem() != null) {
+            return facts.problem();
         }
-        if (!facts.path("started").asBoolean(true)) {
+        if (!facts.started()) {
             return "it starts, or belongs to no cluster";
         }
-        if (facts.path("draining").asBoolean()) {
+        if (facts.draining()) {
             return "it is drained";
         }
-        if (activity.equals("rejoining") || facts.path("waitsForSnapshot").asBoolean()) {
+        if ("rejoining".equals(facts.activity()) || facts.waitsForSnapshot()) {
             return "it rewinds or replaces its data";
         }
-        if (!facts.path("member").asBoolean() && !facts.path("reader").asBoolean()) {
+        if (!facts.member() && !facts.reader()) {
             return "it is not a member";
         }
-        if (facts.path("waitsForPeers").asBoolean()) {
+        if (facts.waitsForPeers()) {
             return "it waits until the other members connect to it";
         }
-        return facts.path("postgres").asBoolean() && !facts.path("caughtUp").asBoolean()
-                ? "it catches up with the log"
-                : "PostgreSQL starts";
+        return facts.isPostgresReady() && !facts.caughtUp() ? "it catches up with the log" : "PostgreSQL starts";
     }
 }

@@ -69,7 +69,9 @@ public final class SupportBundle {
         for (Node node : cluster.nodes()) {
             String folder = node.name().replaceAll("[^\\w.-]", "_") + "/";
             parts.put(folder + "membership.json", () -> Json.text(node.admin().get("membership")));
-            parts.put(folder + "readiness.json", () -> Json.text(node.admin().readiness()));
+            parts.put(
+                    folder + "readiness.json",
+                    () -> Json.text(node.admin().readiness().json()));
             parts.put(folder + "metrics.txt", () -> node.admin().metrics().text());
             parts.put(folder + "node.log", () -> log(node, Node.Log.NODE));
             parts.put(folder + "postgres.log", () -> log(node, Node.Log.POSTGRES));

@@ -18,7 +18,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +89,7 @@ public final class NodeAdminClient {
 
     /** Asks the node for the details of its readiness. The result is empty if it does not answer in time or not with JSON. */
     CompletableFuture<Optional<NodeReadiness>> readiness(Access access) {
-        return ask(access, node -> Optional.of(ReadinessJson.read(node.readiness())));
+        return ask(access, node -> Optional.of(ReadinessAnswers.of(node.readiness())));
     }
 
     private <T> CompletableFuture<Optional<T>> ask(Access access, Function<AdminClient, Optional<T>> question) {
@@ -198,18 +197,14 @@ public final class NodeAdminClient {
 
     /** The state of backups without their list. */
     BackupReport.Summary backupSummary(Access access) throws NodeRefusal {
-        String what = "backups/summary";
-        return aboutBackups(
-                access,
-                what,
-                () -> BackupJson.summary(client(access, READ_TIMEOUT).get(what)));
+        var answer = aboutBackups(access, "backups/summary", client(access, READ_TIMEOUT)::backupSummary);
+        return BackupAnswers.summary(answer).orElseThrow(() -> unreadableBackups(access));
     }
 
     /** Starts a base backup, unless one of this name waits, runs or is complete. Returns that one. */
     BackupJob startBackup(Access access, String name) throws NodeRefusal {
-        String what = "backups";
-        return aboutBackups(
-                access, what, () -> BackupJson.job(client(access, ROLE_TIMEOUT).post(what, Map.of("name", name))));
+        AdminClient node = client(access, ROLE_TIMEOUT);
+        return BackupAnswers.job(aboutBackups(access, "backups", () -> node.startBackup(name)));
     }
 
     /** The base backup with this id; empty if a change of the leader has ended it. */
@@ -217,7 +212,8 @@ public final class NodeAdminClient {
         String what = "backups/jobs/" + URLEncoder.encode(id, StandardCharsets.UTF_8);
         return aboutBackups(access, what, () -> {
             try {
-                return Optional.of(BackupJson.job(client(access, READ_TIMEOUT).get(what)));
+                return Optional.of(
+                        BackupAnswers.job(client(access, READ_TIMEOUT).backupJob(id)));
             } catch (AdminException.Refused refused) {
                 if (refused.code().equals("unknown_job")) {
                     return Optional.empty();
@@ -232,11 +228,15 @@ public final class NodeAdminClient {
             return call.get();
         } catch (AdminException.Refused refused) {
             throw new NodeRefusal(message(refused));
+        } catch (AdminException.Unreadable e) {
+            throw unreadableBackups(access);
         } catch (AdminException e) {
             throw failure(access, what, e);
-        } catch (DateTimeParseException e) {
-            throw new NodeRefusal("the answer of %s about backups cannot be read".formatted(access));
         }
+    }
+
+    private static NodeRefusal unreadableBackups(Access access) {
+        return new NodeRefusal("the answer of %s about backups cannot be read".formatted(access));
     }
 
     private void act(Access access, String what, Duration timeout, Consumer<AdminClient> call) throws NodeRefusal {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import io.omnisql.admin.Readiness;
 import io.omnisql.operator.plan.Obstacle;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -62,9 +63,9 @@ class PodDiagnosisTest {
     @Test
     void reportsTheProblemThatTheNodeNames() {
         var pod = pod("{conditions: [{type: Ready, status: 'False', lastTransitionTime: '2026-01-01T00:00:00Z'}]}");
-        var node = ReadinessJson.read(Serialization.unmarshal("""
+        var node = ReadinessAnswers.of(Readiness.of(Serialization.unmarshal("""
                 {"checks": [{"name": "Graceful Shutdown"},
-                  {"name": "node", "data": {"activity": "stopped", "problem": "PostgreSQL lacks the library postgis-3"}}]}""", JsonNode.class));
+                  {"name": "node", "data": {"activity": "stopped", "problem": "PostgreSQL lacks the library postgis-3"}}]}""", JsonNode.class)));
 
         assertThat(PodDiagnosis.running(pod, node, CREATED.plusSeconds(5))).isEmpty();
         assertThat(PodDiagnosis.running(pod, node, LATER).map(Obstacle::message))

@@ -8,10 +8,16 @@ import io.omnisql.admin.JoinRequest;
 import io.omnisql.admin.LeadershipRequest;
 import io.omnisql.admin.MembershipView;
 import io.omnisql.admin.Metrics;
+import io.omnisql.admin.Readiness;
 import io.omnisql.admin.ReconfigureRequest;
 import io.omnisql.admin.RecoveryRequest;
+import io.omnisql.admin.backup.Job;
+import io.omnisql.admin.backup.Report;
+import io.omnisql.admin.backup.Summary;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -107,6 +113,31 @@ public final class AdminClient {
         post("recover-from-quorum-loss", new RecoveryRequest(clusterUid));
     }
 
+    /** The backups, the restorable periods and the jobs. The node also answers if backups are off. */
+    public Report backups() {
+        return convert(get("backups"), BackupReader::report);
+    }
+
+    /** The state of backups. Its size does not depend on their number. */
+    public Summary backupSummary() {
+        return convert(get("backups/summary"), BackupReader::summary);
+    }
+
+    /** Queues a base backup, unless one of this name waits, runs or is complete. Returns the job of either. */
+    public Job startBackup(@Nullable String name) {
+        return convert(post("backups", name == null ? Map.of() : Map.of("name", name)), BackupReader::job);
+    }
+
+    /** Queues the verification of this base backup, or of the newest one if the id is null. */
+    public Job verifyBackup(@Nullable String id) {
+        return convert(post("backups/verify", id == null ? Map.of() : Map.of("backupId", id)), BackupReader::job);
+    }
+
+    /** The current state of a job. The node refuses with {@code unknown_job} if a change of the leader has ended it. */
+    public Job backupJob(String id) {
+        return convert(get("backups/jobs/" + URLEncoder.encode(id, StandardCharsets.UTF_8)), BackupReader::job);
+    }
+
     /** Reads a path below {@code /admin/v1/}. */
     public JsonNode get(String call) {
         return call(call, null);
@@ -118,10 +149,10 @@ public final class AdminClient {
     }
 
     /** The answer of the readiness check, whether or not the node is ready. It needs no token. */
-    public JsonNode readiness() {
-        URI target = address.resolve("/q/health/ready");
+    public Readiness readiness() {
+        URI target = address.resolve(Readiness.PATH);
         Transport.Response response = send(target, Map.of(), null);
-        return Json.parse(response.body()).orElseThrow(() -> refused(target, response));
+        return Readiness.of(Json.parse(response.body()).orElseThrow(() -> refused(target, response)));
     }
 
     /** The current metrics. They need no token. */

@@ -11,13 +11,17 @@ import com.sun.net.httpserver.HttpServer;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.Member;
 import io.omnisql.admin.MembershipView;
+import io.omnisql.admin.Readiness;
 import io.omnisql.admin.Refusal;
+import io.omnisql.admin.backup.Job;
+import io.omnisql.admin.backup.Summary;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -113,7 +117,7 @@ class AdminClientTest {
     void readsTheReadinessOfANodeThatIsNotReadyWithoutTheToken() {
         answer(503, "{\"status\":\"DOWN\"}");
 
-        assertThat(client.readiness().path("status").asText()).isEqualTo("DOWN");
+        assertThat(client.readiness().ready()).isFalse();
         assertThat(requests).containsExactly("GET /q/health/ready null ");
     }
 
@@ -135,6 +139,70 @@ class AdminClientTest {
 
         assertThatThrownBy(() -> client.handOver(null)).isInstanceOf(AdminException.Unreachable.class);
         assertThat(requests).containsExactly("POST /admin/v1/leadership Bearer secret {}");
+    }
+
+    @Test
+    void readinessHasTheDataOfTheNodesOwnCheck() {
+        answer(200, """
+            {"status":"UP","checks":[{"name":"later","data":{"problem":"other"}},
+              {"name":"node","data":{"postgres":true,"member":true,"diskSizeBytes":9,"diskFreeBytes":0}}]}""");
+
+        Readiness readiness = client.readiness();
+
+        assertThat(readiness)
+                .returns(true, Readiness::ready)
+                .returns(true, Readiness::started)
+                .returns(true, Readiness::isPostgresReady)
+                .returns(true, Readiness::member)
+                .returns(false, Readiness::reader);
+        assertThat(readiness.problem()).isNull();
+        assertThat(readiness.activity()).isNull();
+        assertThat(readiness.disk()).isEqualTo(new Readiness.Disk(9, 0));
+    }
+
+    @Test
+    void readsTheSummaryOfBackups() {
+        answer(200, """
+            {"listed":true,"problem":{"code":"store_denied","message":"no"},"lastBackupAt":"1970-01-01T00:00:01Z",
+             "wal":{"archivedAt":"1970-01-01T00:00:00Z","lagSeconds":2.9}}""");
+
+        var problem = new Summary.Problem("store_denied", "no");
+        assertThat(client.backupSummary())
+                .isEqualTo(new Summary(
+                        true, problem, Instant.ofEpochSecond(1), null, Instant.EPOCH, Duration.ofSeconds(2)));
+        assertThat(requests).containsExactly("GET /admin/v1/backups/summary Bearer secret ");
+    }
+
+    @Test
+    void jobKeepsTheStateAndTheFieldsOfALaterRelease() {
+        ObjectNode json = Json.object()
+                .put("id", "j")
+                .put("state", "paused")
+                .put("totalBytes", 4)
+                .put("later", 1);
+        answer(200, Json.text(json));
+
+        assertThat(List.of(
+                        client.startBackup(null),
+                        client.startBackup("n"),
+                        client.verifyBackup("b"),
+                        client.backupJob("a/b")))
+                .containsOnly(new Job("j", "", "paused", null, null, null, 0, 4, "", json));
+        assertThat(requests)
+                .containsExactly(
+                        "POST /admin/v1/backups Bearer secret {}",
+                        "POST /admin/v1/backups Bearer secret {\"name\":\"n\"}",
+                        "POST /admin/v1/backups/verify Bearer secret {\"backupId\":\"b\"}",
+                        "GET /admin/v1/backups/jobs/a%2Fb Bearer secret ");
+    }
+
+    @Test
+    void malformedTimeMakesAnAnswerUnreadable() {
+        answer(200, "{\"lastBackupAt\":\"yesterday\"}");
+
+        assertThatThrownBy(client::backupSummary)
+                .isInstanceOf(AdminException.Unreadable.class)
+                .hasMessageEndingWith("lastBackupAt is not a time");
     }
 
     @Test

@@ -3,11 +3,12 @@ package io.omnisql.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.omnisql.admin.Readiness;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ReadinessJsonTest {
+class ReadinessAnswersTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             postgres: true, activity: primary                             | true
@@ -21,6 +22,6 @@ class ReadinessJsonTest {
     void leaderTakesWritesOnlyWithAWorkingPrimary(String data, boolean expected) throws IOException {
         var answer = new YAMLMapper().readTree("checks: [{name: node, data: {%s}}]".formatted(data));
 
-        assertThat(ReadinessJson.read(answer).takesWrites()).isEqualTo(expected);
+        assertThat(ReadinessAnswers.of(Readiness.of(answer)).takesWrites()).isEqualTo(expected);
     }
 }

@@ -1,0 +1,75 @@
+package io.omnisql.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer of a node's readiness check. A value that the node does not send is null or false, except for {@code started}.
+ *
+ * @param ready all checks pass, so clients should be sent to the node
+ * @param started false only if the node reports that it starts or belongs to no cluster
+ * @param postgres whether PostgreSQL is ready; null until the node has started
+ * @param activity what PostgreSQL does, such as {@code primary}; a node of the old engine reports none
+ * @param json the whole answer, with the fields that this release does not know
+ */
+public record Readiness(
+        boolean ready,
+        boolean started,
+        @Nullable String problem,
+        @Nullable Boolean postgres,
+        @Nullable String activity,
+        boolean member,
+        boolean reader,
+        boolean draining,
+        boolean caughtUp,
+        boolean waitsForPeers,
+        boolean waitsForSnapshot,
+        @Nullable Disk disk,
+        JsonNode json) {
+
+    /** The path of the check on the management port. */
+    public static final String PATH = "/q/health/ready";
+
+    /** The file system of the node's data. Its size is positive. */
+    public record Disk(long sizeBytes, long freeBytes) {}
+
+    /** Reads the answer of any release. Other JSON counts as a node that is not ready. */
+    public static Readiness of(JsonNode answer) {
+        JsonNode data = nodeCheck(answer).path("data");
+        return new Readiness(
+                answer.path("status").asText().equals("UP"),
+                data.path("started").asBoolean(true),
+                data.path("problem").textValue(),
+                data.has("postgres") ? Boolean.valueOf(data.path("postgres").asBoolean()) : null,
+                data.path("activity").textValue(),
+                data.path("member").asBoolean(),
+                data.path("reader").asBoolean(),
+                data.path("draining").asBoolean(),
+                data.path("caughtUp").asBoolean(),
+                data.path("waitsForPeers").asBoolean(),
+                data.path("waitsForSnapshot").asBoolean(),
+                readDisk(data),
+                answer);
+    }
+
+    /** Whether the node reports that PostgreSQL is ready. */
+    public boolean isPostgresReady() {
+        return postgres != null && postgres;
+    }
+
+    private static JsonNode nodeCheck(JsonNode answer) {
+        for (JsonNode check : answer.path("checks")) {
+            if (check.path("name").asText().equals("node")) {
+                return check;
+            }
+        }
+        return MissingNode.getInstance();
+    }
+
+    private static @Nullable Disk readDisk(JsonNode data) {
+        long size = data.path("diskSizeBytes").asLong();
+        long free = data.path("diskFreeBytes").asLong(-1);
+        return size > 0 && free >= 0 ? new Disk(size, free) : null;
+    }
+}

@@ -1,0 +1,42 @@
+package io.omnisql.admin.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of backups with their list. Each list begins with the oldest. If backups are off, all values are empty.
+ *
+ * @param archive the name of the cluster's archive in the location
+ * @param json the whole answer, with the fields that this release does not know
+ */
+public record Report(
+        boolean enabled,
+        String location,
+        @Nullable String archive,
+        Summary summary,
+        List<Period> periods,
+        List<Backup> backups,
+        List<RestorePoint> restorePoints,
+        List<Job> jobs,
+        JsonNode json) {
+
+    /** Every moment of a period can be restored. */
+    public record Period(@Nullable Instant from, @Nullable Instant until) {}
+
+    /** A complete base backup, and its last verification. */
+    public record Backup(
+            String id,
+            @Nullable String name,
+            @Nullable Instant finishedAt,
+            long databaseBytes,
+            long storedBytes,
+            @Nullable Verification verification) {}
+
+    /** The result of a trial restore. */
+    public record Verification(boolean ok, @Nullable Instant at) {}
+
+    /** A moment with a name, to which the cluster can be restored. */
+    public record RestorePoint(String name, @Nullable Instant createdAt) {}
+}

@@ -1,0 +1,44 @@
+package io.omnisql.operator.reconcile;
+
+import io.omnisql.admin.Readiness;
+import io.omnisql.operator.plan.DiskSpace;
+import io.omnisql.operator.plan.NodeReadiness;
+import io.omnisql.operator.plan.NodeReadiness.Engine;
+import java.util.Objects;
+
+/** Converts the answer of a node's readiness check to the values of the plan. */
+final class ReadinessAnswers {
+    private static final int PROBLEM_LENGTH_MAX = 700;
+
+    private ReadinessAnswers() {}
+
+    static NodeReadiness of(Readiness answer) {
+        Readiness.Disk disk = answer.disk();
+        String problem = Objects.requireNonNullElse(answer.problem(), "").replaceAll("\\p{Cntrl}+", " ");
+        return new NodeReadiness(
+                engine(answer, problem),
+                problem.isEmpty() ? null : problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX)),
+                takesWrites(answer),
+                disk == null ? null : new DiskSpace(disk.sizeBytes(), disk.freeBytes()));
+    }
+
+    /** A node of the old engine reports no activity: each of its servers executes the writes. */
+    private static boolean takesWrites(Readiness answer) {
+        return answer.isPostgresReady()
+                && (answer.activity() == null || answer.activity().equals("primary"));
+    }
+
+    /** Old and new releases have the same version number, but only a running node of the new engine reports its activity. */
+    private static Engine engine(Readiness answer, String problem) {
+        if (problem.startsWith("Upgrade refused:")) {
+            return Engine.REFUSED;
+        }
+        if (problem.startsWith("Upgrade:")) {
+            return Engine.MIGRATING;
+        }
+        if (answer.activity() != null) {
+            return Engine.CURRENT;
+        }
+        return answer.postgres() != null ? Engine.OLD : Engine.UNKNOWN;
+    }
+}
