@@ -6,6 +6,7 @@ import io.omnisql.base.settings.PostgresVersion;
  * The details of PostgreSQL on which the node relies and which differ between major versions.
  *
  * @param walPageMagic {@code XLOG_PAGE_MAGIC} in {@code xlog_internal.h}
+ * @param walOverwriteFlag {@code XLP_FIRST_IS_OVERWRITE_CONTRECORD} in {@code xlog_internal.h}
  * @param statisticsItemBytes the size of {@code xl_xact_stats_item} in {@code xact.h}
  * @param locksPerTransaction the default of {@code max_locks_per_transaction}
  * @param needsLogicalWal whether clients could create logical slots at {@code wal_level = replica}, where the node would not keep them
@@ -14,17 +15,18 @@ import io.omnisql.base.settings.PostgresVersion;
  */
 public record Internals(
         int walPageMagic,
+        int walOverwriteFlag,
         int statisticsItemBytes,
         ControlLayout control,
         int locksPerTransaction,
         boolean needsLogicalWal,
         boolean pipelineOpensBlock) {
     private static final Internals V17 =
-            new Internals(0xD116, 12, new ControlLayout(1700, 64, 136, 180, 252, 288), 64, false, false);
+            new Internals(0xD116, 0x8, 12, new ControlLayout(1700, 64, 136, 180, 252, 288), 64, false, false);
     private static final Internals V18 =
-            new Internals(0xD118, 16, new ControlLayout(1800, 64, 136, 180, 252, 292), 64, false, true);
+            new Internals(0xD118, 0x8, 16, new ControlLayout(1800, 64, 136, 180, 252, 292), 64, false, true);
     private static final Internals V19 =
-            new Internals(0xD122, 16, new ControlLayout(1905, 72, 144, 188, 264, 308), 128, true, true);
+            new Internals(0xD122, 0x4, 16, new ControlLayout(1905, 72, 144, 188, 268, 308), 128, true, true);
 
     /** {@code PG_CONTROL_VERSION}, and the offsets of fields of {@code ControlFileData} in {@code pg_control.h}, by their names there. */
     public record ControlLayout(

@@ -18,7 +18,6 @@ public final class WalParser {
     private static final int PAGE_HEADER_BYTES = 24;
     private static final int SEGMENT_HEADER_BYTES = 40;
     private static final int CONTINUES_RECORD = 0x1;
-    private static final int OVERWRITES_RECORD = 0x8;
 
     private static final int ALIGNMENT = 8;
     private static final int RECORD_HEADER_BYTES = 24;
@@ -108,7 +107,7 @@ public final class WalParser {
             throw new InvalidWal(position - length, "wrong page header");
         }
         int flags = pageHeader.getShort(2);
-        if ((flags & OVERWRITES_RECORD) != 0) {
+        if ((flags & internals.walOverwriteFlag()) != 0) {
             recordRead = 0; // A crash has cut the record short; PostgreSQL has given it up.
         }
         int missing = recordRead == 0 ? 0 : header.getInt(0) - recordRead;

@@ -87,7 +87,7 @@ class MutantsTest {
                 new Mutant(
                         "a record that a crash has cut off is not cancelled",
                         "wal/WalParser",
-                        "(flags & OVERWRITES_RECORD) != 0",
+                        "(flags & internals.walOverwriteFlag()) != 0",
                         "false"));
     }
 
