@@ -24,6 +24,9 @@ public final class UpgradePlan {
         if (cluster.wanted().paused() || cluster.wanted().hibernate() || PodCountPlan.replicas(cluster) == 0) {
             return step;
         }
+        if (recoversNewData(step, view)) {
+            return step;
+        }
         return rollback(view)
                 .or(() -> view.working().flatMap(view::of).map(UpgradePlan::await))
                 .or(() -> emptyNodeOfOtherVersion(view))
@@ -32,6 +35,18 @@ public final class UpgradePlan {
                                 step instanceof Action.Idle && view.of(leader).isPresent())
                         .flatMap(leader -> whenIdle(view, leader, readers)))
                 .orElse(step);
+    }
+
+    /** An upgrade cannot end without a majority. A survivor that has not yet copied the new data refuses the recovery. */
+    private static boolean recoversNewData(Action step, UpgradeView view) {
+        Optional<PodView> survivor = switch (step) {
+            case Action.ChooseSurvivor choice -> Optional.of(choice.pod());
+            case Action.Recover recovery -> Optional.of(recovery.pod());
+            default -> Optional.empty();
+        };
+        return survivor.flatMap(view::of)
+                .filter(report -> report.phase() == Phase.Copying || report.phase() == Phase.Analyzing)
+                .isPresent();
     }
 
     private static Action await(UpgradeReport report) {

@@ -56,6 +56,17 @@ class UpgradePlanTest {
     }
 
     @Test
+    void lostMajorityIsRecoveredOnlyAtAMemberWithTheNewLog() {
+        start();
+        var recovery = new Action.Recover(cluster.pods().getFirst(), "uid", "ordered");
+
+        report(Phase.Converting, 17, 1, true);
+        assertThat(UpgradePlan.before(recovery, view(), readers)).isInstanceOf(Action.Await.class);
+        report(Phase.Analyzing, 18, 1, true);
+        assertThat(UpgradePlan.before(recovery, view(), readers)).isEqualTo(recovery);
+    }
+
+    @Test
     void failedUpgradeIsRepeatedOnlyOnRequest() {
         start();
         report(Phase.RolledBack, 17, 1, false);
@@ -137,9 +148,13 @@ class UpgradePlanTest {
                 upgrade().withCheckedAt(ClusterViews.NOW.minusSeconds(3600).toString())));
     }
 
-    private Action reconcile() {
+    private UpgradeView view() {
         var target = new UpgradeView.Target(wanted, "image-" + wanted, retry, false, false);
-        var view = new UpgradeView(cluster, target, status.postgresql(), reports, readersLag);
+        return new UpgradeView(cluster, target, status.postgresql(), reports, readersLag);
+    }
+
+    private Action reconcile() {
+        var view = view();
         var context = new StatusContext(
                 1, "", new OmniSqlClusterStatus.Connection("db", 5432, "omnisql", "db-app"), status, ClusterViews.NOW);
         Action step = UpgradePlan.before(NextStep.of(cluster), view, readers);
