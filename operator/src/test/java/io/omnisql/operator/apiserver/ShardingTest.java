@@ -215,6 +215,8 @@ class ShardingTest {
         MergePatch.apply(
                 database(),
                 "{\"spec\": {\"template\": {\"postgresql\": {\"parameters\": {\"max_wal_size\": \"2GB\"}}}}}");
+        awaitRefusal("is not Ready");
+        reportReady(shop);
         reportReady(2);
         eventually(client.apps().deployments().inNamespace(names.namespace()).withName(names.routers())::require);
         assertThat(settings()).contains("groups.1=shop-rw.");
@@ -271,10 +273,14 @@ class ShardingTest {
     }
 
     private void reportReady(int number) {
-        eventually(() -> MergePatch.apply(group(number).subresource("status"), """
+        reportReady(group(number));
+    }
+
+    private void reportReady(Resource<OmniSqlCluster> cluster) {
+        eventually(() -> MergePatch.apply(cluster.subresource("status"), """
                 {"status": {"observedGeneration": %d, "conditions": [{"type": "Ready", "status": "True", "reason": "Ready",
                  "message": "", "lastTransitionTime": "2030-01-01T00:00:00Z"}]}}""".formatted(
-                        group(number).require().getMetadata().getGeneration())));
+                        cluster.require().getMetadata().getGeneration())));
     }
 
     /** Returns after a whole reconciliation that began after this call. */
