@@ -206,6 +206,7 @@ class CommonSnapshotIT {
             strings = {
                 REPEATABLE,
                 REPEATABLE + "; LOCK report; SAVEPOINT s",
+                REPEATABLE + "; SET CONSTRAINTS ALL DEFERRED",
                 REPEATABLE + "; SET LOCAL omnisql.shard_table = purse; SET LOCAL omnisql.shard_key = 1",
                 "BEGIN ISOLATION LEVEL SERIALIZABLE"
             })
@@ -296,6 +297,15 @@ class CommonSnapshotIT {
             writing.execute(TRANSFER);
             assertThat(total).succeedsWithin(TestCluster.TIMEOUT).isEqualTo(List.of("200"));
         }
+    }
+
+    @Test
+    void dumpMayHaveAnotherApplicationName() throws IOException {
+        PostgresPrograms.assumeAvailable();
+        String named = "--dbname=host=127.0.0.1 port=%d dbname=omnisql user=%s password='%s' application_name=nightly"
+                .formatted(reading.sqlPort(), TestCluster.ROLE, TestCluster.PASSWORD);
+        assertThat(outputOf(run("pg_dump", reading.sqlPort(), named, "--table=purse")))
+                .contains("\n1\t", "\n101\t");
     }
 
     private static Program.Result run(String program, int port, String... options) throws IOException {

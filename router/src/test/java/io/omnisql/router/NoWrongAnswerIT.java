@@ -87,7 +87,7 @@ class NoWrongAnswerIT {
                 CREATE FUNCTION take_lock() RETURNS boolean RETURN pg_try_advisory_xact_lock(1);
                 CREATE FUNCTION draw() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN nextval(''number''); EXCEPTION WHEN OTHERS THEN RETURN -1; END';
                 CREATE FUNCTION last_child() RETURNS bigint LANGUAGE sql AS 'SELECT currval(''child_id_seq'')';
-                CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.tags := ARRAY[TG_TABLE_NAME]; RETURN NEW; END'""",
+                CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.tags := ARRAY[stamp.TG_TABLE_NAME]; RETURN NEW; END'""",
                 "INSERT INTO parent VALUES (1), (150), (250)",
                 "INSERT INTO child VALUES (1, -1), (150, -1), (250, -1)");
     }
@@ -143,7 +143,9 @@ class NoWrongAnswerIT {
                 "CREATE VIEW place AS SELECT key, ctid AS address FROM item; SELECT address FROM place WHERE key = 1",
                 "SELECT xmin FROM item",
                 "SELECT count(*) FROM only_item",
-                "WITH gone AS (DELETE FROM parent RETURNING key) INSERT INTO note SELECT key FROM child WHERE key = ANY (ARRAY(TABLE gone))",
+                "WITH gone AS (DELETE FROM parent RETURNING key) SELECT FROM child WHERE key = ANY (ARRAY(TABLE gone)) FOR UPDATE",
+                "ALTER TABLE note ADD CHECK (enter() <> '') NOT VALID; INSERT INTO note DEFAULT VALUES",
+                "CREATE FUNCTION step(text) RETURNS text RETURN enter(); CREATE AGGREGATE entered(*) (sfunc = step, stype = text); SELECT entered(*)",
                 "DELETE FROM chain WHERE key IN (1, 150)",
                 "SELECT key FROM item LIMIT 1 FOR UPDATE SKIP LOCKED",
                 "SELECT last_value FROM number, item",
@@ -160,7 +162,7 @@ class NoWrongAnswerIT {
                 "SET TRANSACTION SNAPSHOT '00000003-0000001B-1'",
                 "SET omnisql.shard_table = item; SET omnisql.shard_key = 150; SELECT setval('number', 1)",
                 "SELECT setval('child_id_seq', 2140000000)",
-                "INSERT INTO child VALUES (1); INSERT INTO child VALUES (150); INSERT INTO note DEFAULT VALUES; SELECT currval('child_id_seq')",
+                "INSERT INTO child VALUES (1); INSERT INTO child VALUES (150); INSERT INTO child VALUES (1, -5); SELECT currval('child_id_seq')",
                 "INSERT INTO child VALUES (1); INSERT INTO child VALUES (150); SELECT last_child()",
                 STAMPS + "; INSERT INTO item VALUES (150)",
                 STAMPS + "; COMMIT",
@@ -192,9 +194,30 @@ class NoWrongAnswerIT {
     }
 
     @Test
+    void showHasTheValueThatAFunctionHasSet() throws SQLException {
+        try (Connection connection = begin()) {
+            TestCluster.execute(connection, "SET app.tenant = 1", "SELECT enter_locally() FROM item WHERE key = 150");
+            assertThat(TestCluster.query(connection, "SHOW app.tenant")).containsExactly("7");
+        }
+    }
+
+    @Test
+    void queryWithoutTablesTakesTheSnapshotOfASerializableTransactionInAnyGroup() throws SQLException {
+        router.execute("CREATE TABLE booked (key int); CALL omnisql.shard_table('booked', 'key', '{101}')");
+        try (Connection connection = connect()) {
+            TestCluster.execute(connection, "BEGIN ISOLATION LEVEL SERIALIZABLE", "SELECT 1");
+            router.execute("INSERT INTO booked VALUES (150)");
+            assertThat(TestCluster.query(connection, "SELECT key FROM booked WHERE key = 150"))
+                    .isEmpty();
+            TestCluster.execute(connection, "INSERT INTO booked VALUES (151)", "SELECT 1", "COMMIT");
+        }
+        assertThat(router.query("TABLE booked")).containsExactlyInAnyOrder("150", "151");
+    }
+
+    @Test
     void currvalIsTheValueThatWasDrawnLast() throws SQLException {
         router.execute(
-                "CREATE TABLE drawn (key int, id serial); CREATE TABLE undrawn (); CALL omnisql.shard_table('drawn', 'key', '{101}')");
+                "CREATE TABLE drawn (key int, id serial); CREATE TABLE undrawn (id int GENERATED ALWAYS AS IDENTITY); CALL omnisql.shard_table('drawn', 'key', '{101}')");
         try (Connection connection = router.connect()) {
             for (int key : List.of(1, 150, 1, 150)) {
                 List<String> id = TestCluster.query(connection, "INSERT INTO drawn VALUES (" + key + ") RETURNING id");

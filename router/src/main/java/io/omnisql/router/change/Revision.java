@@ -8,7 +8,7 @@ import java.io.IOException;
 /** Corrects functions in the groups without a new format. A group's revision is the comment of {@code omnisql.identity}; 0 without one. */
 public final class Revision {
     /** Raise it with each change of the scripts in {@link #install}. */
-    private static final int CURRENT = 9;
+    private static final int CURRENT = 10;
 
     private Revision() {}
 
@@ -36,6 +36,8 @@ public final class Revision {
     /** Runs in the open transaction. */
     static void install(Backend system) throws IOException {
         system.execute(Scripts.read(
+                        "common-revised.sql",
+                        "code-blocks.sql",
                         "reference-rows.sql",
                         "reference-tables.sql",
                         "revised.sql",

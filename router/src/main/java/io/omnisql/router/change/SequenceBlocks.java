@@ -96,6 +96,31 @@ public final class SequenceBlocks {
         }
     }
 
+    /** The divided sequences of type integer, for {@link #widen}. */
+    public String narrowSequences() throws IOException {
+        return sessions.getFirst().row("""
+                SELECT ARRAY(SELECT seqrelid FROM omnisql.divided_sequence JOIN pg_catalog.pg_sequence ON seqrelid = sequence
+                             WHERE seqtypid = 'integer'::pg_catalog.regtype)""").text(0);
+    }
+
+    /** Gives larger blocks to those of these sequences that DDL has since made bigint. */
+    public void widen(String narrowSequences) throws IOException {
+        String widened = """
+                SELECT seqrelid::pg_catalog.regclass FROM pg_catalog.pg_sequence
+                WHERE seqrelid = ANY ($1::pg_catalog.oid[]) AND seqtypid = 'bigint'::pg_catalog.regtype""";
+        for (Row sequence : sessions.getFirst().query(widened, narrowSequences)) {
+            for (Backend session : sessions) {
+                session.query("SELECT omnisql.forget_blocks($1)", sequence.text(0));
+            }
+            if (findDivision(sequence.text(0)).isEmpty()) {
+                throw Sql.unsupported(
+                        "sequence " + sequence.text(0) + " cannot change its type and its use at once",
+                        "Send two statements.");
+            }
+            moveBlocksPast(sequence.text(0), Integer.MAX_VALUE);
+        }
+    }
+
     /** The highest value that is drawn or in use beyond the block of group 1, if there is one. This reads the sequence's tables. */
     public OptionalLong highestBeyondFirstGroup(String sequence) throws IOException {
         Division division = findDivision(sequence).orElse(null);

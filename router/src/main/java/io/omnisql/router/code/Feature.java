@@ -38,6 +38,10 @@ public enum Feature {
     SESSION_SETTING,
     /** A change of roles or their members. */
     ROLES,
+    /** CREATE, ALTER, DROP or COMMENT within code. */
+    DEFINITION,
+    /** CREATE of a temporary object. */
+    TEMPORARY,
     /** WHEN OTHERS. */
     CATCH_ALL,
     GROUP_BY,

@@ -70,6 +70,19 @@ public final class Limits {
         }
     }
 
+    /** The further limits of a DO block with DDL. The router does not know the triggers and keys that it defines until it has ended. */
+    public static void checkDefiningBlock(Reach reach) {
+        for (Definition definition : reach.all()) {
+            Usage usage = definition.usage();
+            if (usage.has(Feature.LOCAL_SETTING) || reach.code().writesShardedTable(usage)) {
+                throw refusal(
+                        definition,
+                        "cannot change settings or rows of sharded tables in a DO block with DDL",
+                        "Send that as a statement of its own.");
+            }
+        }
+    }
+
     /** The further limits of a statement across groups. */
     public static void checkAcross(Reach reach) {
         List<Definition> called = reach.called();

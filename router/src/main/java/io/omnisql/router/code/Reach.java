@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A statement together with all stored code that it may run. Immutable. */
@@ -48,7 +49,26 @@ public final class Reach {
         return mayDraw(features);
     }
 
-    /** Whether its triggers may do that. */
+    /** The names of the sequences for which it may do that, without their schemas. Empty if they are not all known. */
+    public Set<String> drawnSequences() {
+        return sequences(Reference.Use.DRAW);
+    }
+
+    /** The same for the sequences whose last value it asks for. */
+    public Set<String> recalledSequences() {
+        return sequences(Reference.Use.RECALL);
+    }
+
+    private Set<String> sequences(Reference.Use use) {
+        Set<String> names = all.stream()
+                .flatMap(each -> each.usage().references().stream())
+                .filter(reference -> reference.use() == use)
+                .map(Reference::name)
+                .collect(Collectors.toSet());
+        return has(Feature.DYNAMIC) || names.contains("") ? Set.of() : names;
+    }
+
+    /** Whether its triggers may change what currval and lastval return. */
     public boolean mayDrawInTriggers() {
         return has(Feature.DYNAMIC)
                 || triggered().stream().anyMatch(each -> mayDraw(each.usage().features()));
@@ -62,6 +82,16 @@ public final class Reach {
     public boolean mayWriteInTriggers() {
         return has(Feature.DYNAMIC)
                 || triggered().stream().anyMatch(each -> each.usage().has(Feature.WRITE));
+    }
+
+    /** Whether its triggers or foreign keys may use a table that the statement itself uses. */
+    public boolean sharesTablesWithTriggers() {
+        Set<String> own = called().stream()
+                .flatMap(each -> each.usage().references().stream())
+                .map(Reference::name)
+                .collect(Collectors.toSet());
+        return has(Feature.DYNAMIC)
+                || triggered().stream().anyMatch(each -> each.usage().usesAny(Reference.Use.READ, own));
     }
 
     /** Whether it may write to a reference table that its texts name. */

@@ -5,6 +5,10 @@ record Reference(Use use, String name) {
     /** Each use of a relation is also a READ. */
     enum Use {
         CALL,
+        /** nextval or setval. An empty name stands for any sequence. */
+        DRAW,
+        /** currval or lastval, likewise. */
+        RECALL,
         READ,
         ONLY,
         INSERT,

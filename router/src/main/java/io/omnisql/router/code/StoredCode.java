@@ -91,6 +91,11 @@ public final class StoredCode {
         return usage.usesAny(use, shardedTables) || (usage.has(Feature.DYNAMIC) && !shardedTables.isEmpty());
     }
 
+    /** Whether a text names a sharded table as one that it writes to. */
+    boolean writesShardedTable(Usage usage) {
+        return usage.references().stream().anyMatch(use -> use.isWrite() && shardedTables.contains(use.name()));
+    }
+
     /** Whether a text names a reference table. */
     boolean usesReferenceTable(Usage usage) {
         return usage.usesAny(Use.READ, referenceTables);

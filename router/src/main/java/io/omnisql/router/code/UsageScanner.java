@@ -9,6 +9,8 @@ import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the {@link Usage} of a text from its tokens, in linear time. In doubt it finds too much. */
@@ -19,7 +21,11 @@ final class UsageScanner {
     /** How deep strings within strings are read as code. */
     private static final int NESTING_MAX = 2;
 
+    private static final int SEQUENCE_BYTES_MAX = 150;
+    private static final Pattern SEQUENCE =
+            Pattern.compile("\\('(?:\\w+\\.)?([a-z_][a-z_0-9]{0,62})'(?:::regclass)?\\)");
     private static final Set<String> BEFORE_COMMANDS = Set.of(";", "begin", "then", "else", "loop");
+    private static final Set<String> BEFORE_TEMPORARY = Set.of("create", "replace", "local", "global");
     private static final Set<String> ROLES = Set.of("role", "user", "group");
 
     private final byte[] text;
@@ -153,7 +159,8 @@ final class UsageScanner {
                 mark(
                         next.equals("local") ? Feature.LOCAL_SETTING : Feature.SESSION_SETTING,
                         !next.equals("constraints") && !next.equals("transaction"));
-            case "create", "alter", "drop" -> mark(Feature.ROLES, ROLES.contains(next));
+            case "create", "alter", "drop" -> mark(ROLES.contains(next) ? Feature.ROLES : Feature.DEFINITION);
+            case "comment" -> mark(Feature.DEFINITION, next.equals("on"));
             case "grant", "revoke" -> mark(Feature.ROLES);
             case "lock" -> mark(Feature.TABLE_LOCK);
             case "notify" -> mark(Feature.NOTIFY);
@@ -211,6 +218,7 @@ final class UsageScanner {
     private void name(String name) {
         if (next.equals(".")) {
             mark(Feature.CATALOG, name.equals("information_schema"));
+            mark(Feature.TEMPORARY, name.equals("pg_temp"));
             return;
         }
         if (next.equals("(") && expected != Use.INSERT) {
@@ -225,11 +233,16 @@ final class UsageScanner {
             case "xmin", "xmax", "cmin", "cmax" -> mark(Feature.ROW_VERSION);
             case "tg_table_name", "tg_table_schema", "tg_relname", "tg_relid" ->
                 mark(Feature.TRIGGER_TABLE, !command.equals("raise") && !beforePrevious.equals("pg_partition_root"));
+            case "temp", "temporary" -> mark(Feature.TEMPORARY, BEFORE_TEMPORARY.contains(previous));
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
             case "others" -> mark(Feature.CATCH_ALL, previous.equals("when") || previous.equals("or"));
             case "execute" -> mark(Feature.DYNAMIC, isCode);
-            case "default" -> mark(Feature.SHARDED_DEFAULT, previous.equals("="));
+            case "default" -> {
+                if (previous.equals("=")) {
+                    sequence(Feature.SHARDED_DEFAULT, Use.DRAW);
+                }
+            }
             default -> {}
         }
     }
@@ -249,9 +262,9 @@ final class UsageScanner {
 
     private void call(String function) {
         switch (function) {
-            case "nextval" -> mark(Feature.NEXT_VALUE);
-            case "currval", "lastval" -> mark(Feature.LAST_VALUE);
-            case "setval" -> mark(Feature.SET_VALUE);
+            case "nextval" -> sequence(Feature.NEXT_VALUE, Use.DRAW);
+            case "currval", "lastval" -> sequence(Feature.LAST_VALUE, Use.RECALL);
+            case "setval" -> sequence(Feature.SET_VALUE, Use.DRAW);
             case "pg_export_snapshot" -> mark(Feature.SNAPSHOT_EXPORT);
             case "pg_notify" -> mark(Feature.NOTIFY);
             case "pg_relation_size", "pg_total_relation_size", "pg_table_size", "pg_indexes_size", "pg_database_size" ->
@@ -264,6 +277,14 @@ final class UsageScanner {
                 refer(Use.CALL, function);
             }
         }
+    }
+
+    /** The next token opens the arguments, if there are any. */
+    private void sequence(Feature feature, Use use) {
+        int length = Math.min(text.length - lexer.start(), SEQUENCE_BYTES_MAX);
+        Matcher constant = SEQUENCE.matcher(new String(text, lexer.start(), length, StandardCharsets.ISO_8859_1));
+        mark(feature);
+        refer(use, constant.lookingAt() ? constant.group(1) : "");
     }
 
     private void refer(Use use, String name) {

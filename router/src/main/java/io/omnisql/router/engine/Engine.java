@@ -110,8 +110,10 @@ public final class Engine {
         }
         try (Backend schema = openSystem(SCHEMA_DATABASE);
                 Backend settings = openSystem(Names.DATABASE)) {
-            schema.execute(Scripts.read("common.sql", "engine.sql", "engine-references.sql", "analysis.sql"));
-            settings.execute(Scripts.read("common.sql", "engine.sql", "commands.sql") + "SELECT omnisql.seal()");
+            schema.execute(Scripts.read(
+                    "common.sql", "common-revised.sql", "engine.sql", "engine-references.sql", "analysis.sql"));
+            settings.execute(Scripts.read("common.sql", "common-revised.sql", "engine.sql", "commands.sql")
+                    + "SELECT omnisql.seal()");
         }
     }
 

@@ -168,7 +168,7 @@ final class Direct {
         }
         OptionalInt confinement = blocks.confinement();
         if (confinement.isPresent() || outline.has(Outline.Mark.LAST_VALUE)) {
-            return new Route(confinement.orElse(targets.lastValues().group()), settings.forServers(), true);
+            return new Route(confinement.orElse(targets.lastValues().group(reach)), settings.forServers(), true);
         }
         return null;
     }
@@ -206,7 +206,7 @@ final class Direct {
         int group = route.group;
         Transaction open = blocks.begun().orElse(null);
         if (open != null && open.has(group)) {
-            return open.join(group, route.settings);
+            return join(open, request, route);
         }
         Target target = targets.group(group);
         target.settings().apply(route.settings);
@@ -247,7 +247,7 @@ final class Direct {
 
     private Target runInBlock(Request request, Route route) throws IOException {
         Transaction transaction = blocks.transaction();
-        if (request.outline().has(0, "lock") && transaction.isBeforeSnapshot()) {
+        if (request.outline().needsNoSnapshot() && transaction.isBeforeSnapshot()) {
             Target locking =
                     transaction.joinToLock(List.of(route.group), route.settings).getFirst();
             locking.run(request);
@@ -255,14 +255,14 @@ final class Direct {
         }
         transaction.takeSnapshot(route.settings, false);
         boolean hasWork = transaction.has(route.group);
-        Target target = transaction.join(route.group, route.settings);
+        Target target = join(transaction, request, route);
         Reach reach = blocks.reachOf(request);
         targets.lastValues().before(reach, target);
         if (hasWork) {
             transaction.beginAttempt(route.group);
         }
         if (request.outline().traits().kind() == Kind.OTHER) {
-            runWithoutChangeOfRoles(target, request);
+            runWithoutChangeOfRoles(target, request, client);
         } else {
             target.run(request);
         }
@@ -272,8 +272,16 @@ final class Direct {
         return target;
     }
 
+    private static Target join(Transaction transaction, Request request, Route route) throws IOException {
+        return transaction.isSerializable()
+                        && !route.isPinned
+                        && request.outline().readsNoTable()
+                ? transaction.joinWithoutRows(route.group, route.settings)
+                : transaction.join(route.group, route.settings);
+    }
+
     /** The event triggers that refuse other DDL in a DO or a CALL do not fire for roles. */
-    private void runWithoutChangeOfRoles(Target target, Request request) throws IOException {
+    static void runWithoutChangeOfRoles(Target target, Request request, Channel client) throws IOException {
         long start = client.position();
         long before = target.backend().execute(ROLE_CHANGES).getFirst().number(0);
         target.run(request);

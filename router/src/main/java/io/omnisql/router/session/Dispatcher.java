@@ -8,10 +8,12 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
+import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.pushdown.FilteredCopy;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.statement.Parameters;
+import io.omnisql.router.statement.TableCopy;
 import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Sql;
@@ -20,9 +22,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Executes the statements of one client, each in the way of its {@link Action}, and keeps its prepared statements and cursors. */
 final class Dispatcher implements AutoCloseable {
+    private static final String SHARDED_COLUMNS =
+            "SELECT omnisql.columns(relation) FROM omnisql.sharded_table WHERE relation = pg_catalog.to_regclass($1)";
+
     private final Shared shared;
     private final Targets targets;
     private final Settings settings;
@@ -67,14 +74,14 @@ final class Dispatcher implements AutoCloseable {
             blocks.run(request);
             return;
         }
-        if (settings.isOfDump() && dump.run(request)) {
+        if (dump.isOfSession(request) && dump.run(request)) {
             return;
         }
         switch (action) {
             case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, RELEASE, ROLLBACK_TO -> blocks.run(request);
             case TRANSACTION_MODE -> setTransaction(request);
             case SETTING -> set(request);
-            case LOCAL -> targets.control().run(request);
+            case LOCAL -> holderOfSettings(request.outline()).run(request);
             case SHOW_IN_GROUP ->
                 inGroup(targets.last()
                                 .map(last -> Math.max(1, last.site().group()))
@@ -91,7 +98,7 @@ final class Dispatcher implements AutoCloseable {
                 throw Sql.unsupported(
                         "LISTEN and prepared transactions are not supported through a router",
                         "Connect to a group for them.");
-            case DATA -> runData(resolved(request));
+            case DATA -> runData(withQueryForCopy(resolved(request)));
         }
     }
 
@@ -132,6 +139,10 @@ final class Dispatcher implements AutoCloseable {
         if (!request.outline().isPlainRead()) {
             cursors.beforeWrite();
         }
+        if (everywhere.isDefiningBlock(request)) {
+            everywhere.runCodeBlock(request);
+            return;
+        }
         try {
             Target target = referenceWrites.run(
                     request, () -> SetValue.handles(request) ? setValue.run(request) : direct.run(request));
@@ -159,6 +170,32 @@ final class Dispatcher implements AutoCloseable {
             return request;
         }
         return request.executing(statement(outline.traits().name()));
+    }
+
+    private Request withQueryForCopy(Request request) throws IOException {
+        byte[] sql = request.statement().sql();
+        Optional<TableCopy> copy = request.outline().has(0, "copy") ? TableCopy.of(Tokens.of(sql)) : Optional.empty();
+        if (copy.isEmpty()) {
+            return request;
+        }
+        String hints = new String(sql, 0, request.outline().word(0).start(), StandardCharsets.UTF_8);
+        return inGroup(Layout.FIRST_GROUP)
+                .backend()
+                .query(SHARDED_COLUMNS, copy.get().table().toString())
+                .stream()
+                .map(columns -> request.withText(hints + copy.get().asQuery(columns.text(0))))
+                .findAny()
+                .orElse(request);
+    }
+
+    /** The control session does not know what code has set in a group. */
+    private Target holderOfSettings(Outline outline) throws IOException {
+        OptionalInt group = blocks.confinement();
+        return group.isPresent()
+                        && outline.has(0, "show")
+                        && !outline.word(1).text().startsWith("omnisql")
+                ? inGroup(group.getAsInt())
+                : targets.control();
     }
 
     private Target inGroup(int group) throws IOException {

@@ -22,6 +22,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,10 @@ final class Dump implements AutoCloseable {
             Pattern.compile("COPY " + RELATION + " (?:\\((.*)\\))? TO stdout;", Pattern.DOTALL);
     private static final Pattern SEQUENCE = Pattern.compile("SELECT last_value, is_called FROM " + RELATION);
     private static final String RESTRICTION = "restrict_nonsystem_relation_kind";
+    private static final byte[] ANNOUNCEMENT =
+            ("SELECT set_config(name, 'view, foreign-table', false) FROM pg_settings WHERE name = '" + RESTRICTION
+                            + "'")
+                    .getBytes(StandardCharsets.UTF_8);
 
     /** The transaction of a dump, its layout, and the session with its catalogs. */
     private record Source(Transaction transaction, Layout layout, Target catalogs) {}
@@ -52,6 +57,7 @@ final class Dump implements AutoCloseable {
     private final Blocks blocks;
     private final Channel client;
     private @Nullable Source source;
+    private boolean isAnnounced;
 
     Dump(Shared shared, Targets targets, Settings settings, Blocks blocks, Channel client) {
         this.shared = shared;
@@ -59,6 +65,13 @@ final class Dump implements AutoCloseable {
         this.settings = settings;
         this.blocks = blocks;
         this.client = client;
+    }
+
+    /** Whether pg_dump has sent this request. Under another application name, it is known by a setting that it makes at its start. */
+    boolean isOfSession(Request request) throws IOException {
+        isAnnounced = Arrays.equals(request.statement().sql(), ANNOUNCEMENT)
+                || (isAnnounced && settings.forServers().containsKey(RESTRICTION));
+        return isAnnounced || settings.isOfDump();
     }
 
     /** Returns false if the statement must run as that of any client. */

@@ -8,6 +8,7 @@ import io.omnisql.router.reference.Permit;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 
 /** The errors that a client gets in place of internal ones. */
 final class Errors {
@@ -36,7 +37,7 @@ final class Errors {
         return Messages.end(message.appendByte((byte) 0));
     }
 
-    /** Explains a guard's error, a COPY of a sharded table and the router's lock timeout. Returns all other errors as they are. */
+    /** Explains a guard's error, what partitioned tables lack, and the router's lock timeout. Returns all other errors as they are. */
     static Buffer forClient(Buffer message, boolean hasOwnTimeout) {
         SqlError error = BackendMessage.toError(message);
         if (error.sqlState().equals(Refusal.STATE) && error.message().startsWith("the statement needs rows of group")) {
@@ -49,7 +50,7 @@ final class Errors {
                     SqlState.FEATURE_NOT_SUPPORTED,
                     error.message(),
                     error.detail(),
-                    "Name one shard key, or set omnisql.shard_key."));
+                    Objects.requireNonNullElse(error.hint(), "Name one shard key, or set omnisql.shard_key.")));
         }
         if (Permit.isMissing(error)) {
             return BackendMessage.error(
@@ -58,6 +59,11 @@ final class Errors {
         if (error.sqlState().equals("42809") && error.message().startsWith("cannot copy from partitioned table")) {
             return BackendMessage.error(
                     SqlError.withHint(SqlState.FEATURE_NOT_SUPPORTED, error.message(), "Use COPY (TABLE name) TO."));
+        }
+        if (error.sqlState().equals("42809")
+                && error.message().startsWith("cannot add NOT VALID foreign key on partitioned table")) {
+            return BackendMessage.error(SqlError.withHint(
+                    SqlState.FEATURE_NOT_SUPPORTED, error.message(), "Validate the key, or leave NOT VALID out."));
         }
         if (hasOwnTimeout && error.sqlState().equals("55P03") && error.message().endsWith("lock timeout")) {
             return BackendMessage.error(SqlError.withHint(

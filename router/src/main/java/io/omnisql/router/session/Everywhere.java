@@ -1,14 +1,22 @@
 package io.omnisql.router.session;
 
+import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.HistoryEntry;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
+import io.omnisql.router.change.CodeBlock;
 import io.omnisql.router.change.SchemaChange;
+import io.omnisql.router.change.SequenceBlocks;
+import io.omnisql.router.change.UnvalidatedKeys;
+import io.omnisql.router.code.Feature;
+import io.omnisql.router.code.Limits;
+import io.omnisql.router.code.Reach;
 import io.omnisql.router.reference.ReferenceTables;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Passwords;
+import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Row;
@@ -31,6 +39,13 @@ final class Everywhere {
     private static final String SETTINGS = HistoryEntry.SETTINGS.stream()
             .map(name -> "pg_catalog.current_setting('" + name + "')")
             .collect(Collectors.joining(", ", "SELECT ", ""));
+
+    private static final String PROTECT = "SELECT omnisql.protect()";
+
+    /** Runs DDL in group 1, and returns the statements for the other groups. */
+    private interface Original {
+        List<Prepared> run() throws IOException;
+    }
 
     private final Shared shared;
     private final Targets targets;
@@ -90,22 +105,19 @@ final class Everywhere {
                 Layout layout = changes
                         ? transaction.change().layout()
                         : shared.catalog().refresh();
-                if (request.outline().has(0, "lock") && transaction.isBeforeSnapshot()) {
+                if (request.outline().needsNoSnapshot() && transaction.isBeforeSnapshot()) {
                     runIn(transaction.joinToLock(layout.groups(), unguarded()), request);
                     return;
                 }
                 SortedMap<Integer, Target> all =
                         join(transaction, layout, Settings.with(unguarded(), Modes.GUARDS_CODE, "on"));
                 if (isDefinition) {
-                    transaction
-                            .change()
-                            .add(step(request, all.firstEntry().getValue().backend()));
                     define(all, request, transaction.change());
                 } else {
                     runIn(all.values(), request);
                 }
                 for (Target target : changes ? all.values() : List.<Target>of()) {
-                    target.backend().execute("SELECT omnisql.protect()");
+                    target.backend().execute(PROTECT);
                 }
             });
         } catch (Rejected e) {
@@ -122,18 +134,103 @@ final class Everywhere {
         }
     }
 
-    /** A new foreign key may need a reference table, whose rows the other groups must have before they check it. */
     private void define(SortedMap<Integer, Target> all, Request request, SchemaChange change) throws IOException {
+        Target first = all.firstEntry().getValue();
+        Optional<Request> validated = request.outline().has(0, "alter")
+                ? UnvalidatedKeys.validated(Tokens.of(request.statement().sql()), first.backend())
+                        .map(request::withText)
+                : Optional.empty();
+        Request sent = validated.orElse(request);
+        if (validated.isPresent()) {
+            client.write(BackendMessage.warning(UnvalidatedKeys.WARNING));
+        }
+        try {
+            spread(all, change, () -> {
+                change.add(step(sent, first.backend()));
+                first.run(sent);
+                return List.of(sent.statement());
+            });
+        } catch (Rejected e) {
+            validated.ifPresent(_ -> UnvalidatedKeys.explain(e.error()));
+            throw e;
+        } catch (SqlFailure e) {
+            validated.ifPresent(_ -> UnvalidatedKeys.explain(e.error()));
+            throw e;
+        }
+    }
+
+    /** Whether it is a DO block for {@link #runCodeBlock}. Temporary objects belong to one group. */
+    boolean isDefiningBlock(Request request) throws IOException {
+        return request.outline().has(0, "do")
+                && blocks.reachOf(request).hasInStatement(Feature.DEFINITION)
+                && !blocks.reachOf(request).has(Feature.TEMPORARY)
+                && blocks.confinement().isEmpty()
+                && settings.tenant(shared.catalog().layout()) == null;
+    }
+
+    /** Runs a DO block in group 1, and its DDL in the other groups. */
+    void runCodeBlock(Request request) throws IOException {
+        Reach reach = blocks.reachOf(request);
+        Limits.check(reach, false);
+        Limits.checkDefiningBlock(reach);
+        long start = client.position();
+        try {
+            blocks.atomically(null, transaction -> {
+                SchemaChange change = transaction.change();
+                Map<String, String> forDefinitions = Settings.with(unguarded(), Modes.GUARDS_CODE, "on");
+                SortedMap<Integer, Target> all = join(transaction, change.layout(), forDefinitions);
+                spread(all, change, () -> {
+                    Target first = transaction.join(Layout.FIRST_GROUP, settings.forServers());
+                    List<Prepared> definitions = record(first, request, reach, change);
+                    var _ = transaction.join(Layout.FIRST_GROUP, forDefinitions);
+                    return definitions;
+                });
+                for (Target target : all.values()) {
+                    target.backend().execute(PROTECT);
+                }
+            });
+        } catch (IOException | SqlFailure e) {
+            client.takeBack(start);
+            throw e;
+        }
+    }
+
+    private List<Prepared> record(Target first, Request block, Reach reach, SchemaChange change) throws IOException {
+        Map<String, String> used = step(block, first.backend()).settings();
+        targets.lastValues().before(reach, first);
+        CodeBlock.begin(first.backend(), used);
+        Direct.runWithoutChangeOfRoles(first, block, client);
+        first.noteEffects(reach);
+        List<String> definitions = CodeBlock.end(first.backend());
+        definitions.forEach(sql -> change.add(new HistoryEntry.Step(sql, used)));
+        return definitions.stream().map(sql -> block.withText(sql).statement()).toList();
+    }
+
+    /** A new foreign key may need a reference table, whose rows the other groups must have before they check it. */
+    private void spread(SortedMap<Integer, Target> all, SchemaChange change, Original original) throws IOException {
         Map<Integer, Backend> sessions = new TreeMap<>();
         all.forEach((group, target) -> sessions.put(group, target.backend()));
         var references = new ReferenceTables(shared.groups(), sessions, change::add);
+        var sequences = new SequenceBlocks(List.copyOf(sessions.values()));
         List<Row> keys = references.keysToUnshared();
-        all.firstEntry().getValue().run(request);
+        String narrow = sequences.narrowSequences();
+        List<Prepared> definitions = original.run();
+        if (definitions.size() > 1 && !keys.containsAll(references.keysToUnshared())) {
+            throw Sql.unsupported(
+                    "a foreign key that needs a new reference table must be the only DDL of its DO block",
+                    "Call omnisql.share_table first.");
+        }
         ReferenceWrites.announce(references.shareForNewKeys(keys), client);
         for (Target target : all.tailMap(Layout.FIRST_GROUP + 1).values()) {
-            target.runSilently(request.statement());
+            for (int i = 0; i < definitions.size(); i++) {
+                if (i > 0) { // The statement may read a table that the previous one has created.
+                    target.backend().execute(PROTECT);
+                }
+                target.runSilently(definitions.get(i));
+            }
         }
         references.reconcile();
+        sequences.widen(narrow);
     }
 
     /** The sessions in all groups, in the order in which every transaction takes their locks. */

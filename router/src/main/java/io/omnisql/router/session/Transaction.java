@@ -250,6 +250,27 @@ final class Transaction {
         return target;
     }
 
+    /**
+     * The same for a query without tables, which leaves a SERIALIZABLE transaction the choice of its one group. As its first query it takes
+     * the snapshot, so it does that in each group that is up.
+     */
+    Target joinWithoutRows(int group, Map<String, String> settings) throws IOException {
+        takeSnapshot(settings, false);
+        boolean isFirstQuery = parts.values().stream().noneMatch(part -> part.isQueried);
+        for (int each : shared.catalog().layout().groups()) {
+            if (!has(each) && (each == group || (isFirstQuery && shared.groups().isUp(each)))) {
+                Part begun = begin(each, settings);
+                parts.put(each, begun);
+                begun.target.backend().execute("SELECT");
+            }
+        }
+        Part part = requireNonNull(parts.get(group));
+        releaseAttempt(part);
+        addSavepoints(part);
+        part.target.settings().apply(settings);
+        return part.target;
+    }
+
     /** The same for several groups. All get the lock timeout, also the first. */
     SortedMap<Integer, Target> joinAll(Collection<Integer> groups, Map<String, String> settings) throws IOException {
         takeSnapshot(settings, true);

@@ -130,6 +130,20 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
                 && !has(Mark.FIRST_GROUP);
     }
 
+    /** Whether it is LOCK or SET CONSTRAINTS, which reach the groups but take no snapshot there. */
+    public boolean needsNoSnapshot() {
+        return has(0, "lock") || (has(0, "set") && has(1, "constraints"));
+    }
+
+    /** Whether it is a query such as {@code SELECT 1}. */
+    public boolean readsNoTable() {
+        return has(0, "select")
+                && isPlainRead()
+                && !has(Mark.FROM)
+                && isWhole()
+                && words.stream().noneMatch(word -> word.is("table"));
+    }
+
     /** Whether it changes roles, rights or the database, which a group's event triggers do not all see. */
     public boolean isAboutRoles() {
         return has(0, "grant")

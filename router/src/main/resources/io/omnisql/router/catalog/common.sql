@@ -12,11 +12,6 @@ CREATE TABLE omnisql.sharded_table (
 );
 GRANT SELECT ON omnisql.sharded_table TO PUBLIC;
 
-CREATE FUNCTION omnisql.unsupported(message text, hint text) RETURNS boolean LANGUAGE plpgsql AS $$
-BEGIN
-  RAISE feature_not_supported USING MESSAGE = message, HINT = hint;
-END $$;
-
 CREATE FUNCTION omnisql.register(new_relation regclass, key_name name, new_id bigint, new_distribution bigint) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

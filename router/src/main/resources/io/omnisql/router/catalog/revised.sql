@@ -15,7 +15,7 @@ BEGIN
         END IF;
   ELSIF current_setting('omnisql_shard.guards_code', true) = 'on' THEN
     GET DIAGNOSTICS stack = PG_CONTEXT;
-    IF stack !~ '^[^\n]*(\nSQL statement "SELECT fk\.[^\n]*)?$' THEN
+    IF replace(stack, coalesce(current_setting('omnisql_shard.callers', true), ''), '') !~ '^[^\n]*(\nSQL statement "SELECT fk\.[^\n]*)?$' THEN
       RETURN omnisql.refuse(owner);
     END IF;
   END IF;
@@ -58,6 +58,19 @@ CREATE OR REPLACE FUNCTION omnisql.definitions(old regclass) RETURNS text[] LANG
   ) AS statements (rank, statement) ORDER BY rank)
 $$;
 
+-- Lets the row triggers of sharded tables see the names of those tables. The functions keep their owners, and are not compiled here.
+CREATE OR REPLACE FUNCTION omnisql.adapt_triggers() RETURNS void LANGUAGE sql SET search_path = pg_catalog, pg_temp SET check_function_bodies = off AS $$
+  WITH used AS MATERIALIZED (
+    SELECT oid, prosrc, omnisql.with_table_variables(proname, prosrc) AS adapted FROM pg_proc
+    WHERE oid IN (SELECT tgfoid FROM omnisql.sharded_table JOIN pg_trigger ON tgrelid = relation WHERE tgtype & 1 = 1)
+      AND prolang = (SELECT oid FROM pg_language WHERE lanname = 'plpgsql') AND pronamespace <> 'omnisql'::regnamespace)
+  -- A definition ends with the source in dollar quotes. The same text could also stand in a name or a setting before that.
+  SELECT omnisql.run_all(ARRAY(
+    SELECT left(definition, -(length(prosrc) + 2 * length(quote) + 1)) || quote_literal(adapted)
+    FROM used, pg_get_functiondef(oid) AS definition, regexp_substr(definition, '\$functionx*\$(?=\n$)') AS quote WHERE adapted <> prosrc))
+$$;
+SELECT omnisql.adapt_triggers();
+
 -- Runs after each change of the schema. It executes nothing that evaluates a client's expression.
 CREATE OR REPLACE FUNCTION omnisql.protect() RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -77,6 +90,7 @@ BEGIN
   PERFORM omnisql.run_all(ARRAY(
     SELECT format('ALTER TABLE ONLY %s ENABLE TRIGGER %I', tgrelid::regclass, tgname)
     FROM pg_trigger WHERE tgfoid = 'omnisql.refuse_write'::regproc AND tgenabled <> 'O'));
+  PERFORM omnisql.adapt_triggers();
   PERFORM omnisql.copy_rights();
   PERFORM omnisql.divide_sequences(self.sequence_block);
 END $$;

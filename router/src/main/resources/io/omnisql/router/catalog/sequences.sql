@@ -115,6 +115,19 @@ BEGIN
   PERFORM omnisql.use_block(target, block, size) FROM omnisql.divided_sequence WHERE sequence = target;
 END $$;
 
+-- Prepares omnisql.skip_blocks for a divided sequence that has become a bigint. All its values so far are in the first block of the new size.
+CREATE OR REPLACE FUNCTION omnisql.forget_blocks(target regclass) RETURNS void LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  IF pg_has_role(session_user, (SELECT relowner FROM pg_class WHERE oid = target), 'MEMBER') IS NOT TRUE THEN
+    RAISE insufficient_privilege USING MESSAGE = format('must be owner of sequence %s', target);
+  END IF;
+  PERFORM omnisql.unsupported(format('the next values of sequence %s would not fit into column %I of %s', target, attname, relation),
+                              'Change the type of the column first.')
+  FROM omnisql.sequence_use WHERE sequence = target AND atttypid = 'integer'::regtype;
+  EXECUTE format('ALTER SEQUENCE %s NO MAXVALUE', target);
+  DELETE FROM omnisql.sequence_offset WHERE sequence = target;
+END $$;
+
 -- For each block, the highest id in each local range of one table, or of all that use the sequence. Ranges have no policies that could hide rows.
 CREATE OR REPLACE FUNCTION omnisql.highest_ids(divided regclass, of_table regclass) RETURNS SETOF bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
