@@ -193,6 +193,29 @@ class NoWrongAnswerIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            UPDATE item SET n = n + 1 WHERE key IN (SELECT key FROM item ORDER BY key % 100, key LIMIT 6) RETURNING n                   | 6 | 2
+            UPDATE item SET n = n + 1 FROM (VALUES (1), (150), (2), (1), (150)) AS v (k) WHERE key = k RETURNING n                      | 3 | 2
+            UPDATE item i SET n = (SELECT sum(n) FROM item WHERE key <> i.key) WHERE key IN (1, 2, 150) RETURNING n                     | 3 | 299
+            INSERT INTO item SELECT key + 100, n FROM item WHERE key % 100 = 1 RETURNING n                                              | 3 | 1
+            WITH gone AS (DELETE FROM parent RETURNING key) SELECT id FROM child WHERE key = ANY (ARRAY(TABLE gone))                    | 3 | -1
+            """)
+    void statementSeesEarlierWritesButNotItsOwn(String sql, int rows, String value) throws SQLException {
+        try (Connection connection = connect()) {
+            TestCluster.execute(
+                    connection, "SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_material = off");
+            for (String level : List.of("READ COMMITTED", "REPEATABLE READ")) {
+                TestCluster.execute(connection, "BEGIN ISOLATION LEVEL " + level, "UPDATE item SET n = 1");
+                assertThat(TestCluster.query(connection, sql))
+                        .as(level)
+                        .hasSize(rows)
+                        .containsOnly(value);
+                TestCluster.execute(connection, "ROLLBACK");
+            }
+        }
+    }
+
     @Test
     void showHasTheValueThatAFunctionHasSet() throws SQLException {
         try (Connection connection = begin()) {

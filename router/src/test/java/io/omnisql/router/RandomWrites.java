@@ -16,7 +16,7 @@ final class RandomWrites {
             CREATE TABLE shop_log (k int, operation text, country int);
             CREATE TABLE country_log (id int, operation text);
             CREATE FUNCTION log_shop() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-                INSERT INTO shop_log VALUES (OLD.k, TG_OP, NEW.country); RETURN NULL; END $$;
+                INSERT INTO shop_log VALUES (OLD.k, TG_OP || TG_TABLE_NAME, NEW.country); RETURN NULL; END $$;
             CREATE TRIGGER log AFTER UPDATE OR DELETE ON shop FOR EACH ROW EXECUTE FUNCTION log_shop();
             CREATE FUNCTION log_country() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
                 NEW.n := NEW.n + 1;
@@ -24,12 +24,17 @@ final class RandomWrites {
                 UPDATE region SET countries = countries + 1 WHERE id = NEW.region AND TG_OP = 'INSERT';
                 RETURN NEW; END $$;
             CREATE TRIGGER log BEFORE INSERT OR UPDATE ON country FOR EACH ROW EXECUTE FUNCTION log_country();
+            CREATE FUNCTION check_sale() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+              NEW.region := coalesce(NEW.region, (SELECT min(id) FROM region));
+              RETURN CASE WHEN NEW.line % 7 <> 0 THEN NEW END; END $$;
+            CREATE TRIGGER complete BEFORE INSERT ON sale FOR EACH ROW EXECUTE FUNCTION check_sale();
             INSERT INTO region SELECT generate_series(0, 7);
             INSERT INTO country SELECT i, i % 8 FROM generate_series(0, 24) i;
-            INSERT INTO shop SELECT 5 * i, i % 25 FROM generate_series(0, 50) i""";
+            INSERT INTO shop SELECT 5 * i, i % 25 FROM generate_series(0, 50) i;
+            INSERT INTO sale SELECT k, line, (k + line) % 8 FROM shop, generate_series(1, 2) line""";
     static final String SHARDING = """
-            CALL omnisql.shard_table('shop', 'k', '{100,200}');
-            CALL omnisql.shard_table('sale', 'k', together_with => 'shop');
+            CALL omnisql.shard_table('sale', 'k', '{100,200}');
+            CALL omnisql.shard_table('shop', 'k', together_with => 'sale');
             CALL omnisql.shard_table('shop_log', 'k', together_with => 'shop')""";
 
     /** R, C and K stand for a region, a country and a shard key. */
@@ -49,6 +54,14 @@ final class RandomWrites {
             "UPDATE shop SET n = n + 1 WHERE k > #K RETURNING *",
             "DELETE FROM shop WHERE k IN (#K, #K) RETURNING *",
             "INSERT INTO sale VALUES (#K, #C, #R) RETURNING *",
+            "INSERT INTO sale SELECT k, #C FROM shop WHERE k % 50 = #K % 50 ON CONFLICT DO NOTHING RETURNING *",
+            "INSERT INTO shop VALUES (#K % 100, #C), (100 + #K, #C) ON CONFLICT (k) DO UPDATE SET n = shop.n + 1 RETURNING *",
+            "INSERT INTO shop SELECT k + 100, country FROM shop WHERE k % 100 = #K % 100 ON CONFLICT DO NOTHING RETURNING *",
+            "UPDATE shop SET n = n + 1 WHERE k IN (SELECT k FROM shop WHERE k > #K ORDER BY n, k LIMIT 3) RETURNING *",
+            "UPDATE shop s SET n = (SELECT max(n) + 1 FROM shop WHERE k <> s.k) WHERE country = #C RETURNING *",
+            "DELETE FROM sale WHERE (k, line) IN (SELECT k, line FROM sale WHERE region = #R ORDER BY line, k LIMIT 2) RETURNING *",
+            "WITH gone AS (DELETE FROM shop WHERE k IN (#K, #K) RETURNING k)"
+                    + " INSERT INTO country_log SELECT line, 'sold' FROM sale WHERE k = ANY (ARRAY(TABLE gone)) RETURNING *",
             "SELECT * FROM shop s, country c LEFT JOIN region r ON r.id = region WHERE k = #K",
             "SELECT region, count(*), sum(s.n) FROM shop s JOIN country c ON c.id = country GROUP BY 1",
             "SELECT c.id, count(k) FROM country c LEFT JOIN shop ON c.id = country GROUP BY 1");

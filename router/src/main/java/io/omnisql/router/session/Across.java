@@ -199,7 +199,7 @@ final class Across implements AutoCloseable {
         relay.during(
                 transaction,
                 forGroups,
-                OwnWrites.ofStatement(reach),
+                OwnWrites.ofStatement(request.outline(), reach),
                 snapshot,
                 () -> new Pushdown(shared, targets, relay, copy, request).run(reach));
         if (!request.outline().isPlainRead() && !request.outline().isPlainWrite()) {

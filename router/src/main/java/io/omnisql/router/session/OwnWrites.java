@@ -1,7 +1,10 @@
 package io.omnisql.router.session;
 
 import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.router.code.Reach;
+import io.omnisql.router.statement.Outline;
+import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
@@ -17,7 +20,8 @@ import java.util.stream.Collectors;
 
 /**
  * The writes that one statement across groups must not see. PostgreSQL hides what a transaction writes after the start of a statement or a
- * cursor. But postgres_fdw sends a statement for each range only when it gets there, and that sees them. So these checks refuse it.
+ * cursor. But postgres_fdw sends a statement for each range only when it gets there, and that sees them.
+ * So such a read gets a snapshot from before the writes, or skips the written rows if it locks rows. Any other is refused.
  */
 final class OwnWrites {
     private static final Pattern WRITE =
@@ -43,6 +47,31 @@ final class OwnWrites {
                             + pg_catalog.pg_stat_get_xact_tuples_deleted(relation)) AS counted (written)
             WHERE pid = pg_catalog.pg_backend_pid() AND mode = 'RowExclusiveLock' AND written > 0 GROUP BY 1""";
 
+    private static final Pattern LOCKS = Pattern.compile(" FOR (UPDATE|SHARE)( OF r\\d+)?$");
+
+    /** The ids of the session's transaction and of its open subtransactions. */
+    private static final String TRANSACTION_IDS = """
+            SELECT transactionid FROM pg_catalog.pg_locks
+            WHERE pid = pg_catalog.pg_backend_pid() AND locktype = 'transactionid' AND mode = 'ExclusiveLock'""";
+
+    /** Which reads can be kept from seeing the writes. */
+    private enum Hiding {
+        /** Code must see what it has written before. */
+        NONE,
+        /** A read that locks must not skip the rows that a trigger has written. */
+        PLAIN_READS,
+        ALL_READS
+    }
+
+    /** A group before the statement's first write there. The writes have other transaction ids than these. */
+    private record Before(StatementSnapshot snapshot, List<Row> transactionIds) {}
+
+    /** A statement of postgres_fdw as its group must get it, and the snapshot that may cover it. */
+    record Admitted(String sql, StatementSnapshot snapshot) {}
+
+    private final Hiding hiding;
+    private final Map<Backend, Before> beforeWrites = new HashMap<>();
+    private boolean hasReadFirst;
     private final boolean isCursorAfterWrite;
     private final boolean mayWriteInTriggers;
 
@@ -56,46 +85,96 @@ final class OwnWrites {
     private final Set<Backend> askedForLocks = new HashSet<>();
     private final Set<Backend> withoutTriggers = new HashSet<>();
 
-    private OwnWrites(boolean isCursorAfterWrite, boolean mayWriteInTriggers) {
+    private OwnWrites(boolean isCursorAfterWrite, boolean mayWriteInTriggers, Hiding hiding) {
+        this.hiding = hiding;
         this.isCursorAfterWrite = isCursorAfterWrite;
         this.mayWriteInTriggers = mayWriteInTriggers;
     }
 
-    static OwnWrites ofStatement(Reach reach) {
-        return new OwnWrites(false, reach.mayWriteInTriggers());
+    static OwnWrites ofStatement(Outline outline, Reach reach) {
+        Hiding hiding = Hiding.NONE;
+        if (outline.traits().kind() == Kind.WRITE && outline.has(Outline.Mark.FROM) && !reach.callsStoredCode()) {
+            hiding = reach.mayWriteInTriggers() && reach.sharesTablesWithTriggers()
+                    ? Hiding.PLAIN_READS
+                    : Hiding.ALL_READS;
+        }
+        return new OwnWrites(false, reach.mayWriteInTriggers(), hiding);
     }
 
     /** @param isAfterWrite whether another statement may have written since the cursor's start */
     static OwnWrites ofCursor(boolean isAfterWrite) {
-        return new OwnWrites(isAfterWrite, true);
+        return new OwnWrites(isAfterWrite, true, Hiding.NONE);
     }
 
     /** Checks and notes a statement of postgres_fdw for this session. A named one writes single rows, and so searches for none. */
-    void admit(Backend group, String sql, boolean isNamed) throws IOException {
+    Admitted admit(Relay.Activity activity, Target target, String sql, boolean isNamed) throws IOException {
         Matcher write = WRITE.matcher(sql);
         boolean isWrite = write.find();
         if (sql.startsWith("DECLARE ") || (isWrite && !isNamed)) {
-            checkRead(group, sql);
+            checkCursor(target.backend(), sql);
+            hasReadFirst |= written.isEmpty();
+            if (namesAny(sql, written) || namesAny(sql, writtenSinceStart(target.backend()))) {
+                return hidingWrites(target.backend(), sql, activity.snapshot());
+            }
         }
-        if (isWrite && mayWriteInTriggers && !countsBefore.containsKey(group)) {
+        if (isWrite) {
+            beforeWrite(activity.transaction(), target);
+            if (written.add(write.group(1))) {
+                withoutTriggers.clear();
+            }
+        }
+        return new Admitted(sql, activity.snapshot());
+    }
+
+    private void beforeWrite(Transaction transaction, Target target) throws IOException {
+        Backend group = target.backend();
+        if (mayWriteInTriggers && !countsBefore.containsKey(group)) {
             countsBefore.put(group, Set.copyOf(group.execute(ROWS_WRITTEN)));
         }
-        if (isWrite && written.add(write.group(1))) {
-            withoutTriggers.clear();
+        if (hiding != Hiding.NONE && !beforeWrites.containsKey(group)) {
+            transaction.beginAttempt(target.site().group());
+            beforeWrites.put(group, new Before(StatementSnapshot.takenIn(target), group.execute(TRANSACTION_IDS)));
         }
     }
 
-    private void checkRead(Backend group, String sql) throws IOException {
-        if (namesAny(sql, written)) {
-            throw Sql.unsupported(
-                    "a statement across groups cannot read a range after it has written to it",
-                    "Read all rows first, for example with ORDER BY random() in a subquery, or use several statements.");
+    private Admitted hidingWrites(Backend group, String sql, StatementSnapshot common) throws IOException {
+        Before before = beforeWrites.get(group);
+        if (before != null && sql.startsWith("DECLARE ")) {
+            boolean locks = LOCKS.matcher(sql).find();
+            // The common snapshot is taken at the first read.
+            if (!locks && (hasReadFirst || !common.covers(sql))) {
+                return new Admitted(sql, common.covers(sql) ? common : before.snapshot);
+            }
+            if (hiding == Hiding.ALL_READS && sql.endsWith(" FOR UPDATE")) {
+                return new Admitted(withoutWrittenRows(group, sql, before), common);
+            }
         }
-        if (namesAny(sql, writtenSinceStart(group))) {
-            throw Sql.unsupported(
-                    "a statement across groups cannot read a range after its triggers or foreign keys have written to it",
-                    "Read the rows in an earlier statement, or send one statement for each shard key.");
-        }
+        throw Sql.unsupported(
+                "a statement across groups cannot use a range in this way after it or its triggers have written there",
+                "Use several statements, or send one for each shard key.");
+    }
+
+    /** A scan of one table that locks its rows. PostgreSQL too skips a row that the statement has already written. */
+    private static String withoutWrittenRows(Backend group, String sql, Before before) throws IOException {
+        List<String> ids = group.execute(TRANSACTION_IDS).stream()
+                .filter(id -> !before.transactionIds.contains(id))
+                .map(id -> id.text(0))
+                .toList();
+        Tokens scan = Tokens.of(Messages.utf8(sql));
+        int at = scan.afterName(scan.find("from") + 1);
+        String filter = "WHERE xmin <> ALL (" + Sql.literal(Sql.array(ids)) + "::pg_catalog.xid[])";
+        boolean hasWhere = scan.has(at, "where"); // postgres_fdw puts each condition in parentheses.
+        return Messages.raw(scan.edit()
+                .replace(at, hasWhere ? at + 1 : at, hasWhere ? filter + " AND" : filter)
+                .toString());
+    }
+
+    /** Frees the snapshots at the end of the statement. */
+    void close() {
+        beforeWrites.values().forEach(before -> before.snapshot.close());
+    }
+
+    private void checkCursor(Backend group, String sql) throws IOException {
         if (isCursorAfterWrite && askedForLocks.add(group)) {
             group.execute(LOCKED_FOR_WRITING).forEach(row -> writtenByTransaction.add(Messages.raw(row.text(0))));
         }

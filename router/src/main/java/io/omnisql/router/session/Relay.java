@@ -87,6 +87,7 @@ final class Relay {
             work.run();
         } finally {
             set(null);
+            writes.close();
             current.prepared.forEach((name, target) -> target.closeLater('S', name));
         }
         Buffer caught = ownError;
@@ -178,21 +179,21 @@ final class Relay {
         int start = Frames.HEADER_BYTES + (type == 'Q' ? 0 : name.length() + 1);
         String sql = first == null ? "" : Messages.text(first, start);
         if (type == 'Q' && (IGNORED.matcher(sql).matches() || (activity == null && sql.startsWith("CLOSE ")))) {
-            deallocate(sql.substring(sql.lastIndexOf(' ') + 1));
-            fdw.write(Messages.message('C', Buffer.buffer("SET\0")));
-            return sql.startsWith("SET") || sql.endsWith(" TRANSACTION") ? 'I' : 'T';
+            return ignore(fdw, sql);
         }
         Target target;
+        OwnWrites.Admitted admitted;
         String sent;
         try {
             target = admit(group, name, sql);
-            sent = forGroup(group, sql);
+            admitted = activity().writes.admit(activity(), target, sql, !name.isEmpty());
+            sent = forGroup(group, admitted.sql());
         } catch (IOException | SqlFailure e) {
             skipRequest(fdw, type);
             return fail(fdw, e);
         }
-        if (requireNonNull(activity).snapshot.covers(sql)) {
-            return declare(fdw, target, sent);
+        if (admitted.snapshot().covers(sql)) {
+            return declare(fdw, target, sent, admitted.snapshot());
         }
         Backend backend = target.backend();
         boolean isForwarded = false;
@@ -222,14 +223,20 @@ final class Relay {
         }
     }
 
+    private char ignore(Channel fdw, String sql) throws IOException {
+        deallocate(sql.substring(sql.lastIndexOf(' ') + 1));
+        fdw.write(Messages.message('C', Buffer.buffer("SET\0")));
+        return sql.startsWith("SET") || sql.endsWith(" TRANSACTION") ? 'I' : 'T';
+    }
+
     private static void skipRequest(Channel fdw, char current) throws IOException {
         for (char skipped = current; skipped != 'Q' && skipped != 'S'; ) {
             skipped = fdw.next();
         }
     }
 
-    /** Answers the messages from the Parse of a DECLARE to their Sync, with the statement's snapshot. */
-    private char declare(Channel fdw, Target target, String sql) throws IOException {
+    /** Answers the messages from the Parse of a DECLARE to their Sync, with a kept snapshot. */
+    private char declare(Channel fdw, Target target, String sql, StatementSnapshot snapshot) throws IOException {
         char type = fdw.next();
         Buffer bind = fdw.size() > STATEMENT_BYTES_MAX ? null : fdw.message();
         skipRequest(fdw, type);
@@ -240,7 +247,7 @@ final class Relay {
         Backend backend = target.backend();
         busy = backend;
         try {
-            backend.send(FrontendMessage.query(requireNonNull(activity).snapshot.opening(sql, parameters)));
+            backend.send(FrontendMessage.query(snapshot.opening(sql, parameters)));
             Buffer answer = Messages.message('C', Buffer.buffer("DECLARE CURSOR\0"));
             for (char next = backend.next(); next != 'Z'; next = backend.next()) {
                 answer = next == 'E' ? noted(backend.error(), target.site().group()) : answer;
@@ -272,7 +279,6 @@ final class Relay {
         }
         Target target = current.transaction.join(group, current.settings);
         target.closePending();
-        current.writes.admit(target.backend(), sql, !name.isEmpty());
         if (!name.isEmpty()) {
             current.prepared.put(name, target);
         }

@@ -58,6 +58,15 @@ final class StatementSnapshot {
                 : none();
     }
 
+    /** Keeps the present snapshot of one group, which also hides the later writes of its own transaction. */
+    static StatementSnapshot takenIn(Target group) throws IOException {
+        var taken = new StatementSnapshot(State.TAKEN, false);
+        taken.name = "omnisql_snapshot_" + NAMES.incrementAndGet();
+        group.backend().execute("DECLARE " + taken.name + " NO SCROLL CURSOR FOR " + KEEP);
+        taken.keepers.add(group);
+        return taken;
+    }
+
     /** Notes a statement of postgres_fdw. A function must see its own writes, and what was committed before it got a row lock. */
     void admit(String sql) {
         if (state != State.UNUSED
