@@ -69,7 +69,9 @@ def main() -> None:
         alternate(sides, int(sys.argv[1]), int(sys.argv[2]) / 1000)
         measured, baseline = (load.finish() for _, load in sides)
     ratio, margin = measured.relative_to(baseline)
-    print(f"| {measured.rate():.0f} | {baseline.rate():.0f} | {100 * (1 - ratio):.1f} % ± {100 * (margin or 0):.1f} % |")
+    if margin is None:
+        raise Failure("one turn is too few for a comparison")
+    print(f"| {measured.rate():.0f} | {baseline.rate():.0f} | {100 * (1 - ratio):.1f} % ± {100 * margin:.1f} % |")
 
 
 try:

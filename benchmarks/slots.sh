@@ -8,7 +8,7 @@
 #
 # Environment variables and their defaults:
 #   CONNECTIONS=16 WARM_UP=60 MILLISECONDS_PER_TURN=250
-#   TURNS=120      for the kept slot. The control has half as many, and the stream a quarter
+#   TURNS=600      for the kept slot. The control has a fifth as many, and the stream a tenth
 set -euo pipefail
 
 port_offset=9940
@@ -19,7 +19,7 @@ export OMNISQL_TIMING_ELECTION_TIMEOUT_TICKS=100 # A cluster is paused between i
 export PGPASSFILE=$work/passwords
 unset PGPASSWORD
 
-turns=${TURNS:-120}
+turns=${TURNS:-600}
 load=(-n -N -M prepared -j 2 -c "${CONNECTIONS:-16}")
 consumer=""
 declare -A uri
@@ -75,7 +75,7 @@ wait $!
 
 machine
 printf '%s\n' '| Cluster | Transactions/s | Baseline | Cost |' '|---|---|---|---|'
-measure 'no slot' $((turns / 2))
+measure 'no slot' $((turns / 5))
 
 created=$(sql "${uri[cluster]}" -c "SELECT lsn FROM pg_create_logical_replication_slot('feed', 'pgoutput')")
 psql -X -v ON_ERROR_STOP=1 "${uri[cluster]}" >/dev/null <<<"SELECT pg_replication_slot_advance('feed', pg_current_wal_flush_lsn()) \watch 5" &
@@ -87,5 +87,5 @@ stop_consumer
 await 60 "the slot stays in use" sql "${uri[cluster]}" -o /dev/null -c "SELECT pg_replication_slot_advance('feed', pg_current_wal_flush_lsn())"
 pg_recvlogical -d "${uri[cluster]}" --slot feed --start --no-loop -o proto_version=1 -o publication_names=changes --file /dev/null &
 consumer=$!
-measure 'streamed slot' $((turns / 4))
+measure 'streamed slot' $((turns / 10))
 stop_consumer
