@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SidecarPostgresTest {
     private static final String DERIVED_FROM_SHARED_BUFFERS =
-            "'wal_buffers', 'commit_timestamp_buffers', 'subtransaction_buffers', 'transaction_buffers', 'shared_memory_size', 'shared_memory_size_in_huge_pages'";
+            "'wal_buffers', 'io_max_concurrency', 'commit_timestamp_buffers', 'subtransaction_buffers', 'transaction_buffers', 'shared_memory_size', 'shared_memory_size_in_huge_pages'";
     private static final Duration SOON = Duration.ofSeconds(60);
 
     @TempDir

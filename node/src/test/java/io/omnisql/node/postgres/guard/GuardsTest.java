@@ -59,7 +59,7 @@ class GuardsTest {
             await().atMost(Duration.ofSeconds(30))
                     .untilAsserted(
                             () -> assertThat(Files.readString(postgres.folder().resolve("log/postgresql.log")))
-                                    .contains("ERROR:  could not connect to the publisher")
+                                    .containsPattern("ERROR: .*could not connect to the publisher")
                                     .doesNotContain("<logical"));
         }
     }
