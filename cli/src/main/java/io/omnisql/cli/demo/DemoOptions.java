@@ -94,7 +94,8 @@ final class DemoOptions {
               --until TIME       with --restore: restore to this time, such as 2026-05-01T12:00:00Z. Default: to the end
               --readers N        with start: also start N (0 to 4) read replicas, as nodes 4, 5, ... Existing ones stay
               --groups N         with start: run a sharded database of N (1 to 4) clusters and a router, on ports 15430 and 19080. Another N
-                                 adds or empties groups. start, stop, kill, psql, url, admin and logs then also take the word router
+                                 adds or empties groups. start, stop, kill, psql, url, admin and logs then also take the word router.
+                                 An existing cluster becomes group 1
               --group G          the group whose node N a command means. Default: 1. Its ports are 10 * (G - 1) higher
               --port-offset K    add K to every port, or set OMNISQL_PORT_OFFSET. Default ports of node N: SQL 1543N, HTTP 1808N,
                                  management 1908N, peers 1700N

@@ -39,14 +39,14 @@ record DemoStart(Caller caller, Place place, DemoOptions options) {
         if (options.readers != null || options.backup != null || options.restore != null) {
             throw Caller.failure("'--readers', '--backup' and '--restore' cannot be used with groups");
         }
-        if (!options.fresh && place.cluster(caller).nodes().getFirst().folder().exists()) {
-            throw Caller.failure(place.folder().path() + " has a cluster without groups. --fresh deletes it");
-        }
         if (version() != PostgresVersion.OF_ROUTERS) {
             throw Caller.failure("groups need PostgreSQL " + PostgresVersion.OF_ROUTERS);
         }
         prepare("node", "router");
         ShardedDatabase database = place.database(caller);
+        if (place.cluster(caller).nodes().getFirst().folder().exists()) {
+            database.adopt(place.cluster(caller));
+        }
         database.start(options.groups == null ? database.count() : Integer.parseInt(options.groups));
         database.report().forEach(caller::say);
         advise("Web console of group 1", database.group(1), "router");

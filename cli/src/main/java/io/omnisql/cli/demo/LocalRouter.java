@@ -73,6 +73,11 @@ record LocalRouter(Caller caller, DataFolder folder, LocalPorts ports) {
                                 && states.contains(group.path("state").asText())));
     }
 
+    /** Whether it has ended because a cluster with data cannot become a group. That cluster is then unchanged. */
+    boolean hasRefusedFirstGroup() {
+        return process().pid().isEmpty() && process().logTail().contains("cannot become group 1");
+    }
+
     void stop() {
         if (!process().stop(LocalNode.STOP_MAX)) {
             process().kill();

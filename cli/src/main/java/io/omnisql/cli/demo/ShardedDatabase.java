@@ -1,8 +1,12 @@
 package io.omnisql.cli.demo;
 
 import io.omnisql.cli.cluster.LocalPorts;
+import io.omnisql.cli.system.Failure;
 import io.omnisql.cli.system.Secrets;
 import io.omnisql.cli.system.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,6 +59,50 @@ record ShardedDatabase(Caller caller, DataFolder folder, LocalPorts ports) {
         }
         router().configure(groups(wanted), wanted);
         router().awaitGroup(wanted, Set.of("FILLING", "ACTIVE", "DRAINING"));
+    }
+
+    /** Restarts the cluster in this folder as group 1. If the router refuses its schema, it runs again as before. */
+    void adopt(LocalCluster cluster) {
+        for (LocalNode node : cluster.nodes()) {
+            if (node.isReader()) {
+                throw Caller.failure("a local group cannot have read replicas. First run %s remove-node %d"
+                        .formatted(caller.command(), node.number()));
+            }
+        }
+        caller.say("Making the cluster group 1 ...");
+        cluster.stop();
+        folder.write(COUNT, Math.max(1, count())); // After an interruption, the next start moves the rest.
+        move(cluster, group(1));
+        try {
+            start(count());
+        } catch (Failure failure) {
+            if (!router().hasRefusedFirstGroup()) {
+                throw failure;
+            }
+            stop();
+            move(group(1), cluster);
+            delete();
+            cluster.start();
+            throw Caller.failure(
+                    "the router has refused the cluster for the reason above. It runs again without groups");
+        }
+    }
+
+    private static void move(LocalCluster from, LocalCluster to) {
+        to.folder().create();
+        List<Path> entries = Stream.concat(
+                        Stream.of(DataFolder.PEER_SECRET, DataFolder.BACKUP_FOLDER)
+                                .map(from.folder()::file),
+                        from.nodes().stream().map(node -> node.folder().path()))
+                .filter(Files::exists)
+                .toList();
+        for (Path entry : entries) {
+            try {
+                Files.move(entry, to.folder().path().resolve(entry.getFileName()));
+            } catch (IOException e) {
+                throw Failure.cannot("move " + entry, e);
+            }
+        }
     }
 
     void stop() {
