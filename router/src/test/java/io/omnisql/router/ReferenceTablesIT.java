@@ -137,6 +137,19 @@ class ReferenceTablesIT {
     }
 
     @Test
+    void deferredChecksRunInAndAfterAStatementForAllGroups() throws Exception {
+        try (Connection client = router.connect()) {
+            for (String check : List.of("SET CONSTRAINTS ALL IMMEDIATE", "COMMENT ON TABLE item IS NULL")) {
+                String delete = "BEGIN; SET CONSTRAINTS ALL DEFERRED; DELETE FROM unit WHERE code = '%s'; " + check
+                        + "; COMMIT";
+                TestCluster.execute(client, "INSERT INTO unit VALUES ('free')", delete.formatted("free"));
+                assertThat(stateOf(client, delete.formatted("m"))).as(check).isEqualTo("23503");
+                TestCluster.execute(client, "ROLLBACK");
+            }
+        }
+    }
+
+    @Test
     void onlyARouterCanWrite() throws Exception {
         for (int group = 1; group <= 2; group++) {
             try (Connection direct = database.group(group).connect(1, "linearizable")) {

@@ -15,7 +15,8 @@ BEGIN
         END IF;
   ELSIF current_setting('omnisql_shard.guards_code', true) = 'on' THEN
     GET DIAGNOSTICS stack = PG_CONTEXT;
-    IF replace(stack, coalesce(current_setting('omnisql_shard.callers', true), ''), '') !~ '^[^\n]*(\nSQL statement "SELECT fk\.[^\n]*)?$' THEN
+    IF replace(stack, coalesce(current_setting('omnisql_shard.callers', true), ''), '') !~ '^[^\n]*(\nSQL statement "SELECT fk\.[^\n]*)?$'
+       AND NOT omnisql.is_reference_action(stack) THEN -- A deferred check runs in SET CONSTRAINTS, or in the COMMIT after DDL.
       RETURN omnisql.refuse(owner);
     END IF;
   END IF;
