@@ -123,9 +123,9 @@ class NoWrongAnswerIT {
                 "WITH old AS (DELETE FROM item WHERE key IN (1, 150)) INSERT INTO item VALUES (1, 1), (150, 1) RETURNING key",
                 "WITH once AS (UPDATE item SET n = n + 1) UPDATE item SET n = n + 1",
                 "DELETE FROM chain WHERE key IN (1, 2, 150) AND random() < 2",
-                "DECLARE c CURSOR FOR TABLE item; UPDATE item SET n = 1 WHERE key = 150; FETCH ALL FROM c",
-                "DECLARE c CURSOR FOR TABLE item; FETCH c; DELETE FROM item; MOVE ALL IN c",
-                "DECLARE c CURSOR FOR SELECT * FROM item, \"Factor\"; DELETE FROM \"Factor\"; FETCH c",
+                "DECLARE c CURSOR FOR SELECT scaled(n) FROM item; UPDATE item SET n = 1 WHERE key = 150; FETCH ALL FROM c",
+                "SET omnisql.shard_snapshot = separate; DECLARE c CURSOR FOR TABLE item; FETCH c; DELETE FROM item; MOVE ALL IN c",
+                "DECLARE c CURSOR FOR TABLE item; TRUNCATE item; FETCH c",
                 "SET array_nulls = off; INSERT INTO item VALUES (1, 0, ARRAY[NULL]), (150, 0, NULL)",
                 "DELETE FROM ONLY item WHERE key = 1",
                 "SELECT count(*) FROM ONLY (public.item)",
@@ -356,11 +356,37 @@ class NoWrongAnswerIT {
             statement.setFetchSize(100);
             ResultSet rows = statement.executeQuery("TABLE item");
             TestCluster.execute(connection, "UPDATE item SET n = 1 WHERE key = 150");
-            assertRefused(() -> {
-                while (rows.next()) {
-                    assertThat(rows.getInt("n")).isZero();
-                }
-            });
+            int count = 0;
+            for (; rows.next(); count++) {
+                assertThat(rows.getInt("n")).isZero();
+            }
+            assertThat(count).isEqualTo(300);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"READ COMMITTED", "REPEATABLE READ"})
+    void cursorsShowTheRowsAsOfTheirDeclarations(String level) throws SQLException {
+        try (Connection connection = connect()) {
+            TestCluster.execute(
+                    connection,
+                    "BEGIN ISOLATION LEVEL " + level,
+                    "DECLARE begun CURSOR FOR SELECT n FROM item",
+                    "FETCH begun",
+                    "UPDATE item SET n = 1",
+                    "DECLARE unread CURSOR FOR SELECT i.n + f.n FROM item i, \"Factor\" f",
+                    "SAVEPOINT s",
+                    "UPDATE item SET n = 2",
+                    "ROLLBACK TO s",
+                    "DELETE FROM item",
+                    "DELETE FROM \"Factor\"",
+                    "INSERT INTO item VALUES (150, 3)");
+            assertThat(TestCluster.query(connection, "FETCH ALL FROM begun"))
+                    .hasSize(299)
+                    .containsOnly("0");
+            assertThat(TestCluster.query(connection, "FETCH ALL FROM unread"))
+                    .hasSize(300)
+                    .containsOnly("11");
         }
     }
 

@@ -193,9 +193,16 @@ final class Across implements AutoCloseable {
         noteDraws(reach);
         transaction.takeSnapshot(forGroups, true);
         targets.checkNotCancelled();
-        snapshot = transaction.keepsSnapshot() || !SnapshotMode.isCommon(forGroups)
-                ? StatementSnapshot.none()
-                : StatementSnapshot.of(request.outline(), reach);
+        boolean isCommon =
+                transaction.keepsSnapshot() ? transaction.hasCommonSnapshot() : SnapshotMode.isCommon(forGroups);
+        boolean isCursor = isCommon && staysOpen(request) && StatementSnapshot.suitsCursor(request.outline(), reach);
+        if (isCursor) {
+            snapshot = StatementSnapshot.ofCursor();
+        } else {
+            snapshot = isCommon && !transaction.keepsSnapshot()
+                    ? StatementSnapshot.of(request.outline(), reach)
+                    : StatementSnapshot.none();
+        }
         relay.during(
                 transaction,
                 forGroups,
@@ -207,10 +214,18 @@ final class Across implements AutoCloseable {
         }
         if (isHeld) {
             hold(transaction, engine, request);
+        } else if (isCursor) {
+            snapshot.take(shared.barrier(), transaction, forGroups);
         } else if (isAutocommitQuery(request)) {
             transaction.checkNotRewritten();
         }
         targets.used(engine);
+    }
+
+    /** Whether other statements of the block can run before it has read all rows. */
+    private boolean staysOpen(Request request) {
+        return blocks.isOpen()
+                && (request.outline().has(0, "declare") || !request.portal().isEmpty());
     }
 
     private Map<String, String> forGroups(Request request) throws IOException {

@@ -12,6 +12,7 @@ final class Cursors {
     private final Targets targets;
     private final LinkedHashMap<String, Cursor> open = new LinkedHashMap<>();
     private long writes;
+    private long writesAtDefinition;
 
     Cursors(Targets targets) {
         this.targets = targets;
@@ -20,6 +21,11 @@ final class Cursors {
     /** A statement that may write is about to run. */
     void beforeWrite() {
         writes++;
+    }
+
+    /** The same for a statement in all groups. No snapshot hides the effects of DDL or TRUNCATE. */
+    void beforeDefinition() {
+        writesAtDefinition = ++writes;
     }
 
     void opened(String name, Target holder, StatementSnapshot snapshot) {
@@ -39,10 +45,11 @@ final class Cursors {
                 .orElse(targets.control());
     }
 
-    /** Whether a statement may have written since it was opened. */
+    /** Whether further ranges may show what a statement has written since it was opened. */
     boolean isAfterWrite(String name) {
         Cursor cursor = open.get(name);
-        return cursor == null || cursor.writesBefore < writes;
+        return cursor == null
+                || cursor.writesBefore < (cursor.snapshot.hidesLaterWrites() ? writesAtDefinition : writes);
     }
 
     /** The snapshot with which it reads further ranges. */

@@ -126,7 +126,7 @@ final class Dispatcher implements AutoCloseable {
 
     /** With a shard key, the group allows what concerns only temporary objects. */
     private void runEverywhere(Request request) throws IOException {
-        cursors.beforeWrite();
+        cursors.beforeDefinition();
         if (settings.tenant(shared.catalog().layout()) == null
                 || request.outline().isAboutRoles()) {
             everywhere.run(request);
@@ -140,6 +140,7 @@ final class Dispatcher implements AutoCloseable {
             cursors.beforeWrite();
         }
         if (everywhere.isDefiningBlock(request)) {
+            cursors.beforeDefinition();
             everywhere.runCodeBlock(request);
             return;
         }

@@ -1,6 +1,7 @@
 package io.omnisql.router.session;
 
 import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.snapshot.CommitBarrier;
 import io.omnisql.router.statement.Outline;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
 /**
  * The common snapshot of one statement across groups in a READ COMMITTED transaction. postgres_fdw opens a cursor when it gets to a range,
  * and each would have a new snapshot. So a cursor of the router keeps the snapshot in each group, and each of its rows opens one of those.
+ * A client's cursor has one at REPEATABLE READ too, because it also hides the later writes of its own transaction.
  */
 final class StatementSnapshot {
     private static final AtomicLong NAMES = new AtomicLong();
@@ -41,6 +43,7 @@ final class StatementSnapshot {
     private final boolean mayWriteInFunctions;
     private String name = "";
     private State state;
+    private boolean hidesLaterWrites;
 
     private StatementSnapshot(State state, boolean mayWriteInFunctions) {
         this.state = state;
@@ -67,6 +70,23 @@ final class StatementSnapshot {
         return taken;
     }
 
+    /** Whether a cursor's query must see none of the transaction's later writes. Volatile functions and row locks do see them. */
+    static boolean suitsCursor(Outline outline, Reach reach) {
+        return outline.traits().kind() == Kind.READ && !reach.callsStoredCode() && !reach.has(Feature.ROW_LOCK);
+    }
+
+    /** For a query that {@link #suitsCursor}. The caller must {@link #take} it before the transaction's next statement. */
+    static StatementSnapshot ofCursor() {
+        var pending = new StatementSnapshot(State.PENDING, false);
+        pending.hidesLaterWrites = true;
+        return pending;
+    }
+
+    /** Whether its cursor can begin to read a range after the transaction has written there. */
+    boolean hidesLaterWrites() {
+        return hidesLaterWrites && state == State.TAKEN;
+    }
+
     /** Notes a statement of postgres_fdw. A function must see its own writes, and what was committed before it got a row lock. */
     void admit(String sql) {
         if (state != State.UNUSED
@@ -85,7 +105,7 @@ final class StatementSnapshot {
         if (state != State.PENDING) {
             return;
         }
-        barrier.run(new CommitBarrier.Snapshots() {
+        var inAllGroups = new CommitBarrier.Snapshots() {
             @Override
             public void prepare(List<Integer> groups) throws IOException {
                 close();
@@ -102,7 +122,13 @@ final class StatementSnapshot {
                         keepers.stream().map(Target::backend).toList(),
                         CommitBarrier.CURRENT + "DECLARE " + name + " NO SCROLL CURSOR FOR " + KEEP);
             }
-        });
+        };
+        if (transaction.hasCommonSnapshot()) {
+            inAllGroups.prepare(transaction.groups());
+            inAllGroups.take();
+        } else {
+            barrier.run(inAllGroups);
+        }
         state = State.TAKEN;
     }
 

@@ -169,6 +169,11 @@ final class Transaction {
         return snapshot instanceof Snapshot.Common;
     }
 
+    /** The groups in which it has a part. */
+    List<Integer> groups() {
+        return List.copyOf(parts.keySet());
+    }
+
     boolean has(int group) {
         return parts.containsKey(group);
     }
