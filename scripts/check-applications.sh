@@ -3,7 +3,8 @@
 # Each folder of e2e/applications is an application. Its install.sh, if there is one, gets libraries and compiles; it ends with 75 if a server that is
 # not a package registry does not answer, and the application is skipped. Its run.sh ends with an error at a
 # wrong result; it finds the database in DATABASE_URL and in the variables of libpq (PGHOST, ...), and this folder in OMNISQL_SCRIPTS. For the admin
-# API it has the address in ADMIN_URL, and the file with the token's header in ADMIN_HEADER.
+# API it has the address in ADMIN_URL, and the file with the token's header in ADMIN_HEADER. CLUSTER_FOLDER is the cluster's data folder.
+# The application sharding comes last and gets a new cluster, which it turns into a sharded database.
 # Usage: scripts/check-applications.sh [NAME...]   (default: all)
 set -euo pipefail
 
@@ -35,7 +36,8 @@ python3 -c 'import ensurepip' 2>/dev/null || fail "Python 3 with its module venv
 find_jdk25
 
 work=$(mktemp -d)
-cluster() { "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset 7000 "$@"; }
+export CLUSTER_FOLDER=$work/cluster
+cluster() { "$root/run-local-cluster.sh" --data "$CLUSTER_FOLDER" --port-offset 7000 "$@"; }
 cleanup() {
   cluster stop >/dev/null 2>&1 || true
   rm -rf "$work"
@@ -73,6 +75,11 @@ install_application() {
   echo "$files" >"$folder/installed"
 }
 
+start_cluster() {
+  node_in_use=""
+  cluster --fresh --postgres-programs "$postgresql_17" start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; fail "the cluster does not start"; }
+}
+
 # node_of_role ROLE: the first node that is a leader or a follower now. Only the first leader is fixed by the settings.
 node_of_role() {
   local deadline=$((SECONDS + 60))
@@ -85,7 +92,7 @@ node_of_role() {
 
 # use_node N: for the programs started from now on.
 use_node() {
-  [ "$1" != "${node_in_use:-}" ] || return 0
+  [ "$1" != "$node_in_use" ] || return 0
   node_in_use=$1
   DATABASE_URL=$(cluster url "$1")
   [[ $DATABASE_URL =~ ^postgresql://(.*):(.*)@(.*):(.*)/(.*)$ ]] || fail "node $1 has no address"
@@ -120,7 +127,7 @@ report_failures() {
     tail -n 30 "$log"
   done
   echo "== the last warnings and errors of the nodes"
-  grep -E '^[0-9: .-]+ (WARN|ERROR) ' "$work"/cluster/node-*/node.log | tail -n 20 || true
+  grep -sE '^[0-9: .-]+ (WARN|ERROR) ' "$CLUSTER_FOLDER"/{{,group-*/}node-*/node,router}.log | tail -n 20 || true
   fail "${#failed[@]} of $runs runs failed"
 }
 
@@ -137,9 +144,16 @@ for name in "${names[@]}"; do
     fail "$name cannot be installed"
   fi
 done
-names=("${installed[@]}")
-cluster --fresh --postgres-programs "$postgresql_17" start >"$work/start.log" 2>&1 || { cat "$work/start.log" >&2; fail "the cluster does not start"; }
+names=()
+for name in "${installed[@]}"; do [ "$name" = sharding ] || names+=("$name"); done
+[ ${#names[@]} = 0 ] || start_cluster
 for name in "${names[@]}"; do [[ " ${at_follower_only[*]} " == *" $name "* ]] || run "$name" leader; done
 for name in "${names[@]}"; do run "$name" follower; done
 [ ${#failed[@]} = 0 ] || report_failures
+if [[ " ${installed[*]} " == *" sharding "* ]]; then
+  "$root/scripts/build.sh" node router
+  start_cluster
+  seconds_max=$((3 * seconds_max)) run sharding leader
+  [ ${#failed[@]} = 0 ] || report_failures
+fi
 echo "All applications work."
