@@ -65,6 +65,8 @@ class ReleasedDatabaseIT {
                 CREATE TABLE currency (code text PRIMARY KEY); INSERT INTO currency VALUES ('EUR');
                 CREATE TABLE account (id int PRIMARY KEY, balance int);
                 CREATE TABLE payment (account int REFERENCES account, id bigserial);
+                CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN CASE TG_TABLE_NAME WHEN ''account'' THEN OLD END; END';
+                CREATE TRIGGER keep BEFORE DELETE ON account FOR EACH ROW EXECUTE FUNCTION keep();
                 CREATE VIEW payments AS TABLE payment;
                 CREATE ROLE clerk LOGIN PASSWORD 'clerk'; GRANT SELECT ON account TO clerk""",
                 "CALL omnisql.shard_table('account', 'id', '{101,201}')",

@@ -198,6 +198,22 @@ class SchemaChangesIT {
     }
 
     @Test
+    void functionIsNotReplacedWithASnapshotThatMissesItsTrigger() throws SQLException {
+        String define =
+                "CREATE OR REPLACE FUNCTION late() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM %s; RETURN NULL; END'";
+        router.execute(define.formatted("1"));
+        try (Connection client = begin()) {
+            client.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            TestCluster.execute(client, "SELECT 1");
+            router.execute("CREATE TRIGGER late AFTER DELETE ON tenant FOR EACH ROW EXECUTE FUNCTION late()");
+            assertThat(stateOf(client, define.formatted("TG_TABLE_NAME"))).isEqualTo("40001");
+            client.rollback();
+            TestCluster.execute(client, "SAVEPOINT s", define.formatted("TG_TABLE_NAME"));
+            client.commit();
+        }
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void newGroupRepeatsTheSteps() throws Exception {
         router.execute(
