@@ -17,6 +17,13 @@ import org.jspecify.annotations.Nullable;
 public final class Analyzer {
     private static final int IDLE_MAX = 16;
 
+    /**
+     * Creates the session's temporary schema. If each analysis created it and rolled back, PostgreSQL would discard all plans of the session
+     * each time.
+     */
+    private static final String KEEP_TEMPORARY_SCHEMA =
+            "BEGIN READ WRITE; SET LOCAL search_path = pg_temp; SELECT pg_catalog.current_schema(); COMMIT; ";
+
     private record Idle(Map<String, String> startup, Backend session) {}
 
     private final Engine engine;
@@ -42,7 +49,7 @@ public final class Analyzer {
             Backend kept = take(startup);
             Backend session = kept == null ? engine.open(startup) : kept;
             try {
-                session.execute(begin);
+                session.execute(kept == null ? KEEP_TEMPORARY_SCHEMA + begin : begin);
                 return new Analysis(session, () -> keep(new Idle(startup, session)));
             } catch (IOException | SqlFailure e) {
                 session.close();

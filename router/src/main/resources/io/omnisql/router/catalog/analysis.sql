@@ -29,8 +29,9 @@ BEGIN
         ELSE provolatile = 'i' AND lanname = 'c' END);
 END $$;
 
--- No row unless the query is portable. It prints names for the caller's search_path.
-CREATE FUNCTION omnisql.portable_query(analysed regprocedure) RETURNS TABLE (body text, aggregates json, tables json) LANGUAGE plpgsql STABLE AS $$
+-- No row unless the query is portable. It prints names for the caller's search_path. Planning would take longer than its queries do.
+CREATE FUNCTION omnisql.portable_query(analysed regprocedure) RETURNS TABLE (body text, aggregates json, tables json)
+LANGUAGE plpgsql STABLE SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
   tree CONSTANT text := (SELECT prosqlbody FROM pg_catalog.pg_proc WHERE oid = analysed);
   called CONSTANT oid[] := omnisql.ids_in(tree, 'aggfnoid');
