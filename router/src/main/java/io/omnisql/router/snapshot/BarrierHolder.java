@@ -92,7 +92,8 @@ final class BarrierHolder {
         Backend session = groups.openSystem(group);
         try {
             session.channel().setTimeout(SILENCE_MAX);
-            session.execute("SET lock_timeout = %d; SET transaction_timeout = %d"
+            // Only confirm() asks a majority. It fails if an earlier query has run at a former leader.
+            session.execute("SET omnisql.read_level = leader; SET lock_timeout = %d; SET transaction_timeout = %d"
                     .formatted(WAIT_MAX.toMillis(), HOLD_MAX.toMillis()));
             return session;
         } catch (IOException | SqlFailure e) {
@@ -139,7 +140,7 @@ final class BarrierHolder {
     /** Ends the barrier. The query is linearizable, so it shows that each lock has lasted, at a node that is still the leader. */
     void confirm() throws NotHeld {
         try {
-            Backend.executeAll(sessions.values(), "SELECT; COMMIT");
+            Backend.executeAll(sessions.values(), CommitBarrier.CURRENT + "SELECT; COMMIT");
         } catch (IOException | SqlFailure e) {
             throw new NotHeld(e.getMessage());
         }
