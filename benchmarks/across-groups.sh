@@ -3,8 +3,9 @@
 #
 # Environment variables and their defaults:
 #   ROWS=500000              of the large table
-#   RUNS=9                   of each query, in one session; the table has the median
+#   RUNS=15                  of each query, in one session; the table has the median
 #   WARM_UP=300              small queries before the first measurement
+#   SETTLE_SECONDS=60        the longest wait for an idle machine before a measurement
 #   BENCH_PORT=25440         of the single PostgreSQL
 set -euo pipefail
 
@@ -15,21 +16,42 @@ port_offset=9600
 rows=${ROWS:-500000}
 single_port=${BENCH_PORT:-25440}
 
+# Whether the processors are idle for 80% of the next half second.
+is_idle() {
+  { head -n 1 /proc/stat && sleep 0.5 && head -n 1 /proc/stat; } |
+    awk '{ idle = $5 - idle; all = $2 + $3 + $4 + $5 + $6 + $7 + $8 - all } END { exit idle < 0.8 * all }'
+}
+
+# The replay and the vacuum after one system's writes must not slow down the other.
+settle() {
+  local deadline=$((SECONDS + ${SETTLE_SECONDS:-60}))
+  until is_idle; do
+    [ $SECONDS -lt $deadline ] || { echo "The machine is busy, so the next time is unreliable." >&2 && return; }
+  done
+}
+
+# session URL OPTION...: runs psql. Before its session ends, it notes the peak memory of each process of the router's PostgreSQL.
+session() {
+  LC_ALL=C sql "$@" -c "\\! grep -slx 'PPid:.$router_postgres' /proc/[0-9]*/status | xargs grep -sh VmHWM >>'$work/peaks' || true"
+}
+
 # median URL RUNS STATEMENT: prints the milliseconds. The answers go to $work/answer.
 median() {
   local run
-  for ((run = 0; run < $2; run++)); do echo "$3"; done | LC_ALL=C sql "$1" -o "$work/answer" -c '\timing on' -f - |
+  settle
+  for ((run = 0; run < $2; run++)); do echo "$3"; done | session "$1" -o "$work/answer" -c '\timing on' -f - |
     awk '$1 == "Time:" { print $2 }' | sort -n | awk '{ times[NR] = $1 } END { print times[int((NR + 1) / 2)] }'
 }
 
-# compare NAME STATEMENT [RUNS]
+# compare NAME LIMIT STATEMENT [RUNS]: the limit is a formula of PostgreSQL's time t.
 compare() {
   local one sharded
-  one=$(median "$single" "${3:-${RUNS:-9}}" "$2")
+  one=$(median "$single" "${4:-${RUNS:-15}}" "$3")
   mv "$work/answer" "$work/expected"
-  sharded=$(median "$router" "${3:-${RUNS:-9}}" "$2")
-  cmp -s "$work/answer" "$work/expected" || fail "the answers differ: $2"
-  awk -v name="$1" -v one="$one" -v sharded="$sharded" 'BEGIN { printf "| %s | %.1f | %.1f | %.1f |\n", name, one, sharded, sharded / one }'
+  sharded=$(median "$router" "${4:-${RUNS:-15}}" "$3")
+  cmp -s "$work/answer" "$work/expected" || fail "the answers differ: $3"
+  awk -v name="$1" -v t="$one" -v sharded="$sharded" "BEGIN { limit = $2 }"'
+    BEGIN { printf "| %s | %.1f | %.1f | %.1f | %.1f | %s |\n", name, t, sharded, sharded / t, limit, sharded <= limit ? "met" : "missed" }'
 }
 
 in_both() {
@@ -37,7 +59,12 @@ in_both() {
   sql "$router" "$@"
 }
 
-peak_memory() { awk '$1 == "VmHWM:" { print int($2 / 1024) }' "/proc/$(cat "$work/cluster/router.pid")/status"; }
+# note_memory MOMENT
+note_memory() {
+  echo "| $1 | $(peak "/proc/$(cat "$work/cluster/router.pid")/status") | $(peak "$work/peaks") |" >>"$work/memory"
+}
+
+peak() { awk '$1 == "VmHWM:" && $2 > most { most = $2 } END { print int(most / 1024) }' "$1"; }
 
 cluster --fresh --postgres-programs "$postgresql_17" --groups 2 start >&2
 PGPASSWORD=$(cat "$work/cluster/password")
@@ -46,6 +73,7 @@ init_postgres single
 run_postgres single "$single_port" "jit = off" # As in a node.
 single=$(plain_address "$single_port")
 router=$(address router)
+router_postgres=$(find "$work/cluster/router" -name postmaster.pid -exec head -n 1 {} +)
 
 in_both -c "CREATE TYPE state AS ENUM ('done', 'open'); CREATE TABLE tenant (id int PRIMARY KEY, region int);
   CREATE TABLE event (tenant int, id bigserial, kind int, amount int, at timestamptz, state state, PRIMARY KEY (tenant, id))"
@@ -56,17 +84,21 @@ sql "$single" -o "$work/rows" -c "COPY (
   SELECT i * 53 % 1000, i % 20, i * 7919 % 100003, now() - CASE WHEN i > 20 THEN i + 200000 ELSE 0 END * interval '1 second',
          CASE WHEN i > 20 THEN 'done' ELSE 'open' END FROM generate_series(1, $rows::bigint) i) TO STDOUT"
 median "$router" "${WARM_UP:-300}" 'SELECT region, count(*) FROM tenant WHERE now() IS NOT NULL GROUP BY 1;' >/dev/null
-memory_before=$(peak_memory)
+note_memory "before the rows"
 
 machine
-printf '\n| %s rows | PostgreSQL, ms | router, ms | ratio |\n|---|--:|--:|--:|\n' "$rows"
-compare "COPY with a serial default" "\\copy event (tenant, kind, amount, at, state) FROM '$work/rows'" 1
+printf '\n| %s rows | PostgreSQL, ms | router, ms | ratio | limit, ms | |\n|---|--:|--:|--:|--:|---|\n' "$rows"
+compare "COPY with a serial default" '4 * t' "\\copy event (tenant, kind, amount, at, state) FROM '$work/rows'" 1
 in_both -c 'CREATE INDEX ON event (at); CREATE INDEX ON event (state)' -c 'VACUUM ANALYZE tenant, event'
-compare "count" 'SELECT count(*) FROM event;'
-compare "sum, grouped by another column" 'SELECT kind, sum(amount) FROM event GROUP BY 1 ORDER BY 1;'
-compare "sum, grouped by the key" 'SELECT tenant, sum(amount) FROM event GROUP BY 1 ORDER BY 1;'
-compare "sum of a colocated join" 'SELECT region, sum(amount) FROM event JOIN tenant t ON t.id = tenant GROUP BY 1 ORDER BY 1;'
-compare "first ten, without an index" 'SELECT amount, tenant FROM event ORDER BY amount DESC, tenant LIMIT 10;'
-compare "condition with now(), indexed" "SELECT amount FROM event WHERE at > now() - interval '1 day' ORDER BY 1;"
-compare "condition with an enum, indexed" "SELECT amount FROM event WHERE state = 'open' ORDER BY 1;"
-printf '\nPeak memory of the router: %s MiB before the rows, %s MiB at the end.\n' "$memory_before" "$(peak_memory)"
+compare "count" '2 * t' 'SELECT count(*) FROM event;'
+compare "sum, grouped by another column" '2 * t' 'SELECT kind, sum(amount) FROM event GROUP BY 1 ORDER BY 1;'
+compare "sum, grouped by the key" '2 * t' 'SELECT tenant, sum(amount) FROM event GROUP BY 1 ORDER BY 1;'
+compare "sum of a colocated join" '2 * t' 'SELECT region, sum(amount) FROM event JOIN tenant t ON t.id = tenant GROUP BY 1 ORDER BY 1;'
+compare "first ten, without an index" '2 * t' 'SELECT amount, tenant FROM event ORDER BY amount DESC, tenant LIMIT 10;'
+compare "condition with now(), indexed" 't + 20' "SELECT amount FROM event WHERE at > now() - interval '1 day' ORDER BY 1;"
+compare "condition with an enum, indexed" 't + 20' "SELECT amount FROM event WHERE state = 'open' ORDER BY 1;"
+note_memory "after these statements"
+[ "$(session "$router" -c 'COPY (SELECT * FROM event) TO STDOUT' | wc -l)" = "$rows" ] || fail "the router has not returned all rows"
+note_memory "after a query that returns all rows"
+printf '\n| Peak resident memory, MiB | router | largest process of its PostgreSQL |\n|---|--:|--:|\n'
+cat "$work/memory"
