@@ -64,6 +64,12 @@ class CommonSnapshotIT {
                 CREATE FUNCTION count_reloaded() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN PERFORM FROM purse; RETURN (SELECT count(*) FROM reloaded); END';
                 INSERT INTO purse VALUES (1, 100), (101, 100);
                 CALL omnisql.shard_table('purse', 'id', '{100}');
+                CREATE TABLE coin (purse int, kind int, PRIMARY KEY (purse));
+                CREATE TABLE "Coin's kind, ü" (kind int PRIMARY KEY);
+                INSERT INTO coin VALUES (1, 1), (101, 1);
+                INSERT INTO "Coin's kind, ü" VALUES (1);
+                CALL omnisql.shard_table('coin', 'purse', '{100}');
+                CALL omnisql.share_table('"Coin''s kind, ü"');
                 CREATE FUNCTION locked_change() RETURNS bigint LANGUAGE plpgsql AS 'DECLARE old int := (SELECT max(cents) FROM purse);
                   BEGIN PERFORM FROM purse FOR UPDATE; RETURN (SELECT max(cents) FROM purse) - old; END'""");
     }
@@ -133,10 +139,27 @@ class CommonSnapshotIT {
         try (Connection reader = reading.connect()) {
             reader.setAutoCommit(isAutocommit);
             List<String> before = TestCluster.query(reader, sql);
-            Wire.Trap transfer = writeAfter("SELECT; COMMIT", TRANSFER);
+            Wire.Trap transfer = writeAfter("linearizable */ SELECT; COMMIT", TRANSFER);
             assertThat(TestCluster.query(reader, sql)).isEqualTo(before);
             assertThat(transfer.sprung()).isCompleted();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "TRUNCATE coin; INSERT INTO coin VALUES (1, 1), (101, 1)",
+                "ALTER TABLE coin ALTER kind TYPE bigint",
+                "TRUNCATE \"Coin's kind, ü\"; INSERT INTO \"Coin's kind, ü\" VALUES (1)",
+                "CALL omnisql.split_range('coin', 50)"
+            })
+    void splitQueryIsRepeatedIfATableChangesAfterItsSnapshot(String change) throws Exception {
+        long before = reading.metric("omnisql_router_split_queries_total");
+        Wire.Trap trap = writeAfter("SELECT; COMMIT", change);
+        assertThat(reading.query("SELECT count(*) FROM coin JOIN \"Coin's kind, ü\" USING (kind)"))
+                .containsExactly("2");
+        assertThat(trap.sprung()).isCompleted();
+        assertThat(reading.metric("omnisql_router_split_queries_total")).isEqualTo(before + 1);
     }
 
     @Test

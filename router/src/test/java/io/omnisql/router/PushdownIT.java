@@ -322,6 +322,44 @@ class PushdownIT {
         assertThat(locks).succeedsWithin(TestCluster.TIMEOUT).isEqualTo(List.of());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void splitQueryLimitsItsWaitForALockInEachGroup(int group) throws SQLException {
+        try (Connection holder = database.group(group).leader().connect("leader")) {
+            var lock = new FutureTask<>(() -> TestDatabase.stateOf(holder, "BEGIN; LOCK job"));
+            router.wires().getFirst().set(new Wire.Trap(List.of("SELECT; COMMIT"), true, lock));
+            assertThat(TestDatabase.stateOf(sharded, "SELECT count(*) FROM job"))
+                    .isEqualTo("40P01");
+        }
+    }
+
+    @Test
+    void settingsOfASplitQueryDoNotOutlastIt() throws SQLException {
+        String script = "SELECT sum(n) FROM sale WHERE shop IN (10, 110);"
+                + " SELECT current_setting('constraint_exclusion'), current_setting('cursor_tuple_fraction') FROM shop WHERE id = 110";
+        assertSame(script);
+        for (String level : List.of("READ COMMITTED", "REPEATABLE READ")) {
+            assertSame("BEGIN ISOLATION LEVEL %s; SAVEPOINT s; %2$s; ROLLBACK TO s; %2$s; COMMIT"
+                    .formatted(level, script));
+        }
+    }
+
+    @Test
+    void analysisFollowsTheSettingsOfEachQuery() throws Exception {
+        String query =
+                "; SELECT count(*) FROM public.sale JOIN public.grade USING (n) WHERE mood = 'sad' AND at < '2020-01-09'";
+        List<String> settings = List.of(
+                "search_path = public",
+                "search_path = pg_temp",
+                "TimeZone = 'Etc/GMT-14'",
+                "transaction_read_only = on");
+        long before = router.metric(SPLIT);
+        for (String setting : settings) {
+            assertSame("BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL " + setting + query + "; COMMIT");
+        }
+        assertThat(router.metric(SPLIT)).isEqualTo(before + settings.size());
+    }
+
     @Test
     void writeByTimeAndEnumRunsInTheGroups() throws SQLException {
         assertThat(TestCluster.query(

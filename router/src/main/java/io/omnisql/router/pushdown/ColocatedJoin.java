@@ -148,10 +148,7 @@ final class ColocatedJoin {
     String within(Range range) {
         Tokens.Edit edit = from.edit();
         for (Source source : sharded) {
-            edit.replace(
-                    source.start,
-                    source.end,
-                    "omnisql_ranges.t%d_r%d %s".formatted(source.table.id(), range.id(), Names.quoted(source.alias)));
+            edit.replace(source.start, source.end, source.table.nameWithin(range) + " " + Names.quoted(source.alias));
         }
         return edit.toString();
     }

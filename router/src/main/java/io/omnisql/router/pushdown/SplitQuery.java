@@ -109,6 +109,15 @@ public final class SplitQuery {
         return queries;
     }
 
+    /** The names of all tables that the query of this group reads. */
+    public List<String> tablesIn(int group) {
+        return ranges.stream()
+                .filter(range -> range.group() == group)
+                .flatMap(range -> select.tables().stream().map(table -> table.nameWithin(range)))
+                .distinct()
+                .toList();
+    }
+
     /** An empty store for the partial results. */
     public GatheredRows newRows(LongPredicate memory) {
         return new GatheredRows(partialColumns, rowsMax(), memory);

@@ -1,5 +1,6 @@
 package io.omnisql.router.pushdown;
 
+import io.omnisql.router.catalog.Range;
 import java.util.List;
 
 /**
@@ -12,5 +13,10 @@ import java.util.List;
 record Table(String name, long id, long distribution, String key, List<String> primaryKey) {
     boolean isSharded() {
         return id != 0;
+    }
+
+    /** The name of the table that a group reads for this range. */
+    String nameWithin(Range range) {
+        return isSharded() ? "omnisql_ranges.t" + id + "_r" + range.id() : name;
     }
 }

@@ -39,7 +39,7 @@ final class Across implements AutoCloseable {
     private static final int REWRITES_MAX = 3;
 
     /** The error of {@code omnisql.check_not_rewritten}. */
-    private static final String REWRITTEN = "a table was rewritten during the statement";
+    static final String REWRITTEN = "a table was rewritten during the statement";
 
     /** Something for the session in the router's PostgreSQL. */
     interface Work {
@@ -189,9 +189,19 @@ final class Across implements AutoCloseable {
             engine.backend().execute(isHeld ? "BEGIN READ ONLY" : "BEGIN");
             relay.beginTransaction();
         }
+        try (var pushdown = new Pushdown(shared, targets, relay, copy, request, forGroups)) {
+            runWithSnapshot(transaction, request, pushdown, forGroups);
+        }
+        targets.used(engine);
+    }
+
+    private void runWithSnapshot(
+            Transaction transaction, Request request, Pushdown pushdown, Map<String, String> forGroups)
+            throws IOException {
+        Target engine = targets.engine().orElseThrow();
         Reach reach = blocks.reachOf(request);
         noteDraws(reach);
-        transaction.takeSnapshot(forGroups, true);
+        pushdown.takeSnapshot(transaction);
         targets.checkNotCancelled();
         boolean isCommon =
                 transaction.keepsSnapshot() ? transaction.hasCommonSnapshot() : SnapshotMode.isCommon(forGroups);
@@ -208,18 +218,17 @@ final class Across implements AutoCloseable {
                 forGroups,
                 OwnWrites.ofStatement(request.outline(), reach),
                 snapshot,
-                () -> new Pushdown(shared, targets, relay, copy, request).run(reach));
+                () -> pushdown.run(reach, isAutocommitQuery(request)));
         if (!request.outline().isPlainRead() && !request.outline().isPlainWrite()) {
             checkUnchanged(engine.backend());
         }
-        if (isHeld) {
+        if (HeldCursors.isDeclaredBy(request.outline())) {
             hold(transaction, engine, request);
         } else if (isCursor) {
             snapshot.take(shared.barrier(), transaction, forGroups);
-        } else if (isAutocommitQuery(request)) {
+        } else if (isAutocommitQuery(request) && !pushdown.wasSplit()) {
             transaction.checkNotRewritten();
         }
-        targets.used(engine);
     }
 
     /** Whether other statements of the block can run before it has read all rows. */

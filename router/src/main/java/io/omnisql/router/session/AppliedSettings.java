@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** The client's settings that one session has, and the statements that change them. */
 final class AppliedSettings {
@@ -22,6 +23,10 @@ final class AppliedSettings {
 
     /** A group's node surveys a session after each change of its settings, which pays only in a long series. The length is an estimate. */
     private static final int GENERIC_RUNS_MIN = 200;
+
+    /** The router sets these for split queries. They take effect within a query string, and are no lists, which SET would quote. */
+    private static final Set<String> DEFERRABLE =
+            Set.of("lock_timeout", "constraint_exclusion", "cursor_tuple_fraction");
 
     private final Backend session;
     private final Set<String> setLocally = new HashSet<>();
@@ -40,6 +45,23 @@ final class AppliedSettings {
     void apply(Map<String, String> wanted) throws IOException {
         genericRuns = 0;
         change(wanted);
+    }
+
+    /**
+     * The same in a transaction, but it may save the round trip, and return statements that must precede the next one in its query string. They
+     * may never run, so their settings count as unknown.
+     */
+    String applyOrDefer(Map<String, String> wanted) throws IOException {
+        Set<String> names = differences(wanted);
+        if (!DEFERRABLE.containsAll(names) || !wanted.keySet().containsAll(names)) {
+            apply(wanted);
+            return "";
+        }
+        setLocally.addAll(names);
+        forget(names);
+        return names.stream()
+                .map(name -> "SET LOCAL " + name + " = " + Sql.literal(wanted.get(name)) + "; ")
+                .collect(Collectors.joining());
     }
 
     /** The same for one of the {@link RangePlans}. After a series of these, the session allows generic plans until the next {@link #apply}. */
@@ -71,9 +93,7 @@ final class AppliedSettings {
         }
         List<String> ofNode = new ArrayList<>();
         List<String> others = new ArrayList<>();
-        Set<String> names = new TreeSet<>(wanted.keySet());
-        names.addAll(current.keySet());
-        names.removeIf(name -> Objects.equals(wanted.get(name), current.get(name)));
+        Set<String> names = differences(wanted);
         for (String name : names) {
             String value = wanted.get(name);
             if (name.startsWith(ClientSettings.PREFIX)) {
@@ -99,6 +119,13 @@ final class AppliedSettings {
         plannedFor = mode;
         current = wanted;
         outside = isLocal ? outside : wanted;
+    }
+
+    private Set<String> differences(Map<String, String> wanted) {
+        Set<String> names = new TreeSet<>(wanted.keySet());
+        names.addAll(current.keySet());
+        names.removeIf(name -> Objects.equals(wanted.get(name), current.get(name)));
+        return names;
     }
 
     private void run(List<String> statements) throws IOException {

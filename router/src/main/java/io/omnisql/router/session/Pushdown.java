@@ -18,6 +18,7 @@ import io.omnisql.router.pushdown.SplitQuery;
 import io.omnisql.router.pushdown.Upsert;
 import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.statement.Tokens;
+import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,10 +28,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
-/** Runs one statement across groups in the form that leaves most of the work to the groups. The relay must be accepting statements. */
-final class Pushdown {
+/** Runs one statement across groups in the form that leaves most of the work to the groups. */
+final class Pushdown implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Pushdown.class);
 
     /** An estimate of the memory for the tokens and the rewritten texts, for each byte of a statement and its parameters. */
@@ -39,51 +45,101 @@ final class Pushdown {
     private static final String DECLARE = "DECLARE omnisql_partial CURSOR FOR ";
     private static final String FETCH = "; FETCH ALL FROM omnisql_partial; CLOSE omnisql_partial";
 
+    /** A session uses at most one of these threads at a time. */
+    private static final Executor ANALYSES = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("analysis-", 1).daemon().factory());
+
     private final Shared shared;
     private final Targets targets;
     private final Relay relay;
-    private final Relay.Activity activity;
     private final Engine.Copy copy;
     private final Request request;
+    private final Map<String, String> forGroups;
     private final Target engine;
     private final Memory.Account memory;
+    private final Tokens statement;
+    private @Nullable CompletableFuture<Optional<SplitQuery>> earlySplit;
+    private boolean wasSplit;
 
-    Pushdown(Shared shared, Targets targets, Relay relay, Engine.Copy copy, Request request) {
+    Pushdown(
+            Shared shared,
+            Targets targets,
+            Relay relay,
+            Engine.Copy copy,
+            Request request,
+            Map<String, String> forGroups) {
         this.shared = shared;
         this.targets = targets;
         this.relay = relay;
-        this.activity = relay.activity();
         this.copy = copy;
         this.request = request;
+        this.forGroups = forGroups;
         this.engine = targets.engine().orElseThrow();
         this.memory = shared.memory().new Account();
+        byte[] sql = request.statement().sql();
+        this.statement = Tokens.of(memory.add(COPIES * sql.length) ? sql : new byte[0]);
     }
 
-    void run(Reach reach) throws IOException {
+    /**
+     * Takes the transaction's snapshot. That needs only the groups, and the analysis of a query only the router's PostgreSQL, so another thread
+     * does the analysis meanwhile. Both have ended when this returns or throws.
+     */
+    void takeSnapshot(Transaction transaction) {
+        if (transaction.isBeforeSnapshot() && maySplit()) {
+            earlySplit = CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return analyse();
+                        } catch (IOException e) {
+                            throw new CompletionException(e);
+                        }
+                    },
+                    ANALYSES);
+        }
         try {
-            Request rewritten = rewritten(reach);
-            targets.checkNotCancelled();
-            engine.run(rewritten);
+            transaction.takeSnapshot(forGroups, true);
         } finally {
-            memory.set(0);
+            if (earlySplit != null) {
+                var _ = earlySplit.exceptionally(_ -> Optional.empty()).join();
+            }
         }
     }
 
-    private Request rewritten(Reach reach) throws IOException {
-        byte[] sql = request.statement().sql();
-        Tokens statement = Tokens.of(memory.add(COPIES * sql.length) ? sql : new byte[0]);
+    /**
+     * The relay must be accepting statements.
+     *
+     * @param checksRewrites whether a split query includes the check of {@link Transaction#checkNotRewritten}
+     */
+    void run(Reach reach, boolean checksRewrites) throws IOException {
+        Request rewritten = rewritten(reach, checksRewrites);
+        targets.checkNotCancelled();
+        engine.run(rewritten);
+    }
+
+    /** Whether it has run as a split query. */
+    boolean wasSplit() {
+        return wasSplit;
+    }
+
+    @Override
+    public void close() {
+        memory.set(0);
+    }
+
+    private Request rewritten(Reach reach, boolean checksRewrites) throws IOException {
         if (reach.hasInStatement(Feature.NO_WAIT)) {
-            return lockQueued(statement);
+            return lockQueued();
         }
         Optional<Upsert> upsert = Upsert.of(statement);
         if (upsert.isPresent()) {
             return upsert(upsert.get().resolved(engine.backend(), reach));
         }
-        Optional<SplitQuery> split = split(statement);
+        Optional<SplitQuery> split = split();
         if (split.isPresent()) {
-            GatheredRows rows = gather(split.get());
+            GatheredRows rows = gather(split.get(), checksRewrites);
             if (rows.isComplete()) {
                 shared.counts().split().increment();
+                wasSplit = true;
                 return request.withText(split.get().merge(), rows.arrays());
             }
         }
@@ -93,12 +149,23 @@ final class Pushdown {
     }
 
     /** A split query asks every group that has ranges, whereas postgres_fdw may not need one that is down. */
-    private Optional<SplitQuery> split(Tokens statement) throws IOException {
-        if (request.outline().traits().kind() != Kind.READ
-                || !Select.isCandidate(statement)
-                || !copy.layout().groups().stream().allMatch(shared.groups()::isUp)) {
-            return Optional.empty();
+    private boolean maySplit() {
+        return request.outline().traits().kind() == Kind.READ
+                && Select.isCandidate(statement)
+                && copy.layout().groups().stream().allMatch(shared.groups()::isUp);
+    }
+
+    private Optional<SplitQuery> split() throws IOException {
+        if (earlySplit == null) {
+            return maySplit() ? analyse() : Optional.empty();
         }
+        if (earlySplit.isCompletedExceptionally() && earlySplit.exceptionNow() instanceof IOException lost) {
+            throw lost;
+        }
+        return earlySplit.join();
+    }
+
+    private Optional<SplitQuery> analyse() throws IOException {
         try (Analysis analysis = analysis()) {
             Optional<Select> select = Select.of(inlined(statement, analysis), analysis, engine.backend());
             return select.isEmpty()
@@ -111,30 +178,44 @@ final class Pushdown {
         }
     }
 
-    private GatheredRows gather(SplitQuery split) throws IOException {
+    private GatheredRows gather(SplitQuery split, boolean checksRewrites) throws IOException {
         SortedMap<Integer, String> queries = split.partials();
-        var settings = new HashMap<>(activity.settings());
+        var settings = new HashMap<>(forGroups);
         if (split.restrictsKey()) {
             settings.put("constraint_exclusion", "on");
         }
-        StatementSnapshot snapshot = activity.snapshot();
+        StatementSnapshot snapshot = relay.activity().snapshot();
         if (snapshot.covers(DECLARE)) {
             settings.put("cursor_tuple_fraction", "1");
         }
-        SortedMap<Integer, Target> sessions = activity.transaction().joinAll(queries.keySet(), settings);
+        Transaction transaction = relay.activity().transaction();
+        SortedMap<Integer, Target> sessions = transaction.useAll(queries.keySet(), settings);
+        Map<Integer, String> deferred = new HashMap<>();
+        for (Map.Entry<Integer, Target> session : sessions.entrySet()) {
+            deferred.put(
+                    session.getKey(),
+                    session.getValue().settings().applyOrDefer(transaction.withLockTimeout(settings)));
+        }
         GatheredRows rows = split.newRows(memory::add);
         // DDL and moves lock tables in the order of the groups. Locks in all groups at once could deadlock with them.
-        for (int group : queries.keySet()) {
-            String locking = "SELECT FROM (" + queries.get(group) + ") AS locked WHERE false";
+        // The last group can lock by the query itself, unless the snapshot must follow the locks.
+        for (int group : (snapshot.covers(DECLARE) ? queries : queries.headMap(queries.lastKey())).keySet()) {
+            String locking = deferred.remove(group) + "SELECT FROM (" + queries.get(group) + ") AS locked WHERE false";
             gather(new TreeMap<>(Map.of(group, locking)), sessions, rows);
         }
         if (snapshot.covers(DECLARE)) {
-            snapshot.take(shared.barrier(), activity.transaction(), settings);
+            snapshot.take(shared.barrier(), transaction, settings);
             queries.replaceAll((_, query) ->
                     Messages.utf8(snapshot.opening(DECLARE + Messages.raw(query), Parameters.NONE)) + FETCH);
         }
+        queries.replaceAll((group, query) ->
+                deferred.getOrDefault(group, "") + query + (checksRewrites ? checkOf(split.tablesIn(group)) : ""));
         gather(queries, sessions, rows);
         return rows;
+    }
+
+    private static String checkOf(List<String> tables) {
+        return "; SELECT omnisql.check_tables_not_rewritten(" + Sql.literal(Sql.array(tables)) + ")";
     }
 
     private void gather(SortedMap<Integer, String> queries, Map<Integer, Target> sessions, GatheredRows rows)
@@ -146,6 +227,9 @@ final class Pushdown {
         if (!rows.errors().isEmpty()) {
             Map<Character, String> fields =
                     BackendMessage.fields(rows.errors().firstEntry().getValue());
+            if (Across.REWRITTEN.equals(fields.get('M'))) {
+                throw new SqlFailure(BackendMessage.toError(Errors.of(fields)));
+            }
             fields.remove('P'); // The position is one in the partial query.
             throw new Rejected(relay.noted(Errors.of(fields), rows.errors().firstKey()));
         }
@@ -168,13 +252,13 @@ final class Pushdown {
         relay.rewriteBy((group, sql) -> {
             Optional<String> insert = upsert.forGroup(sql);
             if (insert.isPresent() && begun.add(group)) {
-                activity.transaction().beginAttempt(group);
+                relay.activity().transaction().beginAttempt(group);
             }
             return insert;
         });
     }
 
-    private Request lockQueued(Tokens statement) throws IOException {
+    private Request lockQueued() throws IOException {
         QueueQuery queue;
         try (Analysis analysis = analysis()) {
             queue = QueueQuery.of(inlined(statement, analysis), analysis, engine.backend());
@@ -196,11 +280,11 @@ final class Pushdown {
     }
 
     private Analysis analysis() throws IOException {
-        return shared.analyzer().begin(copy, targets.role(), activity.settings());
+        return shared.analyzer().begin(copy, targets.role(), forGroups);
     }
 
-    private Tokens inlined(Tokens statement, Analysis analysis) throws IOException {
-        return analysis.inlined(statement, types(), request.parameters(), bytes -> {
+    private Tokens inlined(Tokens text, Analysis analysis) throws IOException {
+        return analysis.inlined(text, types(), request.parameters(), bytes -> {
             if (!memory.add(COPIES * bytes)) {
                 throw new SqlFailure(Errors.TOO_LARGE);
             }

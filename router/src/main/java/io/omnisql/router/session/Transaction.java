@@ -251,7 +251,7 @@ final class Transaction {
     Target join(int group, Map<String, String> settings) throws IOException {
         takeSnapshot(settings, settings.containsKey(Modes.MODE));
         Target target = use(group, settings).target;
-        target.settings().apply(withLockTimeout(settings, usedSessions().size()));
+        target.settings().apply(withLockTimeout(settings));
         return target;
     }
 
@@ -278,13 +278,19 @@ final class Transaction {
 
     /** The same for several groups. All get the lock timeout, also the first. */
     SortedMap<Integer, Target> joinAll(Collection<Integer> groups, Map<String, String> settings) throws IOException {
+        SortedMap<Integer, Target> all = useAll(groups, settings);
+        for (Target target : all.values()) {
+            target.settings().apply(withLockTimeout(settings));
+        }
+        return all;
+    }
+
+    /** The same, but the caller must apply the settings, {@link #withLockTimeout(Map)}. */
+    SortedMap<Integer, Target> useAll(Collection<Integer> groups, Map<String, String> settings) throws IOException {
         takeSnapshot(settings, true);
         SortedMap<Integer, Target> all = new TreeMap<>();
         for (int group : groups) {
             all.put(group, use(group, settings).target);
-        }
-        for (Target target : all.values()) {
-            target.settings().apply(withLockTimeout(settings, usedSessions().size()));
         }
         return all;
     }
@@ -310,6 +316,11 @@ final class Transaction {
             addSavepoints(part);
         }
         return part;
+    }
+
+    /** These settings with the router's lock timeout, if the transaction uses several groups and the client has set none. */
+    Map<String, String> withLockTimeout(Map<String, String> settings) {
+        return withLockTimeout(settings, usedSessions().size());
     }
 
     private Map<String, String> withLockTimeout(Map<String, String> settings, long usedGroups) {

@@ -40,3 +40,17 @@ BEGIN
     RAISE serialization_failure USING MESSAGE = 'a table was rewritten during the statement', HINT = 'Repeat the transaction.';
   END IF;
 END $$;
+
+-- The same after a query that names all its tables. It usually does without pg_locks, which reads the whole lock table. It returns no row.
+CREATE OR REPLACE FUNCTION omnisql.check_tables_not_rewritten(tables regclass[]) RETURNS SETOF void
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+  id oid;
+BEGIN
+  FOREACH id IN ARRAY tables::oid[] LOOP
+    IF NOT EXISTS (SELECT FROM pg_class WHERE oid = id AND relfilenode = pg_relation_filenode(id) AND NOT relhassubclass AND NOT relrowsecurity) THEN
+      PERFORM omnisql.check_not_rewritten();
+      RETURN;
+    END IF;
+  END LOOP;
+END $$;
