@@ -4,7 +4,7 @@
 # Environment variables and their defaults:
 #   ROWS=500000              of the large table
 #   RUNS=15                  of each query, in one session; the table has the median
-#   WARM_UP=300              small queries before the first measurement
+#   WARM_UP=2000             small queries before the COPY, and again after it
 #   SETTLE_SECONDS=60        the longest wait for an idle machine before a measurement
 #   BENCH_PORT=25440         of the single PostgreSQL
 set -euo pipefail
@@ -54,6 +54,9 @@ compare() {
     BEGIN { printf "| %s | %.1f | %.1f | %.1f | %.1f | %s |\n", name, t, sharded, sharded / t, limit, sharded <= limit ? "met" : "missed" }'
 }
 
+# After only a few hundred queries, the JIT compilers of the seven Java processes still take much of the processor time.
+warm_up() { median "$router" "${WARM_UP:-2000}" 'SELECT region, count(*) FROM tenant WHERE now() IS NOT NULL GROUP BY 1;' >/dev/null; }
+
 in_both() {
   sql "$single" "$@"
   sql "$router" "$@"
@@ -83,13 +86,14 @@ in_both -c 'INSERT INTO tenant SELECT i, i % 5 FROM generate_series(0, 999) i'
 sql "$single" -o "$work/rows" -c "COPY (
   SELECT i * 53 % 1000, i % 20, i * 7919 % 100003, now() - CASE WHEN i > 20 THEN i + 200000 ELSE 0 END * interval '1 second',
          CASE WHEN i > 20 THEN 'done' ELSE 'open' END FROM generate_series(1, $rows::bigint) i) TO STDOUT"
-median "$router" "${WARM_UP:-300}" 'SELECT region, count(*) FROM tenant WHERE now() IS NOT NULL GROUP BY 1;' >/dev/null
+warm_up
 note_memory "before the rows"
 
 machine
 printf '\n| %s rows | PostgreSQL, ms | router, ms | ratio | limit, ms | |\n|---|--:|--:|--:|--:|---|\n' "$rows"
 compare "COPY with a serial default" '4 * t' "\\copy event (tenant, kind, amount, at, state) FROM '$work/rows'" 1
 in_both -c 'CREATE INDEX ON event (at); CREATE INDEX ON event (state)' -c 'VACUUM ANALYZE tenant, event'
+warm_up
 compare "count" '2 * t' 'SELECT count(*) FROM event;'
 compare "sum, grouped by another column" '2 * t' 'SELECT kind, sum(amount) FROM event GROUP BY 1 ORDER BY 1;'
 compare "sum, grouped by the key" '2 * t' 'SELECT tenant, sum(amount) FROM event GROUP BY 1 ORDER BY 1;'
