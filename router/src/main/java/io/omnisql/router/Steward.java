@@ -31,7 +31,6 @@ final class Steward {
     private final Sizes sizes;
     private final Periodic periodic = new Periodic();
     private final Set<Integer> watched = ConcurrentHashMap.newKeySet();
-    private final Set<Integer> revised = ConcurrentHashMap.newKeySet();
     private volatile RouterSettings settings;
 
     Steward(Path file, RouterSettings settings, Services services, Resolver resolver, Sizes sizes) {
@@ -82,7 +81,7 @@ final class Steward {
                 repeat("group-" + group, SECOND, SECOND, () -> {
                     if (isInUse(group)) {
                         resolver.resolve(group);
-                        revise(group);
+                        Revision.ensureCached(catalog.groups(), group);
                     }
                 });
                 repeat("cancel-" + group, SECOND, SECOND, () -> {
@@ -93,13 +92,6 @@ final class Steward {
             }
         }
         catalog.refresh();
-    }
-
-    private void revise(int group) {
-        if (!revised.contains(group)) {
-            Revision.ensure(catalog.groups(), group);
-            revised.add(group);
-        }
     }
 
     private boolean isInUse(int group) {

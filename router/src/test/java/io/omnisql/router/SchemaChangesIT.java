@@ -53,6 +53,7 @@ class SchemaChangesIT {
         router.execute("""
                 CREATE TABLE tenant (key int PRIMARY KEY, twice int GENERATED ALWAYS AS (2 * key) STORED);
                 CREATE TABLE ticket (key int, id serial, number int GENERATED ALWAYS AS IDENTITY);
+                CREATE ROLE heir; GRANT heir TO CURRENT_USER; GRANT CREATE ON SCHEMA public TO heir;
                 CREATE TABLE applied (step int PRIMARY KEY);
                 CREATE FUNCTION tenants() RETURNS bigint LANGUAGE sql AS 'SELECT count(*) FROM tenant';
                 CREATE FUNCTION define() RETURNS void LANGUAGE plpgsql AS 'BEGIN CREATE TABLE b (); EXCEPTION WHEN OTHERS THEN NULL; END';
@@ -79,7 +80,7 @@ class SchemaChangesIT {
         String block = """
                 DO $$ BEGIN
                   BEGIN CREATE TYPE "Größe" AS ENUM ('s', 'm'); EXCEPTION WHEN duplicate_object THEN NULL; END;
-                  BEGIN ALTER TABLE ticket ADD undone int; RAISE 'no'; EXCEPTION WHEN OTHERS THEN NULL; END;
+                  BEGIN ALTER TABLE ticket ADD undone int; RAISE 'no'; EXCEPTION WHEN raise_exception THEN NULL; END;
                   IF NOT EXISTS (SELECT FROM applied WHERE step = 1) THEN
                     CREATE EXTENSION citext;
                     EXECUTE format('ALTER TABLE ticket ADD %I "Größe" DEFAULT %L', 'size', 'm');
@@ -118,6 +119,15 @@ class SchemaChangesIT {
                 "DO $$ BEGIN EXECUTE 'S' || 'ET LOCAL TimeZone = 3'; CREATE TABLE a (); END $$",
                 "DO $$ BEGIN CREATE TABLE a AS SELECT random(); END $$",
                 "DO $$ BEGIN ALTER TABLE ticket DISABLE TRIGGER USER; ALTER TABLE ticket ADD step int REFERENCES applied; END $$",
+                "DO $$ BEGIN CREATE TABLE a (); REASSIGN OWNED BY heir TO CURRENT_USER; END $$",
+                "DO $$ BEGIN ALTER TABLE applied OWNER TO heir; EXECUTE 'RE' || 'ASSIGN OWNED BY heir TO CURRENT_USER'; END $$",
+                "DO $$ BEGIN CREATE TABLE a (); EXECUTE 'COM' || 'MENT ON ROLE heir IS ''next'''; END $$",
+                "DO $$ BEGIN ALTER TABLE ticket ADD FOREIGN KEY (key) REFERENCES tenant NOT VALID; EXCEPTION WHEN OTHERS THEN NULL; END $$",
+                "DO $$ BEGIN CREATE UNIQUE INDEX ON public.ticket (id); EXCEPTION WHEN SQLSTATE '0A000' THEN NULL; END $$",
+                "DO $$ BEGIN EXECUTE format('ALTER TABLE %I ADD UNIQUE (id)', 'ticket'); EXCEPTION WHEN OTHERS THEN NULL; END $$",
+                "DO $$ BEGIN CREATE TABLE a (); INSERT INTO tenant VALUES (2); EXCEPTION WHEN OTHERS THEN NULL; END $$",
+                "DO $$ BEGIN CREATE TABLE a (); INSERT INTO tenant VALUES (2); EXCEPTION WHEN assert_failure THEN NULL; END $$",
+                "DO $$ BEGIN INSERT INTO tenant VALUES (2), (151); CREATE TABLE a (); END $$",
                 "SELECT define()",
                 "ALTER SEQUENCE ticket_id_seq AS bigint"
             })
@@ -210,6 +220,99 @@ class SchemaChangesIT {
             client.rollback();
             TestCluster.execute(client, "SAVEPOINT s", define.formatted("TG_TABLE_NAME"));
             client.commit();
+        }
+    }
+
+    @Test
+    void doBlockChangesAnOwnerInAllGroups() throws SQLException {
+        try (Connection client = begin()) {
+            TestCluster.execute(
+                    client,
+                    "DO 'BEGIN ALTER TABLE applied OWNER TO heir; EXCEPTION WHEN OTHERS THEN NULL; END'",
+                    "SET omnisql.shard_key = 150");
+            assertThat(TestCluster.query(client, "SELECT tableowner FROM pg_tables WHERE tablename = 'applied'"))
+                    .containsExactly("heir");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 151})
+    void doBlockThatSkipsItsDefinitionsMayWriteShardedRows(int key) throws SQLException {
+        try (Connection client = begin()) {
+            TestCluster.execute(client, """
+                    DO $$ BEGIN
+                      IF to_regclass('tenant') IS NULL THEN CREATE TABLE tenant (key int); END IF;
+                      INSERT INTO tenant VALUES (%d);
+                    END $$""".formatted(key));
+            assertThat(TestCluster.query(client, "SELECT key FROM tenant WHERE key = " + key))
+                    .hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TG_TABLE_NAME", "pg_partition_root(TG_RELID)"})
+    void afterTriggerThatQueriesItsTableByAVariableNeedsOneGroup(String table) throws SQLException {
+        try (Connection client = begin()) {
+            TestCluster.execute(client, """
+                    CREATE FUNCTION add_up() RETURNS trigger LANGUAGE plpgsql AS $$
+                      BEGIN EXECUTE format('SELECT sum(key) FROM %%I WHERE key = $1', %s) USING NEW.key; RETURN NULL; END $$;
+                    CREATE TRIGGER add_up AFTER INSERT ON tenant FOR EACH ROW EXECUTE FUNCTION add_up()""".formatted(table), "INSERT INTO tenant VALUES (151)");
+            assertThat(stateOf(client, "INSERT INTO tenant VALUES (2), (152)")).isEqualTo("0A000");
+        }
+    }
+
+    @Test
+    void settingsBetweenLocksApplyAndTakeNoSnapshot() throws SQLException {
+        router.execute("CREATE SCHEMA \"a, B\" CREATE TABLE entry (n int)");
+        try (Connection client = router.connect()) {
+            TestCluster.execute(
+                    client,
+                    "BEGIN ISOLATION LEVEL REPEATABLE READ",
+                    "SET CONSTRAINTS ALL DEFERRED",
+                    "SET LOCAL lock_timeout = '2min'",
+                    "LOCK tenant",
+                    "SET search_path = \"a, B\", public",
+                    "SET LOCAL app.step = 7",
+                    "SET LOCAL omnisql.timeout = '1min'",
+                    "LOCK entry, ticket IN ACCESS SHARE MODE");
+            router.execute("INSERT INTO \"a, B\".entry VALUES (1)");
+            assertThat(TestCluster.query(client, "SELECT n, current_setting('app.step') FROM entry"))
+                    .containsExactly("1|7");
+            TestCluster.execute(client, "ROLLBACK");
+            assertThat(stateOf(client, "TABLE entry")).isEqualTo("42P01");
+        }
+    }
+
+    @Test
+    void copyWithAShardKeyFindsItsTableInThatGroup() throws Exception {
+        try (Connection client = router.connect()) {
+            TestCluster.execute(
+                    client, "SET omnisql.shard_key = 150", "CREATE TEMP TABLE ticket AS SELECT 'own' AS note");
+            var text = new StringWriter();
+            for (String table : List.of("ticket", "tenant")) {
+                assertThat(client.unwrap(PGConnection.class).getCopyAPI().copyOut("COPY " + table + " TO STDOUT", text))
+                        .isOne();
+            }
+            assertThat(text.toString().lines()).containsExactly("own", "150");
+        }
+    }
+
+    @Test
+    void groupThatCannotBeRevisedYetServesOnlyReads() throws Exception {
+        String write = "UPDATE ticket SET id = id WHERE key = 150";
+        try (Connection superuser = database.group(2).leader().connectToPostgres();
+                Connection client = router.connect()) {
+            TestCluster.execute(
+                    superuser,
+                    "SET omnisql_shard.mode = schema",
+                    "COMMENT ON TABLE omnisql.identity IS '9'",
+                    "BEGIN; LOCK omnisql.identity IN SHARE UPDATE EXCLUSIVE MODE");
+            assertThat(TestCluster.query(client, "SELECT key FROM ticket WHERE key = 150"))
+                    .containsExactly("150");
+            assertThat(stateOf(client, write)).isEqualTo("55P03");
+            assertThat(stateOf(client, "BEGIN; " + write)).isEqualTo("55P03");
+            TestCluster.execute(superuser, "ROLLBACK");
+            assertThat(stateOf(client, "ROLLBACK; " + write)).isEmpty();
         }
     }
 

@@ -41,6 +41,10 @@ public final class Groups {
     /** The longest that a session of the router itself waits for a group that sends nothing. */
     private static final Duration SILENCE_MAX = Duration.ofMinutes(30);
 
+    private static final String IDENTITY = """
+            /* omnisql: read_level=local */ SELECT format, database, number, coalesce(pg_catalog.obj_description(tableoid, 'pg_class'), '0')
+            FROM omnisql.identity""";
+
     /** Statements in a session. */
     public interface Work<T> {
         /** Runs them. */
@@ -50,6 +54,7 @@ public final class Groups {
     private static final class Group {
         private final ReentrantLock lock = new ReentrantLock(true);
         private volatile int preferred;
+        private volatile long revision;
         private volatile boolean isUp = true;
         private @Nullable Backend shared;
     }
@@ -80,6 +85,16 @@ public final class Groups {
     /** Whether the group has answered the router's last question. */
     public boolean isUp(int number) {
         return addresses.containsKey(number) && group(number).isUp;
+    }
+
+    /** The revision that the group had when it was last seen; 0 if it never was. Each new session reads it, without a leader. */
+    public long revision(int number) {
+        return group(number).revision;
+    }
+
+    /** The group has at least this revision. */
+    public void noteRevision(int number, long revision) {
+        group(number).revision = revision;
     }
 
     /** Opens a session for a client. Throws {@link SqlFailure}, with 57P03 if no node of the group takes it. */
@@ -196,9 +211,7 @@ public final class Groups {
     private void prepare(Backend session, int number, Duration silence) throws IOException {
         try {
             if (number != 0) {
-                Row identity = session.execute(
-                                "/* omnisql: read_level=local */ SELECT format, database, number FROM omnisql.identity")
-                        .getFirst();
+                Row identity = session.execute(IDENTITY).getFirst();
                 database.compareAndSet(null, identity.text(1));
                 if (identity.number(0) != FORMAT) {
                     throw new IOException("it has format " + identity.number(0) + ", which this router does not know");
@@ -206,6 +219,7 @@ public final class Groups {
                 if (!identity.text(1).equals(database.get()) || identity.number(2) != number) {
                     throw new IOException("its address leads to another group or database");
                 }
+                noteRevision(number, identity.number(3));
             }
             session.channel().setTimeout(silence);
         } catch (IOException | SqlFailure e) {

@@ -23,8 +23,8 @@ public final class CodeBlock {
     /** Lets the next statement of this session's transaction run DDL, as long as it keeps these settings. */
     public static void begin(Backend first, Map<String, String> settings) throws IOException {
         first.execute(
-                "SET LOCAL omnisql_shard.definitions = '[]'; SET LOCAL omnisql_shard.depth = 0; SET LOCAL omnisql_shard.block_settings = "
-                        + Sql.literal(Json.write(settings)));
+                "SET LOCAL omnisql_shard.definitions = '[]'; SET LOCAL omnisql_shard.depth = 0; SET LOCAL omnisql_shard.noted_owners = 0; "
+                        + "SET LOCAL omnisql_shard.block_settings = " + Sql.literal(Json.write(settings)));
     }
 
     /** Returns the DDL since {@link #begin}. Throws 0A000 if the other groups cannot repeat it. */

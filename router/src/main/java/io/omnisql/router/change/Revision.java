@@ -26,6 +26,14 @@ public final class Revision {
             }
             return true;
         });
+        groups.noteRevision(number, CURRENT);
+    }
+
+    /** The same without a question to a group that is known to have it. */
+    public static void ensureCached(Groups groups, int number) {
+        if (groups.revision(number) < CURRENT) {
+            ensure(groups, number);
+        }
     }
 
     private static boolean isEarlier(Backend system) throws IOException {

@@ -14,6 +14,8 @@ public enum Feature {
     CATALOG,
     /** A trigger's variable for its table, outside of RAISE and pg_partition_root. */
     TRIGGER_TABLE,
+    /** Such a variable in pg_partition_root. */
+    TRIGGER_ROOT,
     /** nextval in a default of a sharded table. Each group has values for it. */
     SHARDED_DEFAULT,
     /** Any other nextval. */
@@ -36,7 +38,7 @@ public enum Feature {
     LOCAL_SETTING,
     /** A change of a setting that may outlast the transaction. */
     SESSION_SETTING,
-    /** A change of roles or their members. */
+    /** A change of roles, privileges, owners or the database that event triggers may miss. */
     ROLES,
     /** CREATE, ALTER, DROP or COMMENT within code. */
     DEFINITION,
@@ -44,6 +46,10 @@ public enum Feature {
     TEMPORARY,
     /** WHEN OTHERS. */
     CATCH_ALL,
+    /** A handler that names an error which DDL can get only because its table is partitioned. */
+    CATCH_PARTITIONING,
+    /** A handler that names the error of the guards. */
+    CATCH_GUARDS,
     GROUP_BY,
     /** INSERT, UPDATE, DELETE, MERGE or COPY FROM. */
     WRITE,

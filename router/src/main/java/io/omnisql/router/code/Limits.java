@@ -17,6 +17,9 @@ public final class Limits {
     public static void check(Reach reach, boolean hasShardKey) {
         for (Definition definition : reach.all()) {
             checkAnywhere(definition, reach.code());
+            if (reach.has(Feature.DEFINITION)) {
+                checkHandlerOfDefinitions(definition, reach.code());
+            }
             if (!hasShardKey) {
                 checkWithoutShardKey(definition, reach.code());
             }
@@ -43,7 +46,7 @@ public final class Limits {
         if (usage.has(Feature.ROLES)) {
             throw refusal(
                     definition,
-                    "would change roles or privileges in only one group",
+                    "would change roles, privileges or the database in only one group",
                     "Send that as a statement of its own.");
         }
     }
@@ -70,17 +73,30 @@ public final class Limits {
         }
     }
 
-    /** The further limits of a DO block with DDL. The router does not know the triggers and keys that it defines until it has ended. */
-    public static void checkDefiningBlock(Reach reach) {
-        for (Definition definition : reach.all()) {
-            Usage usage = definition.usage();
-            if (usage.has(Feature.LOCAL_SETTING) || reach.code().writesShardedTable(usage)) {
-                throw refusal(
-                        definition,
-                        "cannot change settings or rows of sharded tables in a DO block with DDL",
-                        "Send that as a statement of its own.");
-            }
+    /** A handler must not hide an error of DDL that one PostgreSQL would have run. */
+    private static void checkHandlerOfDefinitions(Definition handler, StoredCode code) {
+        Usage usage = handler.usage();
+        boolean hidesGuards = usage.has(Feature.CATCH_GUARDS);
+        if ((hidesGuards || usage.has(Feature.CATCH_ALL) || usage.has(Feature.CATCH_PARTITIONING))
+                && code.closure(handler, _ -> true).stream()
+                        .map(Definition::usage)
+                        .anyMatch(each ->
+                                hidesGuards ? each.has(Feature.DEFINITION) : code.mayDefineShardedTable(each))) {
+            throw refusal(
+                    handler,
+                    "has an EXCEPTION clause that could hide the refusal of its DDL",
+                    "Catch only conditions such as duplicate_object or duplicate_column.");
         }
+    }
+
+    /**
+     * Whether the groups may repeat the DDL of a DO block. The router does not know the triggers and keys that it defines until it has
+     * ended. Any other block runs as an ordinary statement, so the guards refuse the DDL that it reaches.
+     */
+    public static boolean allowsDefinitions(Reach block) {
+        return !block.has(Feature.LOCAL_SETTING)
+                && !block.mayWriteReferenceTable()
+                && block.all().stream().noneMatch(each -> block.code().writesShardedTable(each.usage()));
     }
 
     /** The further limits of a statement across groups. */
@@ -134,9 +150,12 @@ public final class Limits {
                 .map(Reference::name)
                 .collect(Collectors.toSet());
         for (Definition trigger : reach.all()) {
+            boolean knowsItsTable = trigger.usage().has(Feature.TRIGGER_TABLE)
+                    || trigger.usage().has(Feature.TRIGGER_ROOT);
             if (trigger.kind() == Definition.Kind.AFTER_TRIGGER
                     && reach.code().closure(trigger, _ -> true).stream()
-                            .anyMatch(each -> each.usage().usesAny(Use.READ, written))) {
+                            .anyMatch(each -> each.usage().usesAny(Use.READ, written)
+                                    || (knowsItsTable && each.usage().has(Feature.DYNAMIC)))) {
                 throw refusal(trigger, "would see only a part of what a statement across groups writes", ONE_KEY);
             }
         }

@@ -108,6 +108,11 @@ public final class Reach {
                         .anyMatch(each -> code.usesReferenceTable(each.usage()));
     }
 
+    /** Whether it may write rows or run DDL. */
+    public boolean mayWrite() {
+        return has(Feature.WRITE) || has(Feature.DYNAMIC) || has(Feature.DEFINITION);
+    }
+
     /** Whether the functions that it calls may write rows. */
     public boolean mayWriteInFunctions() {
         return called().stream()

@@ -9,6 +9,8 @@ record Reference(Use use, String name) {
         DRAW,
         /** currval or lastval, likewise. */
         RECALL,
+        /** Any name in a CREATE or ALTER within code. It implies no READ. */
+        DEFINE,
         READ,
         ONLY,
         INSERT,

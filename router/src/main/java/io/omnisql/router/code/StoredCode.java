@@ -91,6 +91,13 @@ public final class StoredCode {
         return usage.usesAny(use, shardedTables) || (usage.has(Feature.DYNAMIC) && !shardedTables.isEmpty());
     }
 
+    /** Whether a text may run DDL on a sharded table. Dynamic SQL beside a temporary object is taken to concern that. */
+    boolean mayDefineShardedTable(Usage usage) {
+        return usage.has(Feature.TEMPORARY)
+                ? usage.usesAny(Use.DEFINE, shardedTables)
+                : usage.has(Feature.DEFINITION) && mayUseShardedTable(usage, Use.DEFINE);
+    }
+
     /** Whether a text names a sharded table as one that it writes to. */
     boolean writesShardedTable(Usage usage) {
         return usage.references().stream().anyMatch(use -> use.isWrite() && shardedTables.contains(use.name()));

@@ -26,7 +26,9 @@ final class UsageScanner {
             Pattern.compile("\\('(?:\\w+\\.)?([a-z_][a-z_0-9]{0,62})'(?:::regclass)?\\)");
     private static final Set<String> BEFORE_COMMANDS = Set.of(";", "begin", "then", "else", "loop");
     private static final Set<String> BEFORE_TEMPORARY = Set.of("create", "replace", "local", "global");
-    private static final Set<String> ROLES = Set.of("role", "user", "group");
+    private static final Set<String> TEMPORARY = Set.of("temp", "temporary", "local", "global");
+    private static final Set<String> SHARED_OBJECTS =
+            Set.of("role", "user", "group", "database", "tablespace", "owned");
 
     private final byte[] text;
     private final Lexer lexer;
@@ -51,6 +53,7 @@ final class UsageScanner {
     private @Nullable Use expected;
 
     private boolean isOnly;
+    private boolean isInDefinition;
 
     private UsageScanner(byte[] text, Usage found, boolean isCode, int nesting) {
         this.text = text;
@@ -108,6 +111,9 @@ final class UsageScanner {
 
     /** A string that is only a part of a statement, such as the SET of an UPDATE, does not begin with a command. */
     private void string() {
+        if (previous.equals("sqlstate") && (beforePrevious.equals("when") || beforePrevious.equals("or"))) {
+            condition(lexer.value());
+        }
         boolean isBody = !isCode && (command.equals("do") || (command.equals("create") && previous.equals("as")));
         if (isBody || (nesting > 0 && !command.equals("raise"))) {
             String code =
@@ -140,6 +146,7 @@ final class UsageScanner {
     private void word(String word, boolean isBeforeName) {
         if (BEFORE_COMMANDS.contains(previous)) {
             command = word;
+            isInDefinition = false;
             if (isBeforeName) {
                 command();
             }
@@ -147,8 +154,29 @@ final class UsageScanner {
         mark(
                 Feature.ROW_LOCK,
                 (previous.equals("for") || previous.equals("key")) && (word.equals("update") || word.equals("share")));
+        if (previous.equals("when") || previous.equals("or")) {
+            condition(word);
+        }
         if (previous.equals(".") || !takeClause(word)) {
             name(word);
+        }
+    }
+
+    /** The name or the code of an error, or of its class, in an EXCEPTION clause. */
+    private void condition(String condition) {
+        switch (isCode ? condition : "") {
+            case "assert_failure", "P0004", "plpgsql_error", "P0000" -> mark(Feature.CATCH_GUARDS);
+            case "feature_not_supported",
+                    "0A000",
+                    "wrong_object_type",
+                    "42809",
+                    "invalid_table_definition",
+                    "42P16",
+                    "invalid_object_definition",
+                    "42P17",
+                    "syntax_error_or_access_rule_violation",
+                    "42000" -> mark(Feature.CATCH_PARTITIONING);
+            default -> {}
         }
     }
 
@@ -159,7 +187,11 @@ final class UsageScanner {
                 mark(
                         next.equals("local") ? Feature.LOCAL_SETTING : Feature.SESSION_SETTING,
                         !next.equals("constraints") && !next.equals("transaction"));
-            case "create", "alter", "drop" -> mark(ROLES.contains(next) ? Feature.ROLES : Feature.DEFINITION);
+            case "create", "alter", "drop" -> {
+                mark(SHARED_OBJECTS.contains(next) ? Feature.ROLES : Feature.DEFINITION);
+                isInDefinition = !command.equals("drop") && !TEMPORARY.contains(next);
+            }
+            case "reassign" -> mark(Feature.ROLES, next.equals("owned"));
             case "comment" -> mark(Feature.DEFINITION, next.equals("on"));
             case "grant", "revoke" -> mark(Feature.ROLES);
             case "lock" -> mark(Feature.TABLE_LOCK);
@@ -221,6 +253,9 @@ final class UsageScanner {
             mark(Feature.TEMPORARY, name.equals("pg_temp"));
             return;
         }
+        if (isInDefinition) {
+            refer(Use.DEFINE, name);
+        }
         if (next.equals("(") && expected != Use.INSERT) {
             call(name);
         } else if (expected != null) {
@@ -232,7 +267,16 @@ final class UsageScanner {
             case "ctid", "tableoid" -> mark(Feature.ROW_ADDRESS);
             case "xmin", "xmax", "cmin", "cmax" -> mark(Feature.ROW_VERSION);
             case "tg_table_name", "tg_table_schema", "tg_relname", "tg_relid" ->
-                mark(Feature.TRIGGER_TABLE, !command.equals("raise") && !beforePrevious.equals("pg_partition_root"));
+                mark(
+                        beforePrevious.equals("pg_partition_root") ? Feature.TRIGGER_ROOT : Feature.TRIGGER_TABLE,
+                        !command.equals("raise"));
+            case "on" ->
+                mark(
+                        Feature.ROLES,
+                        isCode
+                                && command.equals("comment")
+                                && previous.equals(command)
+                                && SHARED_OBJECTS.contains(next));
             case "temp", "temporary" -> mark(Feature.TEMPORARY, BEFORE_TEMPORARY.contains(previous));
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));

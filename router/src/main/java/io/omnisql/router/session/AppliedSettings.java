@@ -10,11 +10,14 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The client's settings that one session has, and the statements that change them. */
 final class AppliedSettings {
@@ -27,6 +30,12 @@ final class AppliedSettings {
     /** The router sets these for split queries. They take effect within a query string, and are no lists, which SET would quote. */
     private static final Set<String> DEFERRABLE =
             Set.of("lock_timeout", "constraint_exclusion", "cursor_tuple_fraction");
+
+    /** SET would take the whole value of these settings for one name. */
+    private static final Set<String> LISTS = Set.of("search_path", "temp_tablespaces", "local_preload_libraries");
+
+    private static final Pattern ELEMENT = Pattern.compile("(?:\"[^\"]*+\")++|[^\\s,]++");
+    private static final Pattern CAPITALS = Pattern.compile("[A-Z]+");
 
     private final Backend session;
     private final Set<String> setLocally = new HashSet<>();
@@ -126,6 +135,36 @@ final class AppliedSettings {
         names.addAll(current.keySet());
         names.removeIf(name -> Objects.equals(wanted.get(name), current.get(name)));
         return names;
+    }
+
+    /** For a LOCK in a transaction. Unlike set_config and DISCARD PLANS, SET takes no snapshot. The next {@link #apply} does the rest. */
+    void applyWithoutSnapshot(Map<String, String> wanted) throws IOException {
+        Set<String> names = differences(wanted);
+        setLocally.addAll(names);
+        forget(names);
+        for (String name : names) {
+            String quoted = '"' + name.replace("\"", "\"\"").replace(".", "\".\"") + '"';
+            session.execute("SET LOCAL " + quoted + " TO " + argumentsOfSet(name, wanted.get(name)));
+        }
+    }
+
+    private static String argumentsOfSet(String name, @Nullable String value) {
+        if (value == null) {
+            return "DEFAULT";
+        }
+        if (!LISTS.contains(name) || value.isBlank()) {
+            return Sql.literal(value);
+        }
+        return ELEMENT.matcher(value)
+                .results()
+                .map(element -> Sql.literal(nameOf(element.group())))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String nameOf(String identifier) {
+        return identifier.startsWith("\"")
+                ? identifier.substring(1, identifier.length() - 1).replace("\"\"", "\"")
+                : CAPITALS.matcher(identifier).replaceAll(found -> found.group().toLowerCase(Locale.ROOT));
     }
 
     private void run(List<String> statements) throws IOException {

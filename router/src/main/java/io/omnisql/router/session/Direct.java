@@ -26,10 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class Direct {
     private static final int ATTEMPTS_MAX = 10;
     private static final String SEQUENCE_EXHAUSTED = "2200H";
+
+    /** Counts the writes to shared catalogs. Any DDL adds and removes dependencies, but only a change of an owner updates one. */
     private static final String ROLE_CHANGES = """
-            SELECT pg_catalog.sum(pg_catalog.pg_stat_get_xact_tuples_inserted(catalog) + pg_catalog.pg_stat_get_xact_tuples_updated(catalog)
-                                  + pg_catalog.pg_stat_get_xact_tuples_deleted(catalog))
-            FROM pg_catalog.unnest('{pg_authid,pg_auth_members,pg_db_role_setting,pg_database}'::pg_catalog.regclass[]) AS catalog""";
+            SELECT pg_catalog.sum(pg_catalog.pg_stat_get_xact_tuples_updated(oid) + CASE relname WHEN 'pg_shdepend' THEN 0
+                     ELSE pg_catalog.pg_stat_get_xact_tuples_inserted(oid) + pg_catalog.pg_stat_get_xact_tuples_deleted(oid) END)
+                   - coalesce(nullif(pg_catalog.current_setting('omnisql_shard.noted_owners', true), '')::bigint, 0)
+            FROM pg_catalog.pg_class WHERE oid < 16384 AND relisshared AND relkind = 'r'""";
 
     /** Where a statement goes first. A pinned one must not run anywhere else. */
     private record Route(int group, Map<String, String> settings, boolean isPinned) {}
@@ -280,14 +283,16 @@ final class Direct {
                 : transaction.join(route.group, route.settings);
     }
 
-    /** The event triggers that refuse other DDL in a DO or a CALL do not fire for roles. */
+    /** The event triggers that refuse other DDL in a DO or a CALL do not fire for roles, databases and REASSIGN OWNED. */
     static void runWithoutChangeOfRoles(Target target, Request request, Channel client) throws IOException {
         long start = client.position();
         long before = target.backend().execute(ROLE_CHANGES).getFirst().number(0);
         target.run(request);
         if (target.backend().execute(ROLE_CHANGES).getFirst().number(0) != before) {
             client.takeBack(start);
-            throw Sql.unsupported("a change of roles would reach only one group", "Send it as a statement of its own.");
+            throw Sql.unsupported(
+                    "a change of roles, owners or the database would reach only one group",
+                    "Send it as a statement of its own.");
         }
     }
 
@@ -295,6 +300,7 @@ final class Direct {
         for (int attempt = 1; ; attempt++) {
             long start = client.position();
             Target target = targets.group(route.group);
+            targets.reviseIfWriting(route.group);
             boolean isSent = false;
             try {
                 targets.lastValues().before(blocks.reachOf(request), target);

@@ -27,8 +27,10 @@ import java.util.OptionalInt;
 
 /** Executes the statements of one client, each in the way of its {@link Action}, and keeps its prepared statements and cursors. */
 final class Dispatcher implements AutoCloseable {
-    private static final String SHARDED_COLUMNS =
-            "SELECT omnisql.columns(relation) FROM omnisql.sharded_table WHERE relation = pg_catalog.to_regclass($1)";
+    /** COPY of a table runs in group 1, so a table that can have rows elsewhere needs a query. */
+    private static final String COLUMNS_FOR_QUERY = """
+            SELECT coalesce(omnisql.columns(oid), '') FROM pg_catalog.pg_class WHERE oid = pg_catalog.to_regclass($1)
+              AND (oid IN (SELECT relation FROM omnisql.sharded_table) OR relpersistence = 't' AND relkind = 'r' AND NOT relhassubclass)""";
 
     private final Shared shared;
     private final Targets targets;
@@ -144,6 +146,7 @@ final class Dispatcher implements AutoCloseable {
             everywhere.runCodeBlock(request);
             return;
         }
+        targets.setWriting(blocks.reachOf(request).mayWrite());
         try {
             Target target = referenceWrites.run(
                     request, () -> SetValue.handles(request) ? setValue.run(request) : direct.run(request));
@@ -154,6 +157,7 @@ final class Dispatcher implements AutoCloseable {
                 cursors.opened(request.portal(), target, across.handOverSnapshot());
             }
         } finally {
+            targets.setWriting(false);
             across.handOverSnapshot().close();
         }
     }
@@ -180,9 +184,13 @@ final class Dispatcher implements AutoCloseable {
             return request;
         }
         String hints = new String(sql, 0, request.outline().word(0).start(), StandardCharsets.UTF_8);
-        return inGroup(Layout.FIRST_GROUP)
+        Settings.Tenant tenant = settings.tenant(shared.catalog().layout());
+        int group = tenant == null
+                ? blocks.confinement().orElse(Layout.FIRST_GROUP)
+                : tenant.range().group();
+        return inGroup(group)
                 .backend()
-                .query(SHARDED_COLUMNS, copy.get().table().toString())
+                .query(COLUMNS_FOR_QUERY, copy.get().table().toString())
                 .stream()
                 .map(columns -> request.withText(hints + copy.get().asQuery(columns.text(0))))
                 .findAny()

@@ -164,6 +164,7 @@ final class Everywhere {
         return request.outline().has(0, "do")
                 && blocks.reachOf(request).hasInStatement(Feature.DEFINITION)
                 && !blocks.reachOf(request).has(Feature.TEMPORARY)
+                && Limits.allowsDefinitions(blocks.reachOf(request))
                 && blocks.confinement().isEmpty()
                 && settings.tenant(shared.catalog().layout()) == null;
     }
@@ -172,7 +173,6 @@ final class Everywhere {
     void runCodeBlock(Request request) throws IOException {
         Reach reach = blocks.reachOf(request);
         Limits.check(reach, false);
-        Limits.checkDefiningBlock(reach);
         long start = client.position();
         try {
             blocks.atomically(null, transaction -> {

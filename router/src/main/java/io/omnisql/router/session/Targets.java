@@ -5,6 +5,7 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.catalog.Modes;
+import io.omnisql.router.change.Revision;
 import io.omnisql.router.engine.Engine;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
@@ -35,6 +36,7 @@ final class Targets implements AutoCloseable {
     private final HeldCursors heldCursors;
     private boolean hasLostState;
     private volatile boolean isCancelled;
+    private volatile boolean isWriting;
 
     Targets(Shared shared, Account account, Channel client, Backend control) {
         this.shared = shared;
@@ -66,6 +68,18 @@ final class Targets implements AutoCloseable {
                 new Types.Site(number, Names.DATABASE), account.open(shared.groups(), number), client, shared.types());
         open.put(number, target);
         return target;
+    }
+
+    /** Notes whether the running statement may write. */
+    void setWriting(boolean mayWrite) {
+        isWriting = mayWrite;
+    }
+
+    /** A write relies on the triggers and guards of this router's revision. A read must not wait for that, because it may need no leader. */
+    void reviseIfWriting(int group) {
+        if (isWriting) {
+            Revision.ensureCached(shared.groups(), group);
+        }
     }
 
     /** The session for statements across groups. Its foreign servers name the client by this token. */

@@ -62,7 +62,6 @@ final class Transaction {
 
     private static final class Part {
         private final Target target;
-        private final Map<String, String> firstSettings;
 
         /** How many of the client's savepoints it has. It has done nothing since the next one. */
         private int depth;
@@ -75,9 +74,8 @@ final class Transaction {
         /** False while it has run only statements that go to all groups, such as LOCK and DDL. */
         private boolean isQueried;
 
-        Part(Target target, Map<String, String> firstSettings) {
+        Part(Target target) {
             this.target = target;
-            this.firstSettings = firstSettings;
         }
     }
 
@@ -227,7 +225,6 @@ final class Transaction {
 
     /**
      * The sessions for a LOCK while {@link #isBeforeSnapshot}. They run no query, so the snapshot will have the writes that LOCK waits for.
-     * Throws 0A000 if a part has other settings, because a query would have to change them.
      */
     List<Target> joinToLock(List<Integer> groups, Map<String, String> settings) throws IOException {
         long count = Stream.concat(parts.keySet().stream(), groups.stream())
@@ -237,11 +234,7 @@ final class Transaction {
         List<Target> joined = new ArrayList<>();
         for (int group : groups) {
             Part part = use(group, wanted);
-            if (!part.firstSettings.equals(wanted)) {
-                throw Sql.unsupported(
-                        "settings cannot change between the LOCK statements that precede a transaction's snapshot",
-                        "Send SET before the first LOCK.");
-            }
+            part.target.settings().applyWithoutSnapshot(wanted);
             joined.add(part.target);
         }
         return joined;
@@ -309,6 +302,7 @@ final class Transaction {
             part = begin(group, settings);
             parts.put(group, part);
         }
+        targets.reviseIfWriting(group);
         part.isUsed = true;
         part.isQueried |= isQuery;
         if (part.depth < savepoints.size()) {
@@ -365,7 +359,7 @@ final class Transaction {
             try {
                 target.settings().apply(settings);
                 target.backend().execute(mode.begin());
-                return new Part(target, settings);
+                return new Part(target);
             } catch (IOException e) {
                 if (attempt == 2) {
                     throw e;

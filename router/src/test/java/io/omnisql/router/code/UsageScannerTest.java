@@ -37,7 +37,7 @@ class UsageScannerTest {
             BEGIN EXECUTE format('SET ROLE %I', name); END                    | SESSION_SETTING DYNAMIC
             BEGIN EXECUTE concat('UPDATE ', name, ' SET n = 1'); END          | DYNAMIC
             BEGIN RAISE 'no % on %', TG_OP, TG_TABLE_NAME; END                | ``
-            BEGIN NEW.source := pg_partition_root(TG_RELID); END              | ``
+            BEGIN NEW.source := pg_partition_root(TG_RELID); END              | TRIGGER_ROOT
             BEGIN RAISE NOTICE 'x'; NEW.source := TG_RELID::regclass; END     | TRIGGER_TABLE
             SELECT pg_catalog.pg_export_snapshot()                            | SNAPSHOT_EXPORT
             SELECT min(x) AS xmin, CASE WHEN a THEN lock ELSE notify END      | ``
