@@ -88,6 +88,7 @@ def iterate_and_write() -> Results:
             Task.objects.update(hours=F("hours") + 1)
         seen.append((task.title, task.hours))
         if task.state == "done":
+            violation(lambda: Task.objects.filter(pk=task.pk).update(hours=-1))
             task.save()
     yield sorted(seen)
     yield [task.hours for task in Task.objects.order_by("title").iterator(chunk_size=5)]

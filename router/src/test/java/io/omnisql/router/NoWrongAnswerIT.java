@@ -392,6 +392,29 @@ class NoWrongAnswerIT {
     }
 
     @Test
+    void cursorSurvivesAnErrorAfterALaterSavepoint() throws SQLException {
+        try (Connection connection = connect()) {
+            TestCluster.execute(
+                    connection, "BEGIN", "SAVEPOINT loop", "DECLARE c CURSOR FOR SELECT n FROM item", "FETCH c");
+            // The first fails in a group, and the second in the router's PostgreSQL.
+            for (String divisor : List.of("key - 250", "key - 250 + floor(random())")) {
+                TestCluster.execute(
+                        connection, "SAVEPOINT step", "UPDATE item SET n = n + 1", "RELEASE step", "SAVEPOINT step");
+                assertThat(TestDatabase.stateOf(
+                                connection, "UPDATE item SET n = 1000 / (" + divisor + ") WHERE key % 50 = 0"))
+                        .isEqualTo("22012");
+                TestCluster.execute(connection, "ROLLBACK TO step", "RELEASE step");
+                assertThat(TestCluster.query(connection, "FETCH 120 FROM c"))
+                        .hasSize(120)
+                        .containsOnly("0");
+            }
+            assertThat(TestCluster.query(connection, "SELECT n FROM item"))
+                    .hasSize(300)
+                    .containsOnly("2");
+        }
+    }
+
+    @Test
     void loopOverAPortalMayWriteItsCurrentRowAndOtherTables() throws SQLException {
         try (Connection connection = begin();
                 Statement statement = connection.createStatement()) {

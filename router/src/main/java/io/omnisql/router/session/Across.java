@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class Across implements AutoCloseable {
     private static final Duration MOVE_MAX = Duration.ofSeconds(10);
     private static final int REWRITES_MAX = 3;
+    private static final int NO_CURSOR = Integer.MAX_VALUE;
 
     /** The error of {@code omnisql.check_not_rewritten}. */
     static final String REWRITTEN = "a table was rewritten during the statement";
@@ -54,6 +55,9 @@ final class Across implements AutoCloseable {
     private final Relay relay;
     private StatementSnapshot snapshot = StatementSnapshot.none();
     private @Nullable String token;
+
+    /** The number of the client's savepoints outside its outermost cursor. That cursor must survive a rollback to any further one. */
+    private int cursorDepth = NO_CURSOR;
 
     Across(Shared shared, Targets targets, Settings settings, Blocks blocks, Channel client) {
         this.shared = shared;
@@ -188,6 +192,7 @@ final class Across implements AutoCloseable {
         if (engine.backend().status() == 'I') {
             engine.backend().execute(isHeld ? "BEGIN READ ONLY" : "BEGIN");
             relay.beginTransaction();
+            cursorDepth = NO_CURSOR;
         }
         try (var pushdown = new Pushdown(shared, targets, relay, copy, request, forGroups)) {
             runWithSnapshot(transaction, request, pushdown, forGroups);
@@ -213,12 +218,16 @@ final class Across implements AutoCloseable {
                     ? StatementSnapshot.of(request.outline(), reach)
                     : StatementSnapshot.none();
         }
+        Work work = () -> pushdown.run(reach, isAutocommitQuery(request));
         relay.during(
                 transaction,
                 forGroups,
                 OwnWrites.ofStatement(request.outline(), reach),
                 snapshot,
-                () -> pushdown.run(reach, isAutocommitQuery(request)));
+                transaction.savepointCount() > cursorDepth ? () -> relay.inSavepoint(engine.backend(), work) : work);
+        if (staysOpen(request)) {
+            cursorDepth = Math.min(cursorDepth, transaction.savepointCount());
+        }
         if (!request.outline().isPlainRead() && !request.outline().isPlainWrite()) {
             checkUnchanged(engine.backend());
         }

@@ -34,6 +34,8 @@ final class Relay {
     private static final int UNNAMED_BIND_BYTES = Frames.HEADER_BYTES + 2;
     private static final Pattern IGNORED =
             Pattern.compile("(SET|START TRANSACTION|COMMIT TRANSACTION|ABORT TRANSACTION|DEALLOCATE)\\b.*");
+    private static final Pattern OUTERMOST_SAVEPOINT =
+            Pattern.compile("(ROLLBACK TO SAVEPOINT s2; )?(RELEASE )?SAVEPOINT s2");
     private static final Pattern CURSOR =
             Pattern.compile("^(DECLARE|FETCH \\d+ FROM|CLOSE|MOVE BACKWARD ALL IN) (c\\d+)");
     private static final Set<String> NO_ROW = Set.of("UPDATE 0", "DELETE 0");
@@ -59,6 +61,7 @@ final class Relay {
     private long transactions;
     private volatile @Nullable Rewrite rewrite;
     private volatile @Nullable Backend busy;
+    private volatile boolean isInOwnSavepoint;
     private volatile boolean hasFailed;
     private volatile boolean hasOldMap;
     private volatile @Nullable Buffer ownError;
@@ -93,6 +96,27 @@ final class Relay {
         Buffer caught = ownError;
         if (caught != null) { // A function of the client has caught it, and gone on with a wrong result.
             throw new Rejected(caught);
+        }
+    }
+
+    /** Runs in a savepoint of the router's PostgreSQL, whose cursors then survive an error. In the groups, a savepoint of the client does that. */
+    void inSavepoint(Backend engine, Across.Work work) throws IOException {
+        engine.execute("SAVEPOINT statement");
+        isInOwnSavepoint = true;
+        try {
+            work.run();
+        } finally {
+            endSavepoint(engine);
+        }
+    }
+
+    private void endSavepoint(Backend engine) throws IOException {
+        try {
+            if (!engine.isClosed()) {
+                engine.execute((engine.status() == 'E' ? "ROLLBACK TO statement; " : "") + "RELEASE statement");
+            }
+        } finally {
+            isInOwnSavepoint = false;
         }
     }
 
@@ -178,7 +202,7 @@ final class Relay {
         String name = first == null || type == 'Q' ? "" : Messages.text(first, Frames.HEADER_BYTES);
         int start = Frames.HEADER_BYTES + (type == 'Q' ? 0 : name.length() + 1);
         String sql = first == null ? "" : Messages.text(first, start);
-        if (type == 'Q' && (IGNORED.matcher(sql).matches() || (activity == null && sql.startsWith("CLOSE ")))) {
+        if (type == 'Q' && isIgnored(sql)) {
             return ignore(fdw, sql);
         }
         Target target;
@@ -221,6 +245,12 @@ final class Relay {
         } finally {
             busy = null;
         }
+    }
+
+    private boolean isIgnored(String sql) {
+        return IGNORED.matcher(sql).matches()
+                || (activity == null && sql.startsWith("CLOSE "))
+                || (isInOwnSavepoint && OUTERMOST_SAVEPOINT.matcher(sql).matches());
     }
 
     private char ignore(Channel fdw, String sql) throws IOException {

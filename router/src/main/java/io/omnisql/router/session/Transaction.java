@@ -448,6 +448,10 @@ final class Transaction {
         return index;
     }
 
+    int savepointCount() {
+        return savepoints.size();
+    }
+
     boolean hasSavepoints() {
         return !savepoints.isEmpty();
     }
