@@ -81,7 +81,8 @@ class BackupIT {
                 var manifest = archive.readManifest(backup)) {
             assertThat(tar.readAllBytes().length).isEqualTo(backup.databaseBytes());
             assertThat(new String(manifest.readAllBytes(), ISO_8859_1))
-                    .contains("global/pg_control", backup.startLsn().toString());
+                    .contains("global/pg_control")
+                    .containsPattern(backup.startLsn().toString().replace("/", "/0*")); // 19 pads LSNs.
         }
         client.awaitMetric("omnisql_backup_last_success_timestamp_seconds 1\\.\\d+E9");
         assertThat(client.node().get(BackupClient.ROOT + "/summary"))
