@@ -32,7 +32,7 @@ JAVA_TURNS = (
     "BackupIT BackupStoreIT PrivateStoreIT PartialPartitionIT",
     "StandbyIT StreamedSnapshotIT MoveInIT MajorVersionIT",
     "MajorUpgradeIT SidecarUpgradeIT AdoptionIT",
-    "FeedConsumersIT ReleasedDatabaseIT",
+    "FeedConsumersIT ReleasedDatabaseIT SchemaChangesIT",
     "ReferenceTablesIT PushdownIT",
 )
 JAVA_BY_FOLDER = {
@@ -69,7 +69,7 @@ JAVA_BY_FOLDER = {
     "/router/adoption/": "AdoptionIT",
     "/router/catalog/": "ReleasedDatabaseIT ReferenceTablesIT",
     "/router/reference/": "ReferenceTablesIT",
-    "/router/change/": "RangesIT",
+    "/router/change/": "RangesIT SchemaChangesIT",
     "/router/commit/": "AtomicCommitIT CommonSnapshotIT",
     "images/postgres/import/": "MoveInIT",
     "e2e/debezium/": "FeedConsumersIT",

@@ -3,6 +3,7 @@ package io.omnisql.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.e2e.support.Installation;
+import io.omnisql.e2e.support.Load;
 import io.omnisql.e2e.support.OnKubernetes;
 import io.omnisql.e2e.support.PsqlPod;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A sharded database gains and loses a group, and keeps its rows. */
+/** A sharded database keeps its rows when it adopts a running cluster, and when it gains and loses a group. */
 @Tag("long")
 class ShardingIT {
     @RegisterExtension
@@ -34,6 +35,60 @@ class ShardingIT {
                 throw e;
             }
         }
+    }
+
+    @Test
+    void runningClusterBecomesTheFirstGroup() throws IOException {
+        try (Installation cluster = KUBERNETES.install()) {
+            Installation database = cluster.beside("shop");
+            try {
+                adoptUnderLoad(cluster, database);
+            } catch (RuntimeException | AssertionError e) {
+                System.err.println("FAILED: " + database.sharded().description() + cluster.description());
+                throw e;
+            }
+        }
+    }
+
+    private static void adoptUnderLoad(Installation cluster, Installation database) throws IOException {
+        cluster.awaitReady();
+        PsqlPod psql = cluster.psql();
+        psql.query("CREATE TABLE written (what text PRIMARY KEY, id serial)");
+        Load load = psql.load(2, "THINK_SECONDS=1");
+        load.awaitProgress(5);
+
+        cluster.resource().annotate("omnisql.io/first-group-of", "shop");
+        cluster.apply("""
+                apiVersion: omnisql.io/v1alpha1
+                kind: OmniSqlShardedDatabase
+                metadata: {name: shop}
+                spec: {firstGroup: orders, groups: 2, routers: {replicas: 1}, template: {replicas: 1, storage: {size: 2Gi}}}
+                """);
+        cluster.resource().awaitEvent("DeletePod");
+        cluster.awaitReady();
+        database.sharded().awaitReady(2);
+        load.awaitProgress(5);
+        Load.Outcome outcome = load.end();
+
+        String[] router = routerEnvironment(psql, database);
+        psql.queryWith("CALL omnisql.shard_table('written', 'what', '{2}')", router);
+        assertThat(psql.queryWith(GROUPS_WITH_RANGES, router).lines()).containsExactly("1", "2");
+        assertThat(psql.queryWith("SELECT what FROM written", router).lines())
+                .containsAll(outcome.acknowledged())
+                .isSubsetOf(outcome.tried());
+        psql.queryWith("INSERT INTO written VALUES ('1-later'), ('2-later')", router);
+        assertThat(psql.queryWith("SELECT id FROM written", router).lines()).doesNotHaveDuplicates();
+        assertThat(psql.refusalOf("DROP TABLE written")).contains("0A000");
+    }
+
+    /** The variables with which psql connects by the Secret of the sharded database. */
+    private static String[] routerEnvironment(PsqlPod psql, Installation database) {
+        psql.run("sh", "-c", "echo \"$0\" >/tmp/routers.crt", database.connection("ca.crt"));
+        return new String[] {
+            "PGHOST=" + database.connection("host"),
+            "PGPASSWORD=" + database.connection("password"),
+            "PGSSLROOTCERT=/tmp/routers.crt"
+        };
     }
 
     /** The sample, with one node in each group. */

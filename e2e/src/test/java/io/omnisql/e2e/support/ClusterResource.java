@@ -54,6 +54,14 @@ public final class ClusterResource {
         resource().patch(PatchContext.of(PatchType.JSON_MERGE), "spec: {" + spec + "}");
     }
 
+    /** Sets an annotation like {@code kubectl annotate}. */
+    public void annotate(String key, String value) {
+        resource()
+                .patch(
+                        PatchContext.of(PatchType.JSON_MERGE),
+                        "metadata: {annotations: {'%s': '%s'}}".formatted(key, value));
+    }
+
     /** Changes the number of voters like {@code kubectl scale}. */
     public void scale(int replicas) {
         resource().scale(replicas);

@@ -435,11 +435,11 @@ public final class Installation implements AutoCloseable {
                 .toList();
     }
 
-    /** Deletes the namespace and waits until its pods are gone. Kubernetes removes the empty namespace up to a minute later. */
     String namespace() {
         return namespace;
     }
 
+    /** Deletes the namespace and waits until its pods are gone. Kubernetes removes the empty namespace up to a minute later. */
     @Override
     public void close() {
         client.namespaces().withName(namespace).delete();
