@@ -78,10 +78,13 @@ final class Move implements AutoCloseable {
         try (Backend probe = groups.openAs(old.group(), tables.getFirst().owner())) {
             round(() -> copyAll(new CommitPace(probe)));
         }
-        untilLocked(() -> {
-            catchUp();
-            switchOver();
-        });
+        try (var keys = new IdempotencyKeyCopy(groups, old.group(), pieces)) {
+            keys.catchUp();
+            untilLocked(() -> {
+                catchUp(keys);
+                switchOver(keys);
+            });
+        }
         return pause;
     }
 
@@ -130,11 +133,12 @@ final class Move implements AutoCloseable {
         }
     }
 
-    private void catchUp() throws IOException {
+    private void catchUp(IdempotencyKeyCopy keys) throws IOException {
         long previous = Long.MAX_VALUE;
         for (int i = 0; i < ROUNDS_MAX; i++) {
             long start = System.nanoTime();
             round(this::copyChanges);
+            keys.catchUp();
             long took = System.nanoTime() - start;
             if (took < SHORT_ROUND.toNanos() || took > previous) {
                 return;
@@ -206,13 +210,14 @@ final class Move implements AutoCloseable {
         return own("t" + part.table.id() + "_changes");
     }
 
-    private void switchOver() throws IOException {
+    private void switchOver(IdempotencyKeyCopy keys) throws IOException {
         long start = System.nanoTime();
         String tables = parts.stream().map(part -> part.table.qualifiedName()).collect(Collectors.joining(", "));
         for (Backend session : sessions.values()) {
             session.execute(BEGIN_BRIEFLY + "; LOCK " + tables);
         }
         copyChanges();
+        keys.catchUp();
         List<Participant> work = new ArrayList<>();
         for (Map.Entry<Integer, Backend> session : sessions.entrySet()) {
             session.getValue()

@@ -8,7 +8,7 @@ import java.io.IOException;
 /** Corrects functions in the groups without a new format. A group's revision is the comment of {@code omnisql.identity}; 0 without one. */
 public final class Revision {
     /** Raise it with each change of the scripts in {@link #install}. */
-    private static final int CURRENT = 11;
+    private static final int CURRENT = 12;
 
     private Revision() {}
 
@@ -46,6 +46,7 @@ public final class Revision {
         system.execute(Scripts.read(
                         "common-revised.sql",
                         "code-blocks.sql",
+                        "idempotency-keys.sql",
                         "reference-rows.sql",
                         "reference-tables.sql",
                         "revised.sql",

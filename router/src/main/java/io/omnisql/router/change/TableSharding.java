@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.catalog.HistoryEntry;
 import io.omnisql.router.catalog.Json;
 import io.omnisql.router.catalog.Layout;
@@ -22,12 +23,14 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code omnisql.shard_table}: partitions a table in all groups and copies its rows to their ranges, in the client's transaction. */
 public final class TableSharding {
+    private final Groups groups;
     private final SchemaChange change;
     private final Map<Integer, Backend> sessions;
     private final Backend first;
 
     /** @param sessions the client's, in all groups, in an open transaction in which the guards are off */
-    public TableSharding(SchemaChange change, Map<Integer, Backend> sessions) {
+    public TableSharding(Groups groups, SchemaChange change, Map<Integer, Backend> sessions) {
+        this.groups = groups;
         this.change = change;
         this.sessions = sessions;
         this.first = requireNonNull(sessions.get(Layout.FIRST_GROUP));
@@ -50,6 +53,14 @@ public final class TableSharding {
         } else {
             throw invalid("shard_table needs bounds, or a table to shard this one together with");
         }
+        try (var keys = new IdempotencyKeyCopy(groups, Layout.FIRST_GROUP, ranges)) {
+            keys.catchUp();
+            divide(name, key, id, ranges);
+            keys.catchUp();
+        }
+    }
+
+    private void divide(String name, String key, long id, List<Range> ranges) throws IOException {
         String distribution = Long.toString(ranges.getFirst().distribution());
         String partition = "omnisql.partition_table(%s, %s, %d, %s)"
                 .formatted(Sql.literal(name), Sql.literal(key), id, distribution);

@@ -99,6 +99,12 @@ public final class Reach {
         return mayWriteReferenceTable;
     }
 
+    /** Whether it may write to a sharded table. */
+    public boolean mayWriteShardedTable() {
+        return code.mayWriteShardedTable(all)
+                || called().stream().anyMatch(each -> each.usage().has(Feature.DYNAMIC));
+    }
+
     /** Whether it may lock rows of a reference table. Only locks in group 1 exclude each other. */
     public boolean mayLockReferenceRows() {
         return has(Feature.ROW_LOCK)

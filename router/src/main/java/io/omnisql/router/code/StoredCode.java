@@ -110,7 +110,16 @@ public final class StoredCode {
 
     /** Whether these texts may write to a reference table, also through views. */
     boolean mayWriteReferenceTable(List<Definition> reached) {
-        if (referenceTables.isEmpty()) {
+        return mayWrite(reached, referenceTables);
+    }
+
+    /** The same for a sharded table. */
+    boolean mayWriteShardedTable(List<Definition> reached) {
+        return mayWrite(reached, shardedTables);
+    }
+
+    private boolean mayWrite(List<Definition> reached, Set<String> tables) {
+        if (tables.isEmpty()) {
             return false;
         }
         List<Reference> open = new ArrayList<>();
@@ -124,7 +133,7 @@ public final class StoredCode {
                         .forEach(definition -> open.addAll(referencesOf(definition, use)));
             }
         }
-        return writes.stream().anyMatch(write -> referenceTables.contains(write.name()));
+        return writes.stream().anyMatch(write -> tables.contains(write.name()));
     }
 
     /** A definition, and all that it runs through definitions which the filter accepts. */

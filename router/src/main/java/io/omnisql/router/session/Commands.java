@@ -116,7 +116,8 @@ final class Commands {
                 default -> {
                     String key = required(arguments, 1);
                     ReferenceWrites.announce(references.prepareSharding(table), client);
-                    new TableSharding(change, sessions).run(table, key, optional(arguments, 2), optional(arguments, 3));
+                    new TableSharding(services.catalog().groups(), change, sessions)
+                            .run(table, key, optional(arguments, 2), optional(arguments, 3));
                 }
             }
         });

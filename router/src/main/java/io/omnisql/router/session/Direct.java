@@ -76,7 +76,14 @@ final class Direct {
         }
         String key = key(outline);
         try {
-            return run(request, layout, route, key);
+            String sought = route.isPinned || blocks.isOpen() ? null : KeyedRetry.keyOf(request, key);
+            if (sought == null || KeyedRetry.hasFixedGroup(request, blocks.reachOf(request), layout)) {
+                return run(request, layout, route, key);
+            }
+            try (var retry = new KeyedRetry(targets, route.settings, sought)) {
+                int group = retry.holder(shared.catalog().refresh()).orElse(route.group);
+                return run(request, layout, new Route(group, route.settings, false), key);
+            }
         } finally {
             if (key != null) {
                 settings.clearIdempotencyKey();

@@ -27,6 +27,7 @@ public record KeyGuess(
     private static final Set<String> NUMBERS =
             Set.of("smallint", "integer", "bigint", "numeric", "real", "double precision");
     private static final Set<String> COMPARISONS = Set.of("=", "<", ">", "in", "between", "(");
+    private static final Set<String> AFTER_VALUE = Set.of(",", "on", "returning");
     private static final int UUID_BYTES = 16;
     private static final int KEY_BYTES_MAX = 256;
 
@@ -44,6 +45,22 @@ public record KeyGuess(
             }
         }
         return null;
+    }
+
+    /** Whether this INSERT gives the key of its first row as a constant or a parameter, at most with casts. */
+    public boolean isInsertedAsGiven(Outline insert) {
+        int name = insert.has(3, ".") ? 4 : 2;
+        int value = insert.has(0, "insert") && insert.word(name).text().equals(table.name())
+                ? inserted(insert, table, name)
+                : -1;
+        if (value < 0 || (constant == null && parameter == 0)) {
+            return false;
+        }
+        int at = value + (insert.word(value).token() == Token.SYMBOL ? 2 : 1);
+        while (insert.has(at, ")") || insert.has(at, ":") || insert.has(at - 1, ":")) {
+            at++;
+        }
+        return insert.word(at).isIn(AFTER_VALUE) || (at == insert.words().size() && insert.isWhole());
     }
 
     private static int compared(Outline statement, ShardedTable table) {

@@ -45,6 +45,21 @@ class OutlineTest {
                 .isEqualTo(group);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            INSERT INTO kv VALUES (random(), -150)                        | true
+            INSERT INTO public.kv (key, value) VALUES (('7'::int4), 150)  | true
+            INSERT INTO kv (key) VALUES ($1) ON CONFLICT DO NOTHING       | true
+            INSERT INTO kv (key) VALUES ((100)::int * random())           | false
+            INSERT INTO kv (key) VALUES (-random())                       | false
+            INSERT INTO kv (key) VALUES (DEFAULT)                         | false
+            INSERT INTO kv (value) SELECT value FROM kv WHERE key = 1     | false
+            """)
+    void knowsWhetherAnInsertComputesItsKey(String sql, boolean isGiven) {
+        assertThat(requireNonNull(KeyGuess.of(outline(sql), LAYOUT)).isInsertedAsGiven(outline(sql)))
+                .isEqualTo(isGiven);
+    }
+
     @Test
     void queryOfACatalogHasNoKey() {
         assertThat(KeyGuess.of(outline("SELECT oid AS kv FROM pg_class c (key) WHERE key = 150"), LAYOUT))

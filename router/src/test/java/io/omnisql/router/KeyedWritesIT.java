@@ -1,0 +1,132 @@
+package io.omnisql.router;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.testkit.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A write with an idempotency key runs once, in whichever group its retry arrives. */
+@Tag("long")
+class KeyedWritesIT {
+    @TempDir
+    static Path folder;
+
+    @SuppressWarnings("NullAway.Init")
+    private static TestDatabase database;
+
+    @SuppressWarnings("NullAway.Init")
+    private static TestRouter router;
+
+    @BeforeAll
+    static void start() throws Exception {
+        database = new TestDatabase(folder);
+        database.addGroup(1, Map.of());
+        database.addGroup(1, Map.of());
+        router = database.addRouter(Map.of());
+        router.execute("SELECT lo_create(0)", /* From here on the groups assign different object ids. */ """
+                CREATE ROLE till LOGIN PASSWORD 'till';
+                ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO till;
+                CREATE TYPE state AS ENUM ('open');
+                CREATE FUNCTION drawn() RETURNS int LANGUAGE sql RETURN current_setting('application_name')::int;
+                CREATE TABLE ticket (key int DEFAULT drawn(), id uuid DEFAULT gen_random_uuid());
+                CREATE FUNCTION sell() RETURNS uuid LANGUAGE sql AS 'INSERT INTO ticket DEFAULT VALUES RETURNING id';
+                CALL omnisql.shard_table('ticket', 'key', '{100}')""");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        database.close();
+    }
+
+    /** The statement's text is also its key. */
+    private static List<String> write(String sql, int drawn) throws SQLException {
+        try (Connection till = router.connect(
+                Map.of("user", "till", "password", "till", "ApplicationName", Integer.toString(drawn)))) {
+            TestCluster.execute(till, "SET omnisql.idempotency_key = '" + sql + "'");
+            return TestCluster.query(till, sql);
+        }
+    }
+
+    private static List<String> insert(String table, int key) throws SQLException {
+        return write("INSERT INTO " + table + " VALUES (" + key + ") RETURNING *", 0);
+    }
+
+    private static void create(String table) throws SQLException {
+        router.execute(
+                "CREATE TABLE " + table + " (key int, state state DEFAULT 'open', id uuid DEFAULT gen_random_uuid())");
+    }
+
+    @Test
+    void keyFollowsItsRowWhenTheTableIsSharded() throws SQLException {
+        create("sharded");
+        List<String> first = insert("sharded", 150);
+        router.execute("SELECT pg_omnisql.store_result('forged', 'T is no description', true)");
+
+        router.execute("CALL omnisql.shard_table('sharded', 'key', '{100}')");
+
+        assertThat(insert("sharded", 150)).isEqualTo(first);
+        assertThat(router.query("TABLE sharded")).isEqualTo(first);
+    }
+
+    @Test
+    void keysFollowARangeAlsoFromTheLastMomentBeforeItsLock() throws Exception {
+        create("moved");
+        router.execute("CALL omnisql.shard_table('moved', 'key', '{100}')");
+        List<String> early = insert("moved", 150);
+        var late = new FutureTask<>(() -> insert("moved", 151));
+        var trap = new Wire.Trap(List.of("LOCK public.moved"), false, late);
+        router.wires().forEach(wire -> wire.set(trap));
+
+        router.execute("CALL omnisql.move_range('moved', 150, 1)");
+
+        assertThat(insert("moved", 150)).isEqualTo(early);
+        assertThat(insert("moved", 151)).isEqualTo(late.resultNow());
+        assertThat(router.query("SELECT count(*) FROM moved")).containsExactly("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INSERT INTO ticket DEFAULT VALUES RETURNING id",
+                "INSERT INTO ticket VALUES (1 * drawn()) RETURNING id",
+                "SELECT sell()"
+            })
+    void retryThatComputesAnotherShardKeyGetsTheFirstResult(String sql) throws SQLException {
+        List<String> first = write(sql, 150);
+
+        assertThat(write(sql, 50)).isEqualTo(first);
+        assertThat(router.query("SELECT FROM ticket WHERE key = 50")).isEmpty();
+    }
+
+    @Test
+    void retryWaitsForAnAttemptThatIsBetweenTwoGroups() throws SQLException {
+        String sql = "SELECT sell() AS overtaken";
+        var retry = new FutureTask<>(() -> write(sql, 60));
+        router.wires().getLast().set(new Wire.Trap(List.of("SET  omnisql.idempotency_key"), false, () -> {
+            Thread.startVirtualThread(retry);
+            Awaitility.await()
+                    .atMost(TestCluster.TIMEOUT)
+                    .until(() -> retry.isDone()
+                            || !router.query("SELECT FROM pg_locks WHERE locktype = 'advisory' AND NOT granted")
+                                    .isEmpty());
+        }));
+
+        List<String> first = write(sql, 160);
+
+        assertThat(retry).succeedsWithin(TestCluster.TIMEOUT).isEqualTo(first);
+    }
+}
