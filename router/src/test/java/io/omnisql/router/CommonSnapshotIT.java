@@ -118,7 +118,13 @@ class CommonSnapshotIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {TOTAL, "INSERT INTO report " + TOTAL + " RETURNING total"})
+    @ValueSource(
+            strings = {
+                TOTAL,
+                "INSERT INTO report " + TOTAL + " RETURNING total",
+                "WITH counted AS (" + TOTAL + ") INSERT INTO report TABLE counted RETURNING total",
+                "UPDATE reloaded SET n = (" + TOTAL + ") RETURNING n"
+            })
     void statementOfAReadCommittedBlockHasOneSnapshotWithItsEarlierWrites(String sql) throws SQLException {
         try (Connection reader = reading.connect()) {
             TestCluster.execute(reader, "BEGIN", TOTAL, "INSERT INTO purse VALUES (102, 5)");
@@ -160,6 +166,17 @@ class CommonSnapshotIT {
                 .containsExactly("2");
         assertThat(trap.sprung()).isCompleted();
         assertThat(reading.metric("omnisql_router_split_queries_total")).isEqualTo(before + 1);
+    }
+
+    @Test
+    void statementThatInsertsBeforeItsFirstReadDoesNotSeeItsRows() throws SQLException {
+        try (Connection reader = reading.connect()) {
+            reader.setAutoCommit(false);
+            String sql =
+                    "WITH added AS (INSERT INTO purse VALUES (102, 5) RETURNING id) SELECT (" + TOTAL + ") FROM added";
+
+            assertThat(TestCluster.query(reader, sql)).containsExactly("200");
+        }
     }
 
     @Test

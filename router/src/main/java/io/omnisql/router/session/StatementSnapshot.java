@@ -34,6 +34,8 @@ final class StatementSnapshot {
     private enum State {
         /** It is taken at the first read, because many statements only insert. */
         PENDING,
+        /** The same, unless the statement inserts before that read. */
+        OPTIONAL,
         TAKEN,
         /** Each cursor has the snapshot that its group gives it. */
         UNUSED
@@ -54,10 +56,15 @@ final class StatementSnapshot {
         return new StatementSnapshot(State.UNUSED, false);
     }
 
-    /** Other statements than queries and INSERT lock the newest rows, and must not compare them with older ones. */
+    /** Each statement of a DO or CALL must see new commits, and the router cannot tell where one begins. */
     static StatementSnapshot of(Outline outline, Reach reach) {
-        return outline.traits().kind() == Kind.READ || outline.has(0, "insert")
-                ? new StatementSnapshot(State.PENDING, reach.mayWriteInFunctions())
+        if (outline.traits().kind() == Kind.READ || outline.has(0, "insert")) {
+            return new StatementSnapshot(State.PENDING, reach.mayWriteInFunctions());
+        }
+        return outline.traits().kind() == Kind.WRITE
+                        && !reach.hasInStatement(Feature.NO_WAIT)
+                        && !reach.callsStoredCode()
+                ? new StatementSnapshot(State.OPTIONAL, false)
                 : none();
     }
 
@@ -87,10 +94,11 @@ final class StatementSnapshot {
         return hidesLaterWrites && state == State.TAKEN;
     }
 
-    /** Notes a statement of postgres_fdw. A function must see its own writes, and what was committed before it got a row lock. */
+    /** Notes a statement of postgres_fdw. Locked rows are the newest, and must not be compared with older ones. A function must see its own writes. */
     void admit(String sql) {
+        boolean endsAtInsert = mayWriteInFunctions || state == State.OPTIONAL;
         if (state != State.UNUSED
-                && (CHANGES_ROWS.matcher(sql).find() || (mayWriteInFunctions && sql.startsWith("INSERT ")))) {
+                && (CHANGES_ROWS.matcher(sql).find() || (endsAtInsert && sql.startsWith("INSERT ")))) {
             state = State.UNUSED;
         }
     }
@@ -102,7 +110,7 @@ final class StatementSnapshot {
 
     /** Takes the snapshot, unless that is done. */
     void take(CommitBarrier barrier, Transaction transaction, Map<String, String> settings) throws IOException {
-        if (state != State.PENDING) {
+        if (state == State.TAKEN || state == State.UNUSED) {
             return;
         }
         var inAllGroups = new CommitBarrier.Snapshots() {
