@@ -26,7 +26,7 @@ is_idle() {
 settle() {
   local deadline=$((SECONDS + ${SETTLE_SECONDS:-60}))
   until is_idle; do
-    [ $SECONDS -lt $deadline ] || { echo "The machine is busy, so the next time is unreliable." >&2 && return; }
+    [ $SECONDS -lt $deadline ] || { touch "$work/busy" && return; }
   done
 }
 
@@ -45,13 +45,15 @@ median() {
 
 # compare NAME LIMIT STATEMENT [RUNS]: the limit is a formula of PostgreSQL's time t.
 compare() {
-  local one sharded
+  local one sharded doubt=
+  rm -f "$work/busy"
   one=$(median "$single" "${4:-${RUNS:-15}}" "$3")
   mv "$work/answer" "$work/expected"
   sharded=$(median "$router" "${4:-${RUNS:-15}}" "$3")
   cmp -s "$work/answer" "$work/expected" || fail "the answers differ: $3"
-  awk -v name="$1" -v t="$one" -v sharded="$sharded" "BEGIN { limit = $2 }"'
-    BEGIN { printf "| %s | %.1f | %.1f | %.1f | %.1f | %s |\n", name, t, sharded, sharded / t, limit, sharded <= limit ? "met" : "missed" }'
+  [ ! -e "$work/busy" ] || doubt="unknown: the machine was busy"
+  awk -v doubt="$doubt" -v name="$1" -v t="$one" -v sharded="$sharded" "BEGIN { limit = $2 }"'
+    BEGIN { printf "| %s | %.1f | %.1f | %.1f | %.1f | %s |\n", name, t, sharded, sharded / t, limit, doubt ? doubt : sharded <= limit ? "met" : "missed" }'
 }
 
 # After only a few hundred queries, the JIT compilers of the seven Java processes still take much of the processor time.
