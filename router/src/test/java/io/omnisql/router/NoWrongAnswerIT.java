@@ -82,8 +82,8 @@ class NoWrongAnswerIT {
                 CREATE VIEW only_item AS SELECT FROM ONLY item;
                 CREATE FUNCTION purge() RETURNS void LANGUAGE sql AS 'DELETE FROM item WHERE key = 1 AND ctid = ''(0,1)''';
                 CREATE FUNCTION run(statement text) RETURNS void LANGUAGE plpgsql AS 'BEGIN EXECUTE statement; END';
-                CREATE FUNCTION enter() RETURNS text RETURN set_config('app.tenant', '7', false);
-                CREATE FUNCTION enter_locally() RETURNS text RETURN set_config('app.tenant', '7', true);
+                CREATE FUNCTION enter() RETURNS text RETURN set_config('app.' || 'tenant', '7', false);
+                CREATE FUNCTION enter_locally() RETURNS text RETURN set_config('app.' || 'tenant', '7', true);
                 CREATE FUNCTION take_lock() RETURNS boolean RETURN pg_try_advisory_xact_lock(1);
                 CREATE FUNCTION draw() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN nextval(''number''); EXCEPTION WHEN OTHERS THEN RETURN -1; END';
                 CREATE FUNCTION last_child() RETURNS bigint LANGUAGE sql AS 'SELECT currval(''child_id_seq'')';

@@ -162,7 +162,7 @@ class RoutingIT {
                 "DO 'BEGIN UPDATE fixed SET value = 0; PERFORM FROM fixed; END'",
                 "SELECT count(*) FROM ONLY single, fixed",
                 "SELECT pg_advisory_xact_lock(key) FROM fixed",
-                "SELECT set_config('app.key', value, false) FROM fixed WHERE key = 150",
+                "SELECT set_config('app.k' || key, value, false) FROM fixed WHERE key = 150",
                 "SELECT current_database() FROM fixed",
                 "SET default_transaction_isolation = serializable; COMMIT; SELECT count(*) FROM fixed",
                 "SET omnisql.shard_key = 150; SET omnisql.shard_table = fixed; SELECT * FROM single",

@@ -99,7 +99,14 @@ public final class Groups {
 
     /** Opens a session for a client. Throws {@link SqlFailure}, with 57P03 if no node of the group takes it. */
     public Backend openForClient(int number, String role) {
-        return open(number, role, Modes.ROUTED, Duration.ZERO, true);
+        return openForClient(number, role, Map.of());
+    }
+
+    /** The same with the values to which RESET returns. */
+    public Backend openForClient(int number, String role, Map<String, String> defaults) {
+        var settings = new HashMap<>(defaults);
+        settings.putAll(Modes.ROUTED);
+        return open(number, role, settings, Duration.ZERO, true);
     }
 
     /** Opens a session of an ordinary role for the router's own statements. */

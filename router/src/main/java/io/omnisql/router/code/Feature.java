@@ -38,6 +38,8 @@ public enum Feature {
     LOCAL_SETTING,
     /** A change of a setting that may outlast the transaction. */
     SESSION_SETTING,
+    /** A cursor or a deferrable trigger, whose code can run after the statement. */
+    DEFERRED,
     /** A change of roles, privileges, owners or the database that event triggers may miss. */
     ROLES,
     /** CREATE, ALTER, DROP or COMMENT within code. */

@@ -53,12 +53,6 @@ public final class Limits {
 
     private static void checkWithoutShardKey(Definition definition, StoredCode code) {
         Usage usage = definition.usage();
-        if (usage.has(Feature.SESSION_SETTING)) {
-            throw refusal(
-                    definition,
-                    "would change a setting in only one group",
-                    "Send SET as a statement of its own, or set omnisql.shard_key.");
-        }
         if (usage.has(Feature.SNAPSHOT_EXPORT)) {
             throw refusal(
                     definition,
@@ -94,9 +88,34 @@ public final class Limits {
      * ended. Any other block runs as an ordinary statement, so the guards refuse the DDL that it reaches.
      */
     public static boolean allowsDefinitions(Reach block) {
-        return !block.has(Feature.LOCAL_SETTING)
+        return SettingChanges.of(block).isEmpty()
                 && !block.mayWriteReferenceTable()
                 && block.all().stream().noneMatch(each -> block.code().writesShardedTable(each.usage()));
+    }
+
+    /** Without a shard key, a change that cannot be copied would confine the whole session to an arbitrary group. */
+    public static void checkSettings(Reach reach, SettingChanges changes) {
+        if (changes.lasting().isEmpty() || changes.canBeCopied()) {
+            return;
+        }
+        for (Definition definition : reach.all()) {
+            if (definition.usage().has(Feature.SESSION_SETTING)) {
+                throw refusal(
+                        definition,
+                        "would change a setting in only one group",
+                        "Use a constant name and scope, outside cursors and deferrable triggers, or send SET as a statement of its own.");
+            }
+        }
+    }
+
+    /** The groups get a change only after the statement. That is soon enough for a custom setting, as long as they only read rows. */
+    public static void checkSettingsAcross(Reach reach, SettingChanges changes) {
+        if (reach.mayWrite()
+                || !changes.canBeCopied()
+                || !changes.names().stream().allMatch(name -> name.contains("."))) {
+            refuse(reach.all(), Feature.LOCAL_SETTING, "SET LOCAL or set_config in this way");
+            refuse(reach.all(), Feature.SESSION_SETTING, "SET or set_config in this way");
+        }
     }
 
     /** The further limits of a statement across groups. */
@@ -109,7 +128,6 @@ public final class Limits {
         refuse(called, Feature.CATALOG, "catalogs, sizes or the state of a sequence");
         refuse(called, Feature.NOTIFY, "NOTIFY");
         refuse(called, Feature.TABLE_LOCK, "LOCK");
-        refuse(reach.all(), Feature.LOCAL_SETTING, "SET LOCAL or set_config");
         refuse(reach.all(), Feature.LAST_VALUE, "currval or lastval");
         for (Definition definition : called) {
             if (definition.usage().has(Feature.CATCH_ALL)) {

@@ -1,6 +1,6 @@
 package io.omnisql.router.code;
 
-/** One use of a function or a relation. The name is raw and has no schema, so it stands for all objects of that name. */
+/** One use of a function, a relation or a setting. The name is raw and has no schema, so it stands for all objects of that name. */
 record Reference(Use use, String name) {
     /** Each use of a relation is also a READ. */
     enum Use {
@@ -11,6 +11,10 @@ record Reference(Use use, String name) {
         RECALL,
         /** Any name in a CREATE or ALTER within code. It implies no READ. */
         DEFINE,
+        /** A change of the setting with this {@link SettingName}, for the session. */
+        SET,
+        /** The same until the end of the transaction. */
+        SET_LOCAL,
         READ,
         ONLY,
         INSERT,

@@ -7,7 +7,9 @@ import io.omnisql.router.code.Reference.Use;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +27,7 @@ final class UsageScanner {
     private static final Pattern SEQUENCE =
             Pattern.compile("\\('(?:\\w+\\.)?([a-z_][a-z_0-9]{0,62})'(?:::regclass)?\\)");
     private static final Set<String> BEFORE_COMMANDS = Set.of(";", "begin", "then", "else", "loop");
+    private static final Set<String> AFTER_CURSOR = Set.of("for", "is", "with", "without", "(");
     private static final Set<String> BEFORE_TEMPORARY = Set.of("create", "replace", "local", "global");
     private static final Set<String> TEMPORARY = Set.of("temp", "temporary", "local", "global");
     private static final Set<String> SHARED_OBJECTS =
@@ -39,8 +42,8 @@ final class UsageScanner {
     /** The depths of parentheses at which a comma separates tables. */
     private final BitSet tableLists = new BitSet();
 
-    /** The depths of the open calls of set_config. */
-    private final BitSet settingCalls = new BitSet();
+    /** The settings of the open calls of set_config, by their depths. */
+    private final Map<Integer, String> settingCalls = new HashMap<>();
 
     private int depth;
     private String command = "";
@@ -128,11 +131,12 @@ final class UsageScanner {
         switch (symbol) {
             case "(" -> {
                 tableLists.set(++depth, expected != null);
-                settingCalls.set(depth, previous.equals("set_config"));
+                if (previous.equals("set_config")) {
+                    beginSettingCall();
+                }
             }
             case ")" -> {
-                boolean isLocal = previous.equals("true") && beforePrevious.equals(",");
-                mark(isLocal ? Feature.LOCAL_SETTING : Feature.SESSION_SETTING, settingCalls.get(depth));
+                endSettingCall();
                 depth = Math.max(0, depth - 1);
                 expected = null;
             }
@@ -141,6 +145,32 @@ final class UsageScanner {
             case "." -> {}
             default -> expected = null;
         }
+    }
+
+    private void beginSettingCall() {
+        if (settingCalls.size() < REFERENCES_MAX) {
+            settingCalls.put(depth, SettingName.inCall(text, lexer.start(), !isCode));
+        } else {
+            setting(Use.SET, SettingName.UNKNOWN);
+        }
+    }
+
+    /** A scope that is no constant may be either. */
+    private void endSettingCall() {
+        String name = settingCalls.remove(depth);
+        String isLocal = beforePrevious.equals(",") ? previous : "";
+        if (name != null && !isLocal.equals("false")) {
+            setting(Use.SET_LOCAL, name);
+        }
+        if (name != null && !isLocal.equals("true")) {
+            setting(Use.SET, name);
+        }
+    }
+
+    private void setting(Use scope, String name) {
+        mark(scope == Use.SET ? Feature.SESSION_SETTING : Feature.LOCAL_SETTING);
+        found.references()
+                .add(new Reference(scope, found.references().size() < REFERENCES_MAX ? name : SettingName.UNKNOWN));
     }
 
     private void word(String word, boolean isBeforeName) {
@@ -183,10 +213,14 @@ final class UsageScanner {
     private void command() {
         boolean isCaseResult = next.equals("end") || next.equals("else") || next.equals("when");
         switch (isCode && !isCaseResult ? command : "") {
-            case "set", "reset" ->
-                mark(
-                        next.equals("local") ? Feature.LOCAL_SETTING : Feature.SESSION_SETTING,
-                        !next.equals("constraints") && !next.equals("transaction"));
+            case "set", "reset" -> {
+                if (!next.equals("constraints") && !next.equals("transaction")) {
+                    setting(
+                            next.equals("local") ? Use.SET_LOCAL : Use.SET,
+                            SettingName.inCommand(text, lexer.start(), found.has(Feature.DYNAMIC)));
+                }
+            }
+            case "open" -> mark(Feature.DEFERRED);
             case "create", "alter", "drop" -> {
                 mark(SHARED_OBJECTS.contains(next) ? Feature.ROLES : Feature.DEFINITION);
                 isInDefinition = !command.equals("drop") && !TEMPORARY.contains(next);
@@ -278,6 +312,8 @@ final class UsageScanner {
                                 && previous.equals(command)
                                 && SHARED_OBJECTS.contains(next));
             case "temp", "temporary" -> mark(Feature.TEMPORARY, BEFORE_TEMPORARY.contains(previous));
+            case "cursor" -> mark(Feature.DEFERRED, AFTER_CURSOR.contains(next));
+            case "deferrable" -> mark(Feature.DEFERRED, previous.equals(";"));
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
             case "others" -> mark(Feature.CATCH_ALL, previous.equals("when") || previous.equals("or"));

@@ -5,14 +5,15 @@ import static io.omnisql.postgres.protocol.SqlError.ROLE_REPLACED;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.wire.Backend;
+import java.util.Map;
 
 /** The role that has logged in. Its name can pass to another role, so this has its object id in the group that has checked the password. */
 record Account(String role, int group, String id) {
     private static final String FIND = "SELECT FROM pg_roles WHERE rolname = $1::name AND oid = $2::oid";
 
     /** Opens a session of this role in a group. The check follows, so that the name cannot change hands between the two. */
-    Backend open(Groups groups, int number) {
-        Backend session = groups.openForClient(number, role);
+    Backend open(Groups groups, int number, Map<String, String> defaults) {
+        Backend session = groups.openForClient(number, role, defaults);
         try {
             if (isReplaced(groups)) {
                 throw new SqlFailure(ROLE_REPLACED);

@@ -13,6 +13,7 @@ import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.change.SchemaChange;
 import io.omnisql.router.code.Limits;
 import io.omnisql.router.code.Reach;
+import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.engine.Engine;
 import io.omnisql.router.pushdown.FilteredCopy;
 import io.omnisql.router.snapshot.SnapshotMode;
@@ -73,6 +74,11 @@ final class Across implements AutoCloseable {
         check(request.outline());
         shared.engine().follow(first); // The stored code must be current.
         Limits.checkAcross(blocks.reachOf(request));
+        SettingChanges changes = blocks.changesOf(request);
+        if (!changes.isEmpty()) {
+            Limits.checkSettingsAcross(blocks.reachOf(request), changes);
+            blocks.beginImplicit(); // A failed commit must undo them.
+        }
         Limits.checkReferenceWritesAcross(
                 blocks.reachOf(request), request.outline().has(0, "do"));
         shared.counts().across().increment();
@@ -195,7 +201,11 @@ final class Across implements AutoCloseable {
             cursorDepth = NO_CURSOR;
         }
         try (var pushdown = new Pushdown(shared, targets, relay, copy, request, forGroups)) {
-            runWithSnapshot(transaction, request, pushdown, forGroups);
+            blocks.codeSettings()
+                    .follow(
+                            engine,
+                            blocks.changesOf(request),
+                            () -> runWithSnapshot(transaction, request, pushdown, forGroups));
         }
         targets.used(engine);
     }
@@ -304,7 +314,10 @@ final class Across implements AutoCloseable {
     }
 
     /** Continues a cursor or a portal of the open block, which may have written since it was opened. */
-    void resume(boolean isAfterWrite, StatementSnapshot ofCursor, Work work) throws IOException {
+    void resume(Target holder, boolean isAfterWrite, StatementSnapshot ofCursor, Work work) throws IOException {
+        if (!holder.site().equals(Targets.CONTROL) && holder.backend().status() == 'T') {
+            holder.settings().apply(settings.forServers());
+        }
         try {
             relay.during(blocks.transaction(), settings.forServers(), OwnWrites.ofCursor(isAfterWrite), ofCursor, work);
         } catch (Rejected e) {

@@ -2,6 +2,7 @@ package io.omnisql.router.session;
 
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.router.catalog.Modes;
+import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Sql;
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class AppliedSettings {
 
     private final Backend session;
     private final Set<String> setLocally = new HashSet<>();
+    private final List<Map<String, String>> atSavepoints = new ArrayList<>();
     private Map<String, String> outside = Map.of();
     private Map<String, String> current = Map.of();
     private String plannedFor = "";
@@ -173,9 +175,51 @@ final class AppliedSettings {
         }
     }
 
-    /** A rollback to a savepoint may have undone changes. */
-    void rolledBack() {
-        forget(setLocally);
+    /** The session has begun the savepoint with this number, from 0. */
+    void savepoint(int index) {
+        atSavepoints.subList(index, atSavepoints.size()).clear();
+        atSavepoints.add(current);
+    }
+
+    /** It has rolled back to that savepoint. Its plans may still be those of a later mode. */
+    void rolledBack(int index) {
+        current = atSavepoints.get(index);
+        if (!setLocally.isEmpty()) {
+            forget(List.of(Modes.MODE));
+        }
+    }
+
+    /**
+     * Code in the session has changed the values of some settings.
+     *
+     * @param lasting those that it may have set for the session, even to the value that they had
+     */
+    void changedByCode(Set<String> changed, Set<String> lasting) {
+        forget(changed);
+        if (session.status() != 'I') {
+            setLocally.addAll(changed);
+            lasting.stream()
+                    .filter(setLocally::contains)
+                    .forEach(name -> outside = Settings.with(outside, name, UNKNOWN));
+        }
+    }
+
+    /**
+     * The session itself has run the client's SET of these settings, or its RESET ALL, which also resets those of the router. A custom setting
+     * stays defined after a rollback, which must not count as a change.
+     */
+    void changedByClient(Set<String> names) {
+        Set<String> own = new HashSet<>(current.keySet());
+        own.addAll(outside.keySet());
+        own.removeIf(SettingChanges::isCopied);
+        changedByCode(own, own);
+        for (String name : names) {
+            if (name.contains(".") && !outside.containsKey(name) && session.status() != 'I') {
+                outside = Settings.with(outside, name, "");
+                atSavepoints.replaceAll(saved -> saved.containsKey(name) ? saved : Settings.with(saved, name, ""));
+                setLocally.add(name);
+            }
+        }
     }
 
     /** These settings may have any value now. */

@@ -5,7 +5,9 @@ import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.router.code.Reach;
+import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.statement.Outline;
+import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Row;
 import io.vertx.core.buffer.Buffer;
@@ -39,6 +41,7 @@ final class Blocks {
     private final Settings settings;
     private final Channel client;
     private final Target control;
+    private final CodeSettings codeSettings;
     private @Nullable Transaction transaction;
     private boolean isImplicit;
     private boolean hadOwnTimeout;
@@ -49,6 +52,7 @@ final class Blocks {
         this.settings = settings;
         this.client = client;
         this.control = targets.control();
+        this.codeSettings = new CodeSettings(control, settings, client);
     }
 
     /** I, T or E. */
@@ -84,11 +88,25 @@ final class Blocks {
         return request.reach(transaction == null ? shared.engine().code() : transaction.code());
     }
 
-    /** The group in which code has changed settings of the block or of the session. */
+    /** The settings that a request may change. The parameters of an EXECUTE are not those of its statement. */
+    SettingChanges changesOf(Request request) throws IOException {
+        if (request.outline().traits().kind() == Kind.SET) {
+            return SettingChanges.ofCommand(request.statement().sql());
+        }
+        Parameters parameters = request.executed() == null ? request.parameters() : null;
+        return SettingChanges.of(reachOf(request)).bound(index -> {
+            Buffer value = parameters == null ? null : parameters.value(index);
+            return value == null ? "" : value.toString(StandardCharsets.ISO_8859_1);
+        });
+    }
+
+    CodeSettings codeSettings() {
+        return codeSettings;
+    }
+
+    /** See {@link CodeSettings#confinement}. */
     OptionalInt confinement() {
-        return transaction != null && transaction.confinement().isPresent()
-                ? transaction.confinement()
-                : targets.confinement();
+        return codeSettings.confinement();
     }
 
     private Transaction.Mode mode() throws IOException {
@@ -136,7 +154,7 @@ final class Blocks {
     /** The end of a query string or of a pipeline. */
     void sync() throws IOException {
         if (isImplicit) {
-            commit(() -> control.backend().execute("COMMIT"));
+            commit(() -> control.runOwn("COMMIT"));
         }
     }
 
@@ -189,9 +207,10 @@ final class Blocks {
     private void commit(Ending inControl) throws IOException {
         if (transaction != null && status() == 'T') {
             try {
+                updateSettings(transaction);
                 commit(transaction);
             } catch (IOException | SqlFailure e) {
-                end(() -> control.backend().rollBack());
+                end(() -> control.runOwn("ROLLBACK"));
                 throw e;
             }
         }
@@ -204,6 +223,16 @@ final class Blocks {
         }
     }
 
+    /** Deferred triggers must see what code has set in another group. */
+    private void updateSettings(Transaction ending) throws IOException {
+        if (codeSettings.hasCopiedInBlock() && ending.groups().size() > 1) {
+            for (int group : ending.queriedGroups()) {
+                var _ = ending.join(
+                        group, settings.forGroup(group, shared.catalog().layout()));
+            }
+        }
+    }
+
     private void end(Ending inControl) throws IOException {
         if (transaction != null) {
             hadOwnTimeout = transaction.hasOwnTimeout();
@@ -211,6 +240,7 @@ final class Blocks {
         }
         transaction = null;
         isImplicit = false;
+        codeSettings.endBlock();
         settings.reverted(true);
         inControl.run();
     }
@@ -223,7 +253,7 @@ final class Blocks {
     boolean fail() throws IOException {
         boolean hasOwnTimeout = transaction == null ? hadOwnTimeout : transaction.hasOwnTimeout();
         if (isImplicit) {
-            end(() -> control.backend().rollBack());
+            end(() -> control.runOwn("ROLLBACK"));
         } else if (isOpen()) {
             failControl();
             targets.engine()
@@ -239,8 +269,8 @@ final class Blocks {
 
     private void failControl() throws IOException {
         try {
-            control.backend().execute("the block has failed");
-        } catch (SqlFailure intended) {
+            control.runOwn("the block has failed");
+        } catch (Rejected intended) {
             settings.reverted(false);
         }
     }

@@ -1,5 +1,6 @@
 package io.omnisql.router.session;
 
+import io.omnisql.router.code.SettingChanges;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 
@@ -7,7 +8,7 @@ import java.util.Optional;
 final class Cursors {
     private static final int CURSORS_MAX = 10_000;
 
-    private record Cursor(Target holder, long writesBefore, StatementSnapshot snapshot) {}
+    private record Cursor(Target holder, long writesBefore, StatementSnapshot snapshot, SettingChanges changes) {}
 
     private final Targets targets;
     private final LinkedHashMap<String, Cursor> open = new LinkedHashMap<>();
@@ -28,9 +29,9 @@ final class Cursors {
         writesAtDefinition = ++writes;
     }
 
-    void opened(String name, Target holder, StatementSnapshot snapshot) {
+    void opened(String name, Target holder, StatementSnapshot snapshot, SettingChanges changes) {
         snapshot(name).close();
-        open.putLast(name, new Cursor(holder, writes, snapshot));
+        open.putLast(name, new Cursor(holder, writes, snapshot, changes));
         if (open.size() > CURSORS_MAX) {
             open.pollFirstEntry();
         }
@@ -56,6 +57,12 @@ final class Cursors {
     StatementSnapshot snapshot(String name) {
         Cursor cursor = open.get(name);
         return cursor == null ? StatementSnapshot.none() : cursor.snapshot;
+    }
+
+    /** The settings that its further rows may change. */
+    SettingChanges changes(String name) {
+        Cursor cursor = open.get(name);
+        return cursor == null ? SettingChanges.NONE : cursor.changes;
     }
 
     void closePortal(String name) {

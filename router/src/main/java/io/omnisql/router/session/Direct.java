@@ -4,11 +4,11 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Statement.Kind;
-import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Limits;
 import io.omnisql.router.code.Reach;
+import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.statement.KeyGuess;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.wire.Channel;
@@ -60,9 +60,8 @@ final class Direct {
         Route route = route(request, layout);
         Outline outline = request.outline();
         boolean hasShardKey = settings.tenant(layout) != null;
-        if (outline.traits().has(Trait.SET_CONFIG) && !hasShardKey) {
-            throw Sql.unsupported(
-                    "set_config would reach only one group", "Call it in a query without FROM, or use SET.");
+        if (!hasShardKey) {
+            Limits.checkSettings(blocks.reachOf(request), blocks.changesOf(request));
         }
         Limits.check(blocks.reachOf(request), hasShardKey);
         if (outline.traits().kind() == Kind.COPY_IN
@@ -271,14 +270,13 @@ final class Direct {
         if (hasWork) {
             transaction.beginAttempt(route.group);
         }
-        if (request.outline().traits().kind() == Kind.OTHER) {
-            runWithoutChangeOfRoles(target, request, client);
-        } else {
-            target.run(request);
-        }
-        if (reach.has(Feature.LOCAL_SETTING)) {
-            transaction.confineTo(route.group);
-        }
+        blocks.codeSettings().follow(target, blocks.changesOf(request), () -> {
+            if (request.outline().traits().kind() == Kind.OTHER) {
+                runWithoutChangeOfRoles(target, request, client);
+            } else {
+                target.run(request);
+            }
+        });
         return target;
     }
 
@@ -304,6 +302,7 @@ final class Direct {
     }
 
     private Target runAlone(Request request, Route route, @Nullable String key) throws IOException {
+        SettingChanges changes = blocks.changesOf(request);
         for (int attempt = 1; ; attempt++) {
             long start = client.position();
             Target target = targets.group(route.group);
@@ -312,8 +311,9 @@ final class Direct {
             try {
                 targets.lastValues().before(blocks.reachOf(request), target);
                 RangePlans plans = target.rangePlans();
-                RangePlans.Attempt planned =
-                        key == null ? plans.prepare(request, shared.catalog().layout(), route.settings) : null;
+                RangePlans.Attempt planned = key == null && changes.lasting().isEmpty()
+                        ? plans.prepare(request, shared.catalog().layout(), route.settings)
+                        : null;
                 isSent = true;
                 if (planned != null && planned.run()) {
                     return target;
@@ -322,7 +322,7 @@ final class Direct {
                 target.settings()
                         .apply(key == null ? route.settings : Settings.with(route.settings, Settings.KEY, key));
                 isSent = true;
-                target.run(request);
+                blocks.codeSettings().follow(target, changes, () -> target.run(request));
                 return target;
             } catch (IOException e) {
                 boolean isRepeatable =

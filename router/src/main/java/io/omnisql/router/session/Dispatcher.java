@@ -9,6 +9,7 @@ import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.pushdown.FilteredCopy;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Outline;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /** Executes the statements of one client, each in the way of its {@link Action}, and keeps its prepared statements and cursors. */
 final class Dispatcher implements AutoCloseable {
@@ -45,12 +47,15 @@ final class Dispatcher implements AutoCloseable {
     private final ReferenceWrites referenceWrites;
     private final Map<String, Prepared> statements = new HashMap<>();
     private final Cursors cursors;
+    private final Channel client;
     private long statementBytes;
 
     Dispatcher(Shared shared, Targets targets, Settings settings, Channel client) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
+        this.client = client;
+        targets.setDefaults(settings.ofStartup());
         this.cursors = new Cursors(targets);
         this.blocks = new Blocks(shared, targets, settings, client);
         this.across = new Across(shared, targets, settings, blocks, client);
@@ -79,7 +84,7 @@ final class Dispatcher implements AutoCloseable {
         if (dump.isOfSession(request) && dump.run(request)) {
             return;
         }
-        switch (action) {
+        switch (actionOf(request)) {
             case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, RELEASE, ROLLBACK_TO -> blocks.run(request);
             case TRANSACTION_MODE -> setTransaction(request);
             case SETTING -> set(request);
@@ -104,6 +109,15 @@ final class Dispatcher implements AutoCloseable {
         }
     }
 
+    /** The control session lacks the client's functions, which the arguments of set_config can call. */
+    private Action actionOf(Request request) throws IOException {
+        Action action = request.statement().action();
+        boolean needsSchema = action == Action.SETTING
+                && !request.statement().traits().routines().isEmpty()
+                && blocks.reachOf(request).callsStoredCode();
+        return needsSchema ? Action.DATA : action;
+    }
+
     private void setTransaction(Request request) throws IOException {
         if (request.outline().has(2, "snapshot")) {
             throw Sql.unsupported("a router cannot import a snapshot", "Read in one REPEATABLE READ transaction.");
@@ -115,6 +129,12 @@ final class Dispatcher implements AutoCloseable {
         Statement statement = request.statement().traits();
         Parameters bound = request.parameters();
         Settings.check(statement);
+        if (blocks.isOpen()) {
+            blocks.codeSettings().changingByClient(blocks.changesOf(request));
+        }
+        if (blocks.confinement().isPresent()) {
+            setInGroup(request, blocks.confinement().getAsInt());
+        }
         if (statement.has(Trait.SET_CONFIG)) { // A node needs no names of local settings, but a router copies them too.
             statement = statement.boundTo(request.statement().text());
         }
@@ -124,6 +144,37 @@ final class Dispatcher implements AutoCloseable {
         if (!blocks.isOpen()) {
             settings.reverted(true);
         }
+    }
+
+    /** The router sends a group only the values that change in the control session, which would not undo what code has set there. */
+    private void setInGroup(Request request, int group) throws IOException {
+        Set<String> names = blocks.changesOf(request).names();
+        boolean resetsAll =
+                request.outline().has(0, "reset") && request.outline().has(1, "all");
+        if (!resetsAll && !(names.stream().anyMatch(SettingChanges::isCopied) && hasOwnValues(group, names))) {
+            return;
+        }
+        Target target = blocks.isOpen()
+                ? blocks.transaction()
+                        .join(group, settings.forGroup(group, shared.catalog().layout()))
+                : inGroup(group);
+        long start = client.position();
+        try {
+            target.run(request);
+        } finally {
+            client.takeBack(start);
+        }
+        target.settings().changedByClient(names);
+    }
+
+    /** Asking a part of the block could take its snapshot. */
+    private boolean hasOwnValues(int group, Set<String> names) throws IOException {
+        Transaction open = blocks.begun().filter(each -> each.has(group)).orElse(null);
+        if (open != null) {
+            return !open.isBeforeSnapshot();
+        }
+        return !Settings.valuesIn(inGroup(group).backend(), names)
+                .equals(Settings.valuesIn(targets.control().backend(), names));
     }
 
     /** With a shard key, the group allows what concerns only temporary objects. */
@@ -151,10 +202,11 @@ final class Dispatcher implements AutoCloseable {
             Target target = referenceWrites.run(
                     request, () -> SetValue.handles(request) ? setValue.run(request) : direct.run(request));
             if (request.outline().has(0, "declare")) {
-                cursors.opened(request.outline().word(1).text(), target, across.handOverSnapshot());
+                cursors.opened(
+                        request.outline().word(1).text(), target, across.handOverSnapshot(), SettingChanges.NONE);
             }
             if (!request.portal().isEmpty()) {
-                cursors.opened(request.portal(), target, across.handOverSnapshot());
+                cursors.opened(request.portal(), target, across.handOverSnapshot(), blocks.changesOf(request));
             }
         } finally {
             targets.setWriting(false);
@@ -197,7 +249,7 @@ final class Dispatcher implements AutoCloseable {
                 .orElse(request);
     }
 
-    /** The control session does not know what code has set in a group. */
+    /** The control session lacks the settings of code that could not be copied. */
     private Target holderOfSettings(Outline outline) throws IOException {
         OptionalInt group = blocks.confinement();
         return group.isPresent()
@@ -208,9 +260,7 @@ final class Dispatcher implements AutoCloseable {
     }
 
     private Target inGroup(int group) throws IOException {
-        Settings.Tenant tenant = settings.tenant(shared.catalog().layout());
-        Map<String, String> wanted =
-                tenant != null && tenant.range().group() == group ? tenant.settings() : settings.forServers();
+        Map<String, String> wanted = settings.forGroup(group, shared.catalog().layout());
         if (blocks.begun().filter(open -> open.has(group)).isPresent()) {
             return blocks.transaction().join(group, wanted);
         }
@@ -223,7 +273,7 @@ final class Dispatcher implements AutoCloseable {
     Prepared.Description describe(Prepared statement) throws IOException {
         if (statement.description() == null) {
             Request request = resolved(Request.simple(statement));
-            Target target = switch (blocks.status() == 'E' ? Action.LOCAL : statement.action()) {
+            Target target = switch (blocks.status() == 'E' ? Action.LOCAL : actionOf(request)) {
                 case DATA, SHOW_IN_GROUP -> direct.describer(request);
                 case CURSOR -> cursors.holder(statement.outline().lastName());
                 default -> targets.control();
@@ -309,6 +359,7 @@ final class Dispatcher implements AutoCloseable {
         targets.control().run(request);
         if (request.outline().has(1, "all")) {
             targets.closeOthers();
+            blocks.codeSettings().discard();
             cursors.clear();
             List.copyOf(statements.keySet()).stream()
                     .filter(name -> !name.isEmpty())
@@ -340,7 +391,7 @@ final class Dispatcher implements AutoCloseable {
         continueWith(outline.lastName(), holder -> {
             holder.run(request);
             if (!request.portal().isEmpty()) {
-                cursors.opened(request.portal(), holder, StatementSnapshot.none());
+                cursors.opened(request.portal(), holder, StatementSnapshot.none(), SettingChanges.NONE);
             }
         });
         if (outline.has(0, "close")) {
@@ -362,11 +413,13 @@ final class Dispatcher implements AutoCloseable {
                     SqlState.IN_FAILED_SQL_TRANSACTION,
                     "current transaction is aborted, commands ignored until end of transaction block");
         }
+        Across.Work followed =
+                () -> blocks.codeSettings().follow(target, cursors.changes(name), () -> work.run(target));
         if (target.site().group() > 0) {
             var _ = inGroup(target.site().group());
-            work.run(target);
+            followed.run();
         } else if (blocks.isOpen()) {
-            across.resume(cursors.isAfterWrite(name), cursors.snapshot(name), () -> work.run(target));
+            across.resume(target, cursors.isAfterWrite(name), cursors.snapshot(name), followed);
         } else {
             work.run(target);
         }

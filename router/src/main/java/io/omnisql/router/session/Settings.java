@@ -11,6 +11,7 @@ import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.catalog.Range;
 import io.omnisql.router.catalog.ShardedTable;
+import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.snapshot.SnapshotMode;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Row;
@@ -18,6 +19,7 @@ import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,6 +56,7 @@ final class Settings {
 
     private final Backend control;
     private final boolean isOfDump;
+    private final Map<String, String> ofStartup;
     private final Set<String> customNames = new HashSet<>(Set.of(SHARD_KEY, SHARD_TABLE));
     private Map<String, String> builtIn = Map.of();
     private Map<String, String> custom = Map.of();
@@ -78,6 +81,8 @@ final class Settings {
                 .replaceAll("=\\S*", " ")
                 .replace("--", " ")
                 .replace('-', '_')));
+        Set<String> given = new HashSet<>(
+                Arrays.asList(String.join(" ", texts).toLowerCase(Locale.ROOT).split("\\s+", -1)));
         control.execute(OF_ROLE_AND_DATABASE).forEach(row -> texts.add(row.text(0)));
         note(CUSTOM_NAME
                 .matcher(String.join(" ", texts))
@@ -85,6 +90,15 @@ final class Settings {
                 .map(found -> found.group().toLowerCase(Locale.ROOT))
                 .toList());
         read();
+        ofStartup = new HashMap<>(forServers);
+        ofStartup
+                .keySet()
+                .removeIf(name -> !given.contains(name.toLowerCase(Locale.ROOT)) || !SettingChanges.isCopied(name));
+    }
+
+    /** The settings of the client's startup parameters that a group must have too. */
+    Map<String, String> ofStartup() {
+        return ofStartup;
     }
 
     /** Whether the client has logged in as pg_dump. */
@@ -109,11 +123,22 @@ final class Settings {
 
     /** This statement is about to run in the control session. */
     void changing(Statement statement) throws IOException {
-        if (customNames.size() + statement.customSettings().size() > CUSTOM_MAX) {
+        changing(
+                statement.customSettings(),
+                statement.kind() == Kind.SET && statement.name().contains("."));
+    }
+
+    /** The same for a statement that changes exactly these settings. */
+    void changing(Set<String> names) throws IOException {
+        List<String> dotted = names.stream().filter(name -> name.contains(".")).toList();
+        changing(dotted, dotted.size() == names.size());
+    }
+
+    private void changing(Collection<String> names, boolean isCustom) throws IOException {
+        if (customNames.size() + names.size() > CUSTOM_MAX) {
             readCustom();
         }
-        note(statement.customSettings());
-        boolean isCustom = statement.kind() == Kind.SET && statement.name().contains(".");
+        note(names);
         hasBuiltInChanged |= !isCustom;
         isBuiltInStale |= !isCustom;
         hasChanged = true;
@@ -143,6 +168,12 @@ final class Settings {
     Map<String, String> forServers() throws IOException {
         read();
         return forServers;
+    }
+
+    /** The same with those of the shard key, if this is its group. */
+    Map<String, String> forGroup(int group, Layout layout) throws IOException {
+        Tenant chosen = tenant(layout);
+        return chosen != null && chosen.range.group() == group ? chosen.settings : forServers();
     }
 
     /** The key for the next write, if the client has set one. */
@@ -245,10 +276,15 @@ final class Settings {
 
     /** Forgets the names that PostgreSQL does not know: values such as host names only look like settings. */
     private void readCustom() throws IOException {
-        custom = byName(control.query(
-                "SELECT name, pg_catalog.current_setting(name, true) FROM pg_catalog.unnest($1::pg_catalog.text[]) AS name",
-                Sql.array(List.copyOf(customNames))));
+        custom = valuesIn(control, customNames);
         customNames.retainAll(custom.keySet());
+    }
+
+    /** The values of those of these settings that a session knows. */
+    static Map<String, String> valuesIn(Backend session, Set<String> names) throws IOException {
+        return byName(session.query(
+                "SELECT name, pg_catalog.current_setting(name, true) FROM pg_catalog.unnest($1::pg_catalog.text[]) AS name",
+                Sql.array(List.copyOf(names))));
     }
 
     private static Map<String, String> byName(List<Row> rows) {

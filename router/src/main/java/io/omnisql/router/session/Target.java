@@ -38,7 +38,6 @@ final class Target {
     private Buffer toClose = Buffer.buffer(0);
     private Deadline trusted = Deadline.after(TRUSTED_IDLE);
     private boolean hasState;
-    private boolean hasOwnSettings;
     private volatile boolean isBusy;
 
     Target(Types.Site site, Backend backend, Channel client, Types types) {
@@ -73,13 +72,12 @@ final class Target {
 
     /** It has run a statement, whose code may have left something in it. */
     void noteEffects(Reach reach) {
-        hasOwnSettings |= reach.has(Feature.SESSION_SETTING);
-        hasState |= hasOwnSettings || reach.has(Feature.SESSION_LOCK);
+        hasState |= reach.has(Feature.SESSION_LOCK);
     }
 
-    /** Whether code may have changed settings in it, which the router cannot copy. */
-    boolean hasOwnSettings() {
-        return hasOwnSettings;
+    /** It has something that another session would lack. */
+    void noteState() {
+        hasState = true;
     }
 
     /** Whether an idle session is still there. A write that finds out only by failing would have an unknown outcome. */
@@ -202,6 +200,22 @@ final class Target {
             backend.execute(new String(statement.sql(), StandardCharsets.UTF_8));
         } finally {
             isBusy = false;
+        }
+    }
+
+    /** Runs statements of the router. The client gets only the reports of changed settings. */
+    void runOwn(String sql) throws IOException {
+        Buffer error = null;
+        backend.begin(sql);
+        for (char type = backend.next(); type != 'Z'; type = backend.next()) {
+            if (type == 'E') {
+                error = backend.error();
+            } else if (type == 'S') {
+                pass(type, notice -> false);
+            }
+        }
+        if (error != null) {
+            throw new Rejected(error);
         }
     }
 

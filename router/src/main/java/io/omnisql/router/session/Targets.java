@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +33,7 @@ final class Targets implements AutoCloseable {
     private @Nullable Target last;
     private final LastValues lastValues = new LastValues();
     private final HeldCursors heldCursors;
+    private Map<String, String> defaults = Map.of();
     private boolean hasLostState;
     private volatile boolean isCancelled;
     private volatile boolean isWriting;
@@ -54,6 +54,11 @@ final class Targets implements AutoCloseable {
         return control;
     }
 
+    /** Sessions in the groups begin with these settings, so that a RESET in code returns to them. */
+    void setDefaults(Map<String, String> settings) {
+        defaults = settings;
+    }
+
     /** The session in a group; a new one if the former is lost. */
     Target group(int number) {
         Target target = open.get(number);
@@ -65,7 +70,10 @@ final class Targets implements AutoCloseable {
             throw Groups.unavailable(number, "the session there was lost");
         }
         target = new Target(
-                new Types.Site(number, Names.DATABASE), account.open(shared.groups(), number), client, shared.types());
+                new Types.Site(number, Names.DATABASE),
+                account.open(shared.groups(), number, defaults),
+                client,
+                shared.types());
         open.put(number, target);
         return target;
     }
@@ -112,13 +120,6 @@ final class Targets implements AutoCloseable {
 
     Optional<Target> last() {
         return Optional.ofNullable(last).filter(target -> !target.backend().isClosed());
-    }
-
-    /** The only group that has all settings of the client, if code has changed some. */
-    OptionalInt confinement() {
-        return last != null && last.hasOwnSettings()
-                ? OptionalInt.of(last.site().group())
-                : OptionalInt.empty();
     }
 
     HeldCursors heldCursors() {

@@ -22,7 +22,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -32,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class Transaction {
     /** No group can see a deadlock that spans several. */
     static final String LOCK_TIMEOUT = "5s";
+
+    /** The same for clients' statements. The odd value lets {@link CodeSettings} notice when code sets five seconds itself. */
+    private static final String OWN_LOCK_TIMEOUT = "5001ms";
 
     private static final String ATTEMPT = "omnisql_attempt";
     private static final int SAVEPOINTS_MAX = 10_000;
@@ -138,7 +140,6 @@ final class Transaction {
     private Snapshot snapshot = new Snapshot.Pending();
     private @Nullable SchemaChange change;
     private @Nullable StoredCode changedCode;
-    private OptionalInt confinement = OptionalInt.empty();
     private boolean mayHaveWritten;
     private boolean hasOwnTimeout;
 
@@ -170,6 +171,14 @@ final class Transaction {
     /** The groups in which it has a part. */
     List<Integer> groups() {
         return List.copyOf(parts.keySet());
+    }
+
+    /** The groups in which the client's statements may have used rows. */
+    List<Integer> queriedGroups() {
+        return parts.entrySet().stream()
+                .filter(part -> part.getValue().isQueried)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     boolean has(int group) {
@@ -320,7 +329,7 @@ final class Transaction {
     private Map<String, String> withLockTimeout(Map<String, String> settings, long usedGroups) {
         hasOwnTimeout =
                 usedGroups > 1 && settings.getOrDefault("lock_timeout", "0").equals("0");
-        return hasOwnTimeout ? Settings.with(settings, "lock_timeout", LOCK_TIMEOUT) : settings;
+        return hasOwnTimeout ? Settings.with(settings, "lock_timeout", OWN_LOCK_TIMEOUT) : settings;
     }
 
     private List<Backend> usedSessions() {
@@ -374,6 +383,7 @@ final class Transaction {
     private void addSavepoints(Part part) throws IOException {
         for (; part.depth < savepoints.size(); part.depth++) {
             part.target.backend().execute("SAVEPOINT omnisql_" + part.depth);
+            part.target.settings().savepoint(part.depth);
         }
     }
 
@@ -429,7 +439,7 @@ final class Transaction {
         for (Part part : parts.values()) {
             if (part.depth > index) {
                 part.target.backend().execute("ROLLBACK TO omnisql_" + index);
-                part.target.settings().rolledBack();
+                part.target.settings().rolledBack(index);
                 part.depth = index + 1;
                 part.isInAttempt = false;
             }
@@ -475,15 +485,6 @@ final class Transaction {
             changedCode = StoredCode.read(first.target.backend());
         }
         return changedCode;
-    }
-
-    /** Code may have changed a setting in this group, so the further statements must run there. */
-    void confineTo(int group) {
-        confinement = OptionalInt.of(group);
-    }
-
-    OptionalInt confinement() {
-        return confinement;
     }
 
     /** The change of the schema, if one has begun. */

@@ -31,7 +31,8 @@ WITH client_schema AS (
   -- The bits of tgtype: 1 ROW, 2 BEFORE, 4 INSERT, 8 DELETE, 16 UPDATE, 64 INSTEAD OF. The last kind runs where its view does.
   SELECT concat_ws(' ', CASE WHEN tgtype & 4 > 0 THEN 'INSERT' END, CASE WHEN tgtype & 8 > 0 THEN 'DELETE' END, CASE WHEN tgtype & 16 > 0 THEN 'UPDATE' END),
          tgrelid, CASE WHEN tgtype & 64 > 0 THEN 'EXPRESSION' WHEN tgtype & 2 > 0 OR tginitdeferred THEN 'TRIGGER' ELSE 'AFTER_TRIGGER' END,
-         format('trigger %I of', tgname), body, tgtype & 1 > 0 AND omnisql.with_table_variables(proname, body) IS NULL
+         format('trigger %I of', tgname), concat(CASE WHEN tgdeferrable THEN 'DEFERRABLE;' END, body),
+         tgtype & 1 > 0 AND omnisql.with_table_variables(proname, body) IS NULL
   FROM pg_trigger JOIN routine ON routine.oid = tgfoid WHERE tgenabled IN ('O', 'A') AND tgtype & (4 | 8 | 16) > 0
   UNION ALL
   SELECT event, confrelid, 'TRIGGER', 'a foreign key to',

@@ -9,6 +9,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class UsageScannerTest {
     @ParameterizedTest
+    @CsvSource(delimiter = '!', quoteCharacter = '`', textBlock = """
+            SELECT set_config('App.Id'::text, f(1, true), false)   ! app.id
+            SELECT set_config('app.id' || n, 'a', false)           ! ``
+            SELECT set_config($1, 'a', false)                      ! ``
+            SET SESSION "app.id" TO 1                              ! app.id
+            SET LOCAL TIME ZONE 'UTC'                              ! TimeZone
+            SET role.id = 1                                        ! role.id
+            SET SESSION AUTHORIZATION DEFAULT                      ! ``
+            RESET datestyle                                        ! DateStyle
+            RESET ALL                                              ! ``
+            BEGIN EXECUTE 'SET ROLE ' || name; END                 ! role
+            BEGIN EXECUTE 'RESET app.id' || n; END                 ! ``
+            BEGIN EXECUTE format('SET app.id%s = 1', n); END       ! ``
+            """)
+    void findsTheNameOfASettingOnlyIfItIsConstant(String code, String name) {
+        assertThat(SettingChanges.ofCommand(code.getBytes(UTF_8)).names()).containsExactly(name);
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             SELECT x, y FROM s.a, (b JOIN "C" ON x = y), d ORDER BY x, y FOR UPDATE OF a | READ   | C a b d
             INSERT INTO a (x, y) SELECT x, y FROM b                                      | READ   | a b
@@ -33,7 +52,7 @@ class UsageScannerTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             BEGIN SET LOCAL a.b = 1; SET CONSTRAINTS ALL DEFERRED; END        | LOCAL_SETTING
-            SELECT set_config('a.b', f(1, true), is_local)                    | SESSION_SETTING
+            SELECT set_config('a.b', f(1, true), is_local)                    | LOCAL_SETTING SESSION_SETTING
             BEGIN EXECUTE format('SET ROLE %I', name); END                    | SESSION_SETTING DYNAMIC
             BEGIN EXECUTE concat('UPDATE ', name, ' SET n = 1'); END          | DYNAMIC
             BEGIN RAISE 'no % on %', TG_OP, TG_TABLE_NAME; END                | ``

@@ -1,0 +1,232 @@
+package io.omnisql.router;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.TestCluster;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+
+/** What statements leave in a session is the same as with one PostgreSQL. In scripts, @1 and @2 stand for a row of that group. */
+@Tag("long")
+class SessionStateIT {
+    private static final String SCHEMA = """
+            CREATE TABLE item (key int PRIMARY KEY, n int);
+            CREATE TABLE event (key int, tenant text);
+            CREATE TABLE late (key int);
+            INSERT INTO item SELECT generate_series(1, 600), 0;
+            CREATE FUNCTION enter(id int) RETURNS text RETURN set_config('app.tenant', id::text, false);
+            CREATE FUNCTION visit(id int) RETURNS text RETURN set_config('app.tenant', id::text, true);
+            CREATE FUNCTION leave() RETURNS void LANGUAGE sql AS 'RESET app.tenant';
+            CREATE FUNCTION put(name text, id int) RETURNS text RETURN set_config('app.' || name, id::text, false);
+            CREATE FUNCTION lend(name text, id int) RETURNS text RETURN set_config('app.' || name, id::text, true);
+            CREATE FUNCTION tenant() RETURNS text STABLE RETURN coalesce(current_setting('app.tenant', true), '');
+            CREATE PROCEDURE enter_and_fail() LANGUAGE plpgsql AS 'BEGIN SET app.tenant = 3; COMMIT; SET app.tenant = 4; PERFORM 1 / 0; END';
+            CREATE FUNCTION enter_key() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM enter(NEW.key); RETURN NEW; END';
+            CREATE FUNCTION check_tenant() RETURNS trigger LANGUAGE plpgsql AS
+              'BEGIN IF NEW.tenant <> tenant() THEN RAISE check_violation; END IF; RETURN NEW; END';
+            CREATE TRIGGER enter_key BEFORE INSERT ON event FOR EACH ROW EXECUTE FUNCTION enter_key();
+            CREATE CONSTRAINT TRIGGER checked AFTER INSERT ON event INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION check_tenant();
+            CREATE CONSTRAINT TRIGGER enter_key AFTER INSERT ON late INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION enter_key()""";
+
+    private static final String STATE =
+            "SELECT DISTINCT concat_ws(' ', tenant(), current_user, current_setting('TimeZone')) ";
+
+    @TempDir
+    static Path folder;
+
+    @SuppressWarnings("NullAway.Init")
+    private static TestDatabase database;
+
+    @SuppressWarnings("NullAway.Init")
+    private static TestRouter router;
+
+    @SuppressWarnings("NullAway.Init")
+    private static PlainPostgres plain;
+
+    @BeforeAll
+    static void start() throws Exception {
+        database = new TestDatabase(folder);
+        database.addGroup(1, Map.of());
+        database.addGroup(1, Map.of());
+        plain = new PlainPostgres();
+        plain.execute(SCHEMA);
+        router = database.addRouter(Map.of());
+        router.execute(SCHEMA, """
+                CALL omnisql.shard_table('item', 'key', '{101,401}');
+                CALL omnisql.shard_table('event', 'key', together_with => 'item')""");
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        try (PlainPostgres _ = plain) {
+            database.close();
+        }
+    }
+
+    /** A question mark shows the settings in both groups and across them. */
+    private static List<String> statements(String script) {
+        return List.of(script.replace("?", STATE + "@1; " + STATE + "@2; " + STATE + "FROM item")
+                .replace("@1", "FROM item WHERE key = 1")
+                .replace("@2", "FROM item WHERE key = 150")
+                .split("; ", -1));
+    }
+
+    /** For each statement its first column or its error, and the time zone that the server has reported to the driver. */
+    private static List<String> outcomes(Connection connection, String script) throws SQLException {
+        List<String> outcomes = new ArrayList<>();
+        for (String sql : statements(script)) {
+            List<String> values = new ArrayList<>();
+            try (Statement statement = connection.createStatement()) {
+                ResultSet rows = statement.execute(sql) ? statement.getResultSet() : null;
+                while (rows != null && rows.next()) {
+                    values.add(rows.getString(1));
+                }
+            } catch (SQLException e) {
+                assertThat(e.getSQLState())
+                        .as("%s after %s: %s", sql, outcomes, e.getMessage())
+                        .matches("(2.|3[4B])...|42P03");
+                values.add(e.getSQLState());
+            }
+            outcomes.add(sql + values + connection.unwrap(PGConnection.class).getParameterStatus("TimeZone"));
+        }
+        return outcomes;
+    }
+
+    private static void assertSame(String script) throws SQLException {
+        try (Connection sharded = router.connect();
+                Connection one = plain.connect()) {
+            assertThat(outcomes(sharded, script)).as(script).containsExactlyElementsOf(outcomes(one, script));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT enter(5); ?; SHOW app.tenant; RESET app.tenant; ?; SELECT enter(6) @2; RESET ALL; ?",
+                "SET app.tenant = 1; SELECT enter(5) @2; SET app.tenant = 1; ?; SELECT leave(); ?; SELECT visit(2); ?",
+                "SELECT set_config('app.tenant', key::text, false) @2; ?; SELECT set_config('app.tenant', tenant() || 'a', false); ?",
+                "BEGIN; SELECT enter(5); SELECT visit(6) @2; ?; COMMIT AND CHAIN; ?; SELECT enter(7) @2; ROLLBACK; ?",
+                "BEGIN; SELECT enter(5); SAVEPOINT s; SELECT enter(6) @2; ?; ROLLBACK TO s; ?; RESET app.tenant; COMMIT; ?",
+                "SET app.tenant = 1; BEGIN; ?; SET app.tenant = 2; SELECT enter(2); SET app.tenant = 1; COMMIT; ?",
+                "SELECT enter(5); SELECT enter(6), 1 / n @2; ?; DISCARD ALL; ?",
+                "DO $$BEGIN SET TIME ZONE 'Asia/Tokyo';END$$; ?; DO $$BEGIN SET LOCAL timezone = 'Asia/Dubai';END$$; ?",
+                "DO $$BEGIN EXECUTE format('SET app.tenant = %L', 8);END$$; ?",
+                "BEGIN; ?; SELECT set_config('lock_timeout', '5s', false) @2; COMMIT; SHOW lock_timeout",
+                "BEGIN; ?; DO $$BEGIN IF false THEN SET lock_timeout = 1;END IF;END$$; COMMIT; SHOW lock_timeout",
+                "BEGIN; INSERT INTO event VALUES (1, '150'); INSERT INTO event VALUES (150, '150'); COMMIT; ?",
+                "BEGIN; INSERT INTO event VALUES (1, '1'); INSERT INTO event VALUES (150, '150'); COMMIT; ?",
+                "SELECT enter(max(key)) FROM item; ?; BEGIN; SAVEPOINT s; SELECT visit(min(key)) FROM item; ?; ROLLBACK TO s; ?",
+                "PREPARE p (int) AS SELECT enter($1); EXECUTE p (4); ?",
+                "SET omnisql.shard_key = 1; SELECT enter(5); SET omnisql.shard_key = 150; SELECT tenant(); CALL enter_and_fail(); RESET omnisql.shard_key; ?",
+                "BEGIN; SET app.tenant = 1; SELECT lend('tenant', 2); SHOW app.tenant; SET app.tenant = 1; SELECT tenant(); COMMIT; ?",
+                "SET omnisql.shard_key = 150; SELECT put('tenant', 2); BEGIN; SET LOCAL app.tenant = 3; SELECT tenant(); COMMIT; SELECT tenant();"
+                        + " RESET app.tenant; SELECT tenant(); SELECT put('tenant', 4); RESET ALL; SELECT tenant()",
+                "SET omnisql.shard_key = 1; SET app.tenant = 1; INSERT INTO late VALUES (9); SHOW app.tenant; SET app.tenant = 1; SELECT tenant()"
+            })
+    void settingOfCodeIsThatOfTheWholeSession(String script) throws SQLException {
+        assertSame(script);
+    }
+
+    @Test
+    void settingFollowsRandomChangesAndRollbacks() throws SQLException {
+        List<String> steps = List.of(
+                ("BEGIN,BEGIN,COMMIT,ROLLBACK,BEGIN; SAVEPOINT s,BEGIN; SAVEPOINT s; SELECT enter(#) @2; ROLLBACK TO s,ROLLBACK TO s,"
+                                + "SELECT enter(#),SELECT enter(#) @2,SELECT visit(#),SELECT visit(#) @2,SELECT enter(max(#)) FROM item,"
+                                + "SET app.tenant = #,SET LOCAL app.tenant = #,RESET app.tenant,SELECT tenant() @1,SELECT tenant() @2,?")
+                        .split(",", -1));
+        var random = new Random(TestDatabase.seed());
+        assertSame("SELECT 'seed " + TestDatabase.seed() + "'; "
+                + random.ints(400, 0, steps.size())
+                        .mapToObj(step ->
+                                steps.get(step).replace("#", Integer.toString(random.nextInt(Integer.MAX_VALUE))))
+                        .collect(Collectors.joining("; ")));
+    }
+
+    @Test
+    void settingOfTheRoleAppliesInEveryGroup() throws SQLException {
+        router.execute("CREATE ROLE guest; GRANT guest TO CURRENT_USER");
+        try (Connection connection = router.connect()) {
+            TestCluster.execute(connection, "DO 'BEGIN SET ROLE guest; END'");
+            assertThat(TestDatabase.stateOf(connection, "SELECT FROM item WHERE key = 150"))
+                    .isEqualTo("42501");
+            TestCluster.execute(
+                    connection,
+                    "RESET ROLE",
+                    "TABLE item",
+                    "BEGIN",
+                    "CREATE ROLE draft",
+                    "GRANT draft TO CURRENT_USER",
+                    "DO 'BEGIN SET LOCAL ROLE draft; END'");
+            assertThat(TestCluster.query(connection, "SELECT current_user")).containsExactly("draft");
+        }
+    }
+
+    @Test
+    void settingThatCodeResetsHasItsStartupValue() throws SQLException {
+        try (Connection connection = router.connect(Map.of("options", "-c app.tenant=9"))) {
+            TestCluster.execute(connection, "SET app.tenant = 1", "SELECT leave()");
+            assertThat(TestCluster.query(connection, "SHOW app.tenant")).containsExactly("9");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void settingThatAParameterNamesFollowsEachRowOfAPortal(int first) throws SQLException {
+        try (Connection connection = router.connect();
+                PreparedStatement query = connection.prepareStatement(
+                        "SELECT set_config(?, key::text, false) FROM item WHERE key BETWEEN %d AND %d ORDER BY key"
+                                .formatted(first, first + 2))) {
+            connection.setAutoCommit(false);
+            query.setString(1, "App.Tenant");
+            query.setFetchSize(1);
+            ResultSet rows = query.executeQuery();
+            for (int key = first; key < first + 3; key++) {
+                assertThat(rows.next()).isTrue();
+                assertThat(TestCluster.query(connection, "SELECT tenant() FROM item WHERE key = 150"))
+                        .containsExactly(Integer.toString(key));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT put('tenant', 1)",
+                "BEGIN; SELECT lend('tenant', 1); SELECT tenant() @2",
+                "SELECT set_config('app.tenant', '1', n = 0) @1",
+                "SELECT set_config('omnisql.shard_key', '1', false) @1",
+                "BEGIN; SET LOCAL app.tenant = 1; SELECT enter(1)",
+                "INSERT INTO late VALUES (1)",
+                "SET omnisql.shard_key = 1; BEGIN; INSERT INTO late VALUES (1); SET app.tenant = 2",
+                "BEGIN; DECLARE c CURSOR FOR SELECT enter(1)",
+                "INSERT INTO event VALUES (1), (150)",
+                "SELECT set_config('role', 'none', false) FROM item"
+            })
+    void settingInDoubtIsRefused(String script) throws SQLException {
+        List<String> statements = statements(script);
+        try (Connection connection = router.connect()) {
+            for (String sql : statements.subList(0, statements.size() - 1)) {
+                TestCluster.execute(connection, sql);
+            }
+            assertThat(TestDatabase.stateOf(connection, statements.getLast())).isEqualTo("0A000");
+        }
+    }
+}
