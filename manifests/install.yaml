@@ -2570,6 +2570,12 @@ spec:
                 description: "The routers, to which clients connect. They keep no\
                   \ data."
                 properties:
+                  maxConnections:
+                    description: "Maximum number of clients of each router; 500 if\
+                      \ unset."
+                    maximum: 10000.0
+                    minimum: 1.0
+                    type: "integer"
                   replicas:
                     default: 2
                     description: "Number of routers."

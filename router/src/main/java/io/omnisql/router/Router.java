@@ -29,13 +29,19 @@ final class Router {
     private static final Duration START_MAX = Duration.ofMinutes(10);
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
+    /** In the router's PostgreSQL a client has two sessions, and at times a third. */
+    private static final int SESSIONS_PER_CLIENT = 3;
+
+    /** For the history, dumps, idle sessions of analyses, and those that are just ending. */
+    private static final int OWN_SESSIONS = 50;
+
     private Router() {}
 
     /** Returns only by an exception. */
     static void run(Path file, RouterSettings settings) throws IOException {
         var monitoring = new Monitoring(settings.admin(), settings.access().secret());
         var groups = new Groups(settings.groups(), settings.access().secret(), settings.groupTls());
-        PostgresServer server = postgres(settings.postgres());
+        PostgresServer server = postgres(settings.postgres(), settings.access().clientsMax());
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server)));
         Catalog catalog = awaitCatalog(groups, server);
         var resolver = new Resolver(catalog);
@@ -46,7 +52,8 @@ final class Router {
                 new Engine(server, catalog),
                 ranges,
                 new Membership(catalog, ranges, resolver),
-                new Cancellations(catalog, settings.access().secret()),
+                new Cancellations(
+                        catalog, settings.access().secret(), settings.access().clientsMax()),
                 monitoring.metrics());
         var steward = new Steward(file, settings, services, resolver, sizes);
         try { // Before the first client, so that its tables are spread over all groups.
@@ -93,12 +100,12 @@ final class Router {
         }
     }
 
-    private static PostgresServer postgres(RouterSettings.Postgres chosen) throws IOException {
+    private static PostgresServer postgres(RouterSettings.Postgres chosen, int clientsMax) throws IOException {
         Path sockets = chosen.sockets().isPresent()
                 ? chosen.sockets().get()
                 : PostgresServer.defaultSocketFolder(chosen.folder());
-        var settings =
-                new PostgresServer.Settings(chosen.folder(), sockets, 3 * SqlPort.CLIENTS_MAX, Engine.PARAMETERS);
+        var settings = new PostgresServer.Settings(
+                chosen.folder(), sockets, SESSIONS_PER_CLIENT * clientsMax + OWN_SESSIONS, Engine.PARAMETERS);
         if (chosen.control().isPresent()) {
             return PostgresServer.sidecar(settings, chosen.control().get(), PostgresVersion.OF_ROUTERS);
         }

@@ -42,6 +42,7 @@ record RouterSettings(
     private static final String PREFIX = "omnisql.router.";
     private static final Pattern GROUP = Pattern.compile(Pattern.quote(PREFIX) + "groups\\.([1-9]\\d{0,2})");
     private static final Pattern ADDRESS = Pattern.compile("\\[?([^\\[\\]\\s]+?)]?:(\\d{1,5})");
+    private static final long CLIENTS_MAX = 10_000;
     private static final long BYTES_MIN = 1_000_000;
     private static final long BYTES_MAX = 1_000_000_000_000_000_000L;
 
@@ -116,7 +117,8 @@ record RouterSettings(
                 values.flag("tls.required", false),
                 RouterSecret.read(values.requiredPath("secret-file"), PREFIX + "secret-file"),
                 values.path("sql.hba-file")
-                        .map(file -> new HbaFile(file, PREFIX + "sql.hba-file", clients.isPresent())));
+                        .map(file -> new HbaFile(file, PREFIX + "sql.hba-file", clients.isPresent())),
+                (int) values.integer("sql.max-connections", 500, 1, CLIENTS_MAX));
         require(!access.isTlsRequired() || certificate.isPresent(), "tls.required", "it needs a certificate");
         require(
                 clients.isEmpty()

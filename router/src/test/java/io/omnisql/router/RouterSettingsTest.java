@@ -47,6 +47,7 @@ class RouterSettingsTest {
             groups.2=db.example:5432         | groups: other machines could read
             sql.host=0.0.0.0                 | sql.host: other machines could read
             sql.port=70000                   | sql.port: '70000' is not a port
+            sql.max-connections=0            | sql.max-connections: '0' is not
             tls.required=true                | tls.required: it needs a certificate
             tls.client-authority-file=ca.crt | tls.client-authority-file: it has no effect
             sql.hba-file=/missing            | sql.hba-file: /missing cannot be read

@@ -70,6 +70,12 @@ public record OmniSqlShardedDatabaseSpec(
             @Default("2") @Min(1) @Max(32) @JsonPropertyDescription("Number of routers.")
             int replicas,
 
+            @Min(1)
+            @Max(10_000)
+            @JsonPropertyDescription("Maximum number of clients of each router; 500 if unset.")
+            @Nullable
+            Integer maxConnections,
+
             @Default("{}")
             @JsonPropertyDescription(
                     "Resource requests of the router (node) and of its PostgreSQL, which runs the statements across groups. The memory limit equals the request.")

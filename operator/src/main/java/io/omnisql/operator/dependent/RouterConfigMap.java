@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,6 +76,8 @@ final class RouterConfigMap {
         settings.put(PREFIX + "postgres.socket-folder", "/run/omnisql/socket");
         settings.put(PREFIX + "rebalance.range-bytes-max", bytes(rebalance.rangeSize()));
         settings.put(PREFIX + "rebalance.imbalance-bytes-min", bytes(rebalance.imbalance()));
+        Optional.ofNullable(desired.spec().routers().maxConnections())
+                .ifPresent(count -> settings.put(PREFIX + "sql.max-connections", count.toString()));
         HbaEntry.of(desired).ifPresent(rules -> settings.put(PREFIX + "sql.hba-file", rules.path()));
         return settings;
     }

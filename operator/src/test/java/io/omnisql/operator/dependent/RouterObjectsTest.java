@@ -91,6 +91,15 @@ class RouterObjectsTest {
     }
 
     @Test
+    void anotherNumberOfClientsReplacesTheRouters() throws IOException {
+        var desired = desired("    maxConnections: 2000\n", "secret", GROUPS);
+
+        assertThat(RouterConfigMap.desired(desired).getData().get(RouterConfigMap.FILE))
+                .contains("omnisql.router.sql.max-connections=2000\n");
+        assertThat(routerPod(desired)).isNotEqualTo(routerPod(desired("", "secret", GROUPS)));
+    }
+
+    @Test
     void nodesOfAGroupAdmitTheRouters() throws IOException {
         var pod = nodePod(desired("", "secret", GROUPS), GroupStage.Member);
 

@@ -27,7 +27,7 @@ import org.jboss.logging.Logger;
  */
 public final class Cancellations {
     private static final Logger LOG = Logger.getLogger(Cancellations.class);
-    private static final int PENDING_MAX = 500;
+    private static final int PENDING_MIN = 500;
     private static final int ATTEMPTS_MAX = 5;
     private static final Duration CONFIRMATION_MAX = Duration.ofSeconds(1);
     private static final Duration HEARTBEAT = Duration.ofSeconds(10);
@@ -39,13 +39,15 @@ public final class Cancellations {
     private final CancelKeys keys;
     private final Map<CancelKey, Registered> sessions = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Boolean>> forwarded = new ConcurrentHashMap<>();
-    private final Semaphore sending = new Semaphore(PENDING_MAX);
-    private final Semaphore receiving = new Semaphore(PENDING_MAX);
+    private final Semaphore sending;
+    private final Semaphore receiving;
 
-    /** It receives requests only during {@link #listen}. */
-    public Cancellations(Catalog catalog, RouterSecret secret) {
+    /** It receives requests only during {@link #listen}. It passes on one at a time for each client, but at least 500. */
+    public Cancellations(Catalog catalog, RouterSecret secret, int clientsMax) {
         this.catalog = catalog;
         this.keys = new CancelKeys(secret);
+        this.sending = new Semaphore(Math.max(PENDING_MIN, clientsMax));
+        this.receiving = new Semaphore(Math.max(PENDING_MIN, clientsMax));
     }
 
     /** Returns the key for a new session, whose current statement any thread can cancel with this action. */

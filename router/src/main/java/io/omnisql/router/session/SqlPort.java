@@ -38,20 +38,19 @@ import org.jspecify.annotations.Nullable;
 
 /** The router's port for PostgreSQL clients. Each connection has a thread. Thread-safe. */
 public final class SqlPort implements AutoCloseable {
-    /** Authenticated clients. Each has two sessions, and at times a third, in the router's PostgreSQL. */
-    public static final int CLIENTS_MAX = 500;
 
     private static final Logger LOG = Logger.getLogger(SqlPort.class);
-    private static final int UNAUTHENTICATED_MAX = 500;
+    private static final int UNAUTHENTICATED_MIN = 500;
     private static final int BACKLOG = 1_024;
 
-    /** Where the port listens, and how clients log in. Without {@code tls} it refuses encryption. */
+    /** Where the port listens, how clients log in, and how many. Without {@code tls} it refuses encryption. */
     public record Access(
             InetSocketAddress address,
             @Nullable Tls tls,
             boolean isTlsRequired,
             RouterSecret secret,
-            Optional<HbaFile> hbaFile) {
+            Optional<HbaFile> hbaFile,
+            int clientsMax) {
         HbaRules rules() {
             return hbaFile.map(HbaFile::get).orElse(HbaRules.DEFAULT);
         }
@@ -63,9 +62,9 @@ public final class SqlPort implements AutoCloseable {
             Thread.ofPlatform().name("client").daemon().factory();
     private final ServerSocketChannel server;
     private final PasswordAttempts attempts = new PasswordAttempts();
-    private final UnauthenticatedConnections unauthenticated = new UnauthenticatedConnections(UNAUTHENTICATED_MAX);
+    private final UnauthenticatedConnections unauthenticated;
     private final Periodic periodic = new Periodic();
-    private final Semaphore places = new Semaphore(CLIENTS_MAX);
+    private final Semaphore places;
 
     /** Opens the port. */
     public SqlPort(Services services, Access access) throws IOException {
@@ -79,10 +78,12 @@ public final class SqlPort implements AutoCloseable {
                 new Analyzer(services.engine()),
                 Shared.Counts.in(services.metrics()));
         this.access = access;
+        this.unauthenticated = new UnauthenticatedConnections(Math.max(UNAUTHENTICATED_MIN, access.clientsMax));
+        this.places = new Semaphore(access.clientsMax);
         this.server = ServerSocketChannel.open()
                 .setOption(StandardSocketOptions.SO_REUSEADDR, true)
                 .bind(access.address, BACKLOG);
-        Gauge.builder("omnisql.router.connections", () -> CLIENTS_MAX - places.availablePermits())
+        Gauge.builder("omnisql.router.connections", () -> access.clientsMax - places.availablePermits())
                 .register(services.metrics());
         access.hbaFile.ifPresent(file -> file.watch(periodic));
         Thread.ofPlatform().name("sql-port").daemon().start(this::accept);
