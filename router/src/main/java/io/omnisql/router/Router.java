@@ -13,6 +13,7 @@ import io.omnisql.router.change.Ranges;
 import io.omnisql.router.change.Sizes;
 import io.omnisql.router.commit.Resolver;
 import io.omnisql.router.engine.Engine;
+import io.omnisql.router.notify.Notifications;
 import io.omnisql.router.session.Services;
 import io.omnisql.router.session.SqlPort;
 import io.omnisql.router.wire.Deadline;
@@ -54,6 +55,7 @@ final class Router {
                 new Membership(catalog, ranges, resolver),
                 new Cancellations(
                         catalog, settings.access().secret(), settings.access().clientsMax()),
+                new Notifications(catalog),
                 monitoring.metrics());
         var steward = new Steward(file, settings, services, resolver, sizes);
         try { // Before the first client, so that its tables are spread over all groups.

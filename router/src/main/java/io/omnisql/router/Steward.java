@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** The work of a router in the background. All routers do it; the lock for changes lets one act at a time. */
 final class Steward {
+    private static final Duration MOMENT = Duration.ofMillis(100);
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration OFTEN = Duration.ofSeconds(5);
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -49,6 +50,7 @@ final class Steward {
                 SECOND,
                 MINUTE,
                 () -> services.engine().follow(catalog.layout().version()));
+        repeat("notifications", MOMENT, SECOND, services.notifications()::follow);
         repeat("settings", SECOND, SECOND, this::readGroups);
         repeat("groups", SECOND, OFTEN, this::changeGroups);
         repeat("sizes", OFTEN, OFTEN, sizes::measure);

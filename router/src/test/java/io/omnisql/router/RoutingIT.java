@@ -177,7 +177,7 @@ class RoutingIT {
                 "ALTER TABLE fixed ADD id serial",
                 "CREATE DATABASE other",
                 "COPY omnisql_ranges.t1_r3 TO STDOUT",
-                "LISTEN news",
+                "DO 'BEGIN LISTEN news; END'",
                 "BEGIN; PREPARE TRANSACTION 'own'",
                 "CALL omnisql.remove_group(1)"
             })

@@ -32,6 +32,10 @@ public enum Feature {
     /** FOR UPDATE, FOR SHARE and their weaker forms. */
     ROW_LOCK,
     NOTIFY,
+    /** LISTEN within code. */
+    LISTEN,
+    /** pg_listening_channels, or UNLISTEN within code. */
+    CHANNELS,
     /** pg_export_snapshot. */
     SNAPSHOT_EXPORT,
     /** A change of a setting until the end of the transaction. */

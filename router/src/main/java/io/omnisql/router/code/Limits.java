@@ -43,6 +43,9 @@ public final class Limits {
                     "would get a range in TG_TABLE_NAME, TG_TABLE_SCHEMA or TG_RELID",
                     "Pass the table's name as an argument of the trigger, or use pg_partition_root(TG_RELID).");
         }
+        if (usage.has(Feature.LISTEN)) {
+            throw refusal(definition, "would listen in only one group", "Send LISTEN as a statement of its own.");
+        }
         if (usage.has(Feature.ROLES)) {
             throw refusal(
                     definition,

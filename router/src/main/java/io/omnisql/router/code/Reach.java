@@ -39,6 +39,13 @@ public final class Reach {
         return all.getFirst().usage().has(feature);
     }
 
+    /** Whether it has no other feature, and uses neither a relation nor stored code. */
+    public boolean usesOnly(Feature feature) {
+        return all.size() == 1
+                && features.equals(Set.of(feature))
+                && all.getFirst().usage().references().stream().allMatch(each -> each.use() == Reference.Use.CALL);
+    }
+
     /** Whether the statement or its defaults may call a client's function. */
     public boolean callsStoredCode() {
         return called().stream().anyMatch(each -> each.kind() == Definition.Kind.EXPRESSION);

@@ -28,6 +28,7 @@ final class UsageScanner {
             Pattern.compile("\\('(?:\\w+\\.)?([a-z_][a-z_0-9]{0,62})'(?:::regclass)?\\)");
     private static final Set<String> BEFORE_COMMANDS = Set.of(";", "begin", "then", "else", "loop");
     private static final Set<String> AFTER_CURSOR = Set.of("for", "is", "with", "without", "(");
+    private static final Set<String> CHANNEL_COMMANDS = Set.of("listen", "unlisten", "notify");
     private static final Set<String> BEFORE_TEMPORARY = Set.of("create", "replace", "local", "global");
     private static final Set<String> TEMPORARY = Set.of("temp", "temporary", "local", "global");
     private static final Set<String> SHARED_OBJECTS =
@@ -57,6 +58,10 @@ final class UsageScanner {
 
     private boolean isOnly;
     private boolean isInDefinition;
+    private boolean isInDeclarations;
+
+    /** Whether the text is a value in a client's statement, which is only seldom executed. */
+    private boolean isData;
 
     private UsageScanner(byte[] text, Usage found, boolean isCode, int nesting) {
         this.text = text;
@@ -123,7 +128,9 @@ final class UsageScanner {
                     text[lexer.start()] == '$' ? lexer.value() : lexer.value().replace("''", "'");
             boolean isWhole =
                     !isCode || previous.equals("execute") || previous.equals("=") || beforePrevious.equals("format");
-            new UsageScanner(code.getBytes(StandardCharsets.ISO_8859_1), found, true, nesting - 1).run(isWhole);
+            var inner = new UsageScanner(code.getBytes(StandardCharsets.ISO_8859_1), found, true, nesting - 1);
+            inner.isData = isData || (!isCode && !isBody);
+            inner.run(isWhole);
         }
     }
 
@@ -176,8 +183,9 @@ final class UsageScanner {
     private void word(String word, boolean isBeforeName) {
         if (BEFORE_COMMANDS.contains(previous)) {
             command = word;
+            isInDeclarations = word.equals("declare") || (isInDeclarations && !word.equals("begin"));
             isInDefinition = false;
-            if (isBeforeName) {
+            if (isBeforeName || isBeforeChannel()) {
                 command();
             }
         }
@@ -190,6 +198,14 @@ final class UsageScanner {
         if (previous.equals(".") || !takeClause(word)) {
             name(word);
         }
+    }
+
+    /** Whether the command is UNLISTEN *, or gets its channel from format() or a concatenation. */
+    private boolean isBeforeChannel() {
+        return CHANNEL_COMMANDS.contains(command)
+                && (next.equals("%")
+                        || (next.isEmpty() && text[text.length - 1] == ' ')
+                        || (next.equals("*") && command.equals("unlisten")));
     }
 
     /** The name or the code of an error, or of its class, in an EXCEPTION clause. */
@@ -230,6 +246,8 @@ final class UsageScanner {
             case "grant", "revoke" -> mark(Feature.ROLES);
             case "lock" -> mark(Feature.TABLE_LOCK);
             case "notify" -> mark(Feature.NOTIFY);
+            case "listen" -> mark(Feature.LISTEN, !isData && !isInDeclarations);
+            case "unlisten" -> mark(Feature.CHANNELS, !isData && !isInDeclarations);
             default -> {}
         }
     }
@@ -347,6 +365,7 @@ final class UsageScanner {
             case "setval" -> sequence(Feature.SET_VALUE, Use.DRAW);
             case "pg_export_snapshot" -> mark(Feature.SNAPSHOT_EXPORT);
             case "pg_notify" -> mark(Feature.NOTIFY);
+            case "pg_listening_channels" -> mark(Feature.CHANNELS);
             case "pg_relation_size", "pg_total_relation_size", "pg_table_size", "pg_indexes_size", "pg_database_size" ->
                 mark(Feature.CATALOG);
             case "query_to_xml", "ts_stat" -> mark(Feature.DYNAMIC);

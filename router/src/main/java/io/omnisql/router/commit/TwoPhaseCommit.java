@@ -9,6 +9,7 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Deadline;
+import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -182,6 +183,12 @@ public final class TwoPhaseCommit {
     }
 
     private static SqlFailure rolledBack(SqlFailure cause) {
+        if (cause.error().sqlState().equals(SqlState.FEATURE_NOT_SUPPORTED)
+                && cause.error().message().startsWith("cannot PREPARE a transaction that has executed LISTEN")) {
+            return Sql.unsupported(
+                    "a transaction can notify in only one of the groups that it writes to, and not together with DDL",
+                    "Use one transaction for each shard key, and send NOTIFY after the commit of DDL.");
+        }
         return cause.error().sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN)
                 ? new SqlFailure(new SqlError(
                         SqlState.SERIALIZATION_FAILURE,

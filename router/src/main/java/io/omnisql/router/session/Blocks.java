@@ -31,6 +31,9 @@ final class Blocks {
     private static final Buffer INCOMPLETE = BackendMessage.warning(SqlError.of(
             "01000", "the transaction is committed, but a group that does not answer will show it only later"));
 
+    private static final Buffer NOT_NOTIFIED = BackendMessage.warning(SqlError.of(
+            "01000", "the transaction is committed, but a group that has failed may not have sent its notifications"));
+
     /** Statements that are one transaction. */
     interface Work {
         void run(Transaction transaction) throws IOException;
@@ -205,10 +208,13 @@ final class Blocks {
     }
 
     private void commit(Ending inControl) throws IOException {
-        if (transaction != null && status() == 'T') {
+        if (status() == 'T') {
             try {
-                updateSettings(transaction);
-                commit(transaction);
+                targets.listening().beforeCommit();
+                if (transaction != null) {
+                    updateSettings(transaction);
+                    commit(transaction);
+                }
             } catch (IOException | SqlFailure e) {
                 end(() -> control.runOwn("ROLLBACK"));
                 throw e;
@@ -220,6 +226,9 @@ final class Blocks {
     private void commit(Transaction done) throws IOException {
         if (!done.commit()) {
             client.write(INCOMPLETE);
+        }
+        if (done.mayHaveLostNotifications()) {
+            client.write(NOT_NOTIFIED);
         }
     }
 

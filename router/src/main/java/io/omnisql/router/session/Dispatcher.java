@@ -9,6 +9,7 @@ import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.pushdown.FilteredCopy;
 import io.omnisql.router.statement.Action;
@@ -97,14 +98,15 @@ final class Dispatcher implements AutoCloseable {
             case PREPARE -> prepareBySql(request);
             case DEALLOCATE -> deallocate(request);
             case DISCARD -> discard(request);
+            case LISTEN -> listen(request);
+            case UNLISTEN -> targets.listening().release(request);
             case CURSOR -> useCursor(request);
             case COMMAND -> commands.run(request);
             case DEFINITION, EVERYWHERE -> runEverywhere(request);
             case MAINTENANCE -> everywhere.maintain(request);
             case UNSUPPORTED ->
                 throw Sql.unsupported(
-                        "LISTEN and prepared transactions are not supported through a router",
-                        "Connect to a group for them.");
+                        "prepared transactions are not supported through a router", "Connect to a group for them.");
             case DATA -> runData(withQueryForCopy(resolved(request)));
         }
     }
@@ -116,6 +118,12 @@ final class Dispatcher implements AutoCloseable {
                 && !request.statement().traits().routines().isEmpty()
                 && blocks.reachOf(request).callsStoredCode();
         return needsSchema ? Action.DATA : action;
+    }
+
+    private void listen(Request request) throws IOException {
+        var _ = settings.forServers(); // It refuses other encodings than that of the notifications.
+        blocks.beginImplicit();
+        targets.listening().listen(request);
     }
 
     private void setTransaction(Request request) throws IOException {
@@ -189,6 +197,13 @@ final class Dispatcher implements AutoCloseable {
     }
 
     private void runData(Request request) throws IOException {
+        if (targets.listening().needsControl(request.outline(), blocks.reachOf(request))) {
+            targets.control().run(request);
+            if (!request.portal().isEmpty()) {
+                cursors.opened(request.portal(), targets.control(), StatementSnapshot.none(), SettingChanges.NONE);
+            }
+            return;
+        }
         if (!request.outline().isPlainRead()) {
             cursors.beforeWrite();
         }
@@ -201,6 +216,7 @@ final class Dispatcher implements AutoCloseable {
         try {
             Target target = referenceWrites.run(
                     request, () -> SetValue.handles(request) ? setValue.run(request) : direct.run(request));
+            noteNotifications(request, target);
             if (request.outline().has(0, "declare")) {
                 cursors.opened(
                         request.outline().word(1).text(), target, across.handOverSnapshot(), SettingChanges.NONE);
@@ -211,6 +227,13 @@ final class Dispatcher implements AutoCloseable {
         } finally {
             targets.setWriting(false);
             across.handOverSnapshot().close();
+        }
+    }
+
+    private void noteNotifications(Request request, Target target) throws IOException {
+        if (request.outline().has(0, "notify") || blocks.reachOf(request).has(Feature.NOTIFY)) {
+            targets.listening().noteNotifications();
+            blocks.begun().ifPresent(open -> open.noteNotifications(target));
         }
     }
 
@@ -267,6 +290,11 @@ final class Dispatcher implements AutoCloseable {
         Target target = targets.group(group);
         target.settings().apply(wanted);
         return target;
+    }
+
+    /** The session that would answer this query of the catalogs. In a failed block it is one that refuses it. */
+    Target holderOfCatalogs(Prepared query) throws IOException {
+        return blocks.status() == 'E' ? targets.control() : direct.describer(Request.simple(query));
     }
 
     /** Prepares a statement in some session, which checks and describes it. */
@@ -356,7 +384,7 @@ final class Dispatcher implements AutoCloseable {
     }
 
     private void discard(Request request) throws IOException {
-        targets.control().run(request);
+        targets.listening().release(request);
         if (request.outline().has(1, "all")) {
             targets.closeOthers();
             blocks.codeSettings().discard();

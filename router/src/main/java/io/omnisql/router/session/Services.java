@@ -6,6 +6,7 @@ import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.change.Membership;
 import io.omnisql.router.change.Ranges;
 import io.omnisql.router.engine.Engine;
+import io.omnisql.router.notify.Notifications;
 
 /** What all sessions of a router use. */
 public record Services(
@@ -14,4 +15,5 @@ public record Services(
         Ranges ranges,
         Membership membership,
         Cancellations cancellations,
+        Notifications notifications,
         MeterRegistry metrics) {}

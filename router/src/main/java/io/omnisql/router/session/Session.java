@@ -12,7 +12,6 @@ import io.omnisql.postgres.sql.Statement;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Channel;
-import io.omnisql.router.wire.Sql;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +62,7 @@ final class Session implements AutoCloseable {
     private final Targets targets;
     private final Dispatcher dispatcher;
     private final Blocks blocks;
+    private final FunctionCalls functionCalls;
     private final RangeNames rangeNames;
     private final Memory.Account memory;
     private final Map<String, Bound> bound = new HashMap<>();
@@ -74,6 +74,7 @@ final class Session implements AutoCloseable {
         this.targets = targets;
         this.dispatcher = new Dispatcher(shared, targets, settings, client);
         this.blocks = dispatcher.blocks();
+        this.functionCalls = new FunctionCalls(dispatcher, client);
         this.rangeNames = shared.rangeNames();
         this.memory = shared.memory().new Account();
     }
@@ -91,6 +92,9 @@ final class Session implements AutoCloseable {
                 ready();
             }
             memory.set(dispatcher.statementBytes() + boundBytes);
+            if (endsRequest && !blocks.isOpen()) {
+                targets.listening().whileIdle(this::peek);
+            }
         }
     }
 
@@ -131,10 +135,7 @@ final class Session implements AutoCloseable {
             case 'S' -> blocks.sync();
             case 'H' -> client.flush();
             case 'd', 'c', 'f' -> {}
-            case 'F' ->
-                throw Sql.unsupported(
-                        "function calls of the protocol are not supported through a router",
-                        "Call the function in a query.");
+            case 'F' -> functionCalls.run(message.whole());
             default -> throw new ProtocolViolation("invalid frontend message type " + (int) message.type);
         }
     }
@@ -143,6 +144,7 @@ final class Session implements AutoCloseable {
         if (!blocks.isOpen()) {
             bound.clear();
             boundBytes = 0;
+            targets.listening().beforeIdle();
         }
         client.write(BackendMessage.ready(blocks.status()));
         client.flush();

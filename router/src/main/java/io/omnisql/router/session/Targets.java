@@ -33,6 +33,7 @@ final class Targets implements AutoCloseable {
     private @Nullable Target last;
     private final LastValues lastValues = new LastValues();
     private final HeldCursors heldCursors;
+    private final Listening listening;
     private Map<String, String> defaults = Map.of();
     private boolean hasLostState;
     private volatile boolean isCancelled;
@@ -44,6 +45,7 @@ final class Targets implements AutoCloseable {
         this.client = client;
         this.heldCursors = new HeldCursors(shared.engine());
         this.control = new Target(CONTROL, control, client, shared.types());
+        this.listening = new Listening(shared, this.control, client);
     }
 
     String role() {
@@ -126,6 +128,10 @@ final class Targets implements AutoCloseable {
         return heldCursors;
     }
 
+    Listening listening() {
+        return listening;
+    }
+
     LastValues lastValues() {
         return lastValues;
     }
@@ -188,6 +194,7 @@ final class Targets implements AutoCloseable {
 
     @Override
     public void close() {
+        listening.close();
         closeOthers();
         control.backend().close();
     }

@@ -76,6 +76,8 @@ final class Transaction {
         /** False while it has run only statements that go to all groups, such as LOCK and DDL. */
         private boolean isQueried;
 
+        private boolean mayHaveNotified;
+
         Part(Target target) {
             this.target = target;
         }
@@ -141,6 +143,7 @@ final class Transaction {
     private @Nullable SchemaChange change;
     private @Nullable StoredCode changedCode;
     private boolean mayHaveWritten;
+    private boolean mayHaveLostNotifications;
     private boolean hasOwnTimeout;
 
     Transaction(Shared shared, Targets targets, Mode mode) {
@@ -530,10 +533,35 @@ final class Transaction {
                 writers.add(part);
             }
         }
-        return writers;
+        return change == null ? withNotifierAsHome(writers, all) : writers;
     }
 
-    /** After the writers, because they may hold locks. Their failure changes nothing. */
+    /** PostgreSQL cannot prepare a part that has notified, and the home is not prepared. A part that only notifies counts as a writer if it can. */
+    private List<Participant> withNotifierAsHome(List<Participant> writers, List<Participant> all) {
+        boolean canPrepareAll = writers.stream()
+                .map(this::partOf)
+                .noneMatch(part -> part.mayHaveNotified || part.target.hasState() || mode.isReadOnly());
+        Stream<Participant> home = (canPrepareAll ? all : writers)
+                .stream().filter(each -> partOf(each).mayHaveNotified).limit(1);
+        return Stream.concat(home, writers.stream()).distinct().toList();
+    }
+
+    private Part partOf(Participant participant) {
+        return requireNonNull(parts.get(participant.group()));
+    }
+
+    /** A statement in this session may have notified. One across groups does that by triggers, in any part. */
+    void noteNotifications(Target session) {
+        int group = session.site().group();
+        parts.forEach((number, part) -> part.mayHaveNotified |= group == number || (group == 0 && part.isUsed));
+    }
+
+    /** Whether a part that may have notified has failed after the writers had committed. */
+    boolean mayHaveLostNotifications() {
+        return mayHaveLostNotifications;
+    }
+
+    /** After the writers, because they may hold locks. Their failure changes no rows. */
     private void commitReaders() {
         for (Part part : parts.values()) {
             Backend session = part.target.backend();
@@ -543,6 +571,7 @@ final class Transaction {
                 }
             } catch (IOException | SqlFailure e) {
                 session.rollBack();
+                mayHaveLostNotifications |= part.mayHaveNotified;
             }
         }
     }

@@ -19,6 +19,8 @@ public enum Action {
     PREPARE,
     DEALLOCATE,
     DISCARD,
+    LISTEN,
+    UNLISTEN,
     /** FETCH, MOVE or CLOSE. */
     CURSOR,
     /** A call of a procedure in the schema omnisql. */

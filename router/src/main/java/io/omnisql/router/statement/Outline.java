@@ -167,12 +167,20 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
                 has(1, "omnisql") && !word(3).text().startsWith("shard_") ? Action.SHOW_IN_GROUP : Action.LOCAL;
             case PREPARE -> Action.PREPARE;
             case CURSOR -> Action.CURSOR;
-            case SESSION ->
-                has(0, "deallocate") ? Action.DEALLOCATE : has(0, "discard") ? Action.DISCARD : Action.LOCAL;
+            case SESSION -> session();
             case READ -> traits.has(Trait.SET_CONFIG) && !has(Mark.FROM) ? Action.SETTING : Action.DATA;
             case WRITE -> has(0, "truncate") ? Action.EVERYWHERE : Action.DATA;
             case COPY_IN, EXECUTE -> Action.DATA;
             case OTHER -> other();
+        };
+    }
+
+    private Action session() {
+        return switch (word(0).text()) {
+            case "deallocate" -> Action.DEALLOCATE;
+            case "discard" -> Action.DISCARD;
+            case "unlisten" -> Action.UNLISTEN;
+            default -> Action.LOCAL;
         };
     }
 
@@ -191,7 +199,8 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
                 Action.DEFINITION;
             case "lock" -> Action.EVERYWHERE;
             case "vacuum", "analyze", "analyse", "reindex", "cluster", "checkpoint" -> Action.MAINTENANCE;
-            case "listen", "commit", "rollback" -> Action.UNSUPPORTED;
+            case "listen" -> Action.LISTEN;
+            case "commit", "rollback" -> Action.UNSUPPORTED;
             case "call" -> word(1).text().equals("omnisql") && has(2, ".") ? Action.COMMAND : Action.DATA;
             default -> Action.DATA;
         };

@@ -1,5 +1,6 @@
 package io.omnisql.router.statement;
 
+import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Lexer;
 import io.omnisql.postgres.sql.Lexer.Token;
@@ -7,6 +8,7 @@ import io.omnisql.router.wire.Sql;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a Bind message after its names: formats, values, and formats of the result. A malformed one throws when it is read. */
@@ -23,6 +25,17 @@ public record Parameters(Buffer bytes) {
                 .appendInt(text.length())
                 .appendBuffer(text)
                 .appendUnsignedShort(0)); // Formats of columns.
+    }
+
+    /** The arguments of a FunctionCall. They differ only in that the format of the result has no count before it. */
+    public static Parameters ofFunctionCall(Buffer message) {
+        int start = Frames.HEADER_BYTES + Integer.BYTES;
+        int resultFormat = message.length() - Short.BYTES;
+        Objects.checkIndex(start, resultFormat);
+        return new Parameters(Buffer.buffer(message.length())
+                .appendBuffer(message, start, resultFormat - start)
+                .appendUnsignedShort(1)
+                .appendShort(message.getShort(resultFormat)));
     }
 
     /** Other values, in text format, with the same formats of the result. */

@@ -48,6 +48,7 @@ public final class Channel implements Closeable {
     private long received;
     private char type;
     private int missing;
+    private boolean isInFunctionCall;
 
     private Channel(Closeable connection, @Nullable Socket socket, InputStream in, OutputStream out) {
         this.connection = connection;
@@ -189,8 +190,22 @@ public final class Channel implements Closeable {
         return message;
     }
 
+    /** While it is set, the answer to a query of one value is {@linkplain #passTo passed} to this channel as a FunctionCallResponse. */
+    public void setInFunctionCall(boolean inFunctionCall) {
+        isInFunctionCall = inFunctionCall;
+    }
+
     /** Passes the current message on, in bounded memory. If only a part of it could be sent, the receiver is closed. */
     public void passTo(Channel receiver) throws IOException {
+        if (receiver.isInFunctionCall && type == 'C') {
+            return;
+        }
+        if (receiver.isInFunctionCall && type == 'D') { // It lacks only the number of columns.
+            fill(Short.BYTES);
+            input.position(input.position() + Short.BYTES);
+            missing -= Short.BYTES;
+            type = 'V';
+        }
         long start = receiver.position();
         try {
             byte[] header = header();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -58,6 +59,9 @@ class UsageScannerTest {
             BEGIN RAISE 'no % on %', TG_OP, TG_TABLE_NAME; END                | ``
             BEGIN NEW.source := pg_partition_root(TG_RELID); END              | TRIGGER_ROOT
             BEGIN RAISE NOTICE 'x'; NEW.source := TG_RELID::regclass; END     | TRIGGER_TABLE
+            DECLARE n int; listen boolean; BEGIN UNLISTEN *; END              | CHANNELS
+            DECLARE n int; BEGIN LISTEN news; END                             | LISTEN
+            `BEGIN EXECUTE 'LISTEN ' || name; END`                            | LISTEN DYNAMIC
             SELECT pg_catalog.pg_export_snapshot()                            | SNAPSHOT_EXPORT
             SELECT min(x) AS xmin, CASE WHEN a THEN lock ELSE notify END      | ``
             """)
@@ -66,5 +70,12 @@ class UsageScannerTest {
                         .map(Feature::name)
                         .collect(Collectors.joining(" ")))
                 .isEqualTo(features);
+    }
+
+    @Test
+    void takesNoValueOfAStatementForListen() {
+        assertThat(UsageScanner.ofStatement("INSERT INTO song VALUES ('Listen up')".getBytes(UTF_8), true)
+                        .features())
+                .doesNotContain(Feature.LISTEN);
     }
 }

@@ -1,0 +1,93 @@
+package io.omnisql.router.session;
+
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.Classifier;
+import io.omnisql.postgres.sql.Dialect;
+import io.omnisql.router.statement.Parameters;
+import io.omnisql.router.wire.Channel;
+import io.omnisql.router.wire.Row;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Executes the fast-path calls of one client. Each becomes {@code SELECT f($1, …)}, and so is routed and checked like that query. */
+final class FunctionCalls {
+    /** Functions with a lower object id are built in, and never change. */
+    private static final int FIRST_OWN = 16_384;
+
+    private static final int KEPT_MAX = 32;
+    private static final String FIND = """
+            SELECT pg_catalog.format('%I.%I', nspname, proname), proargtypes, provariadic <> 0, prokind <> 'f' OR proretset, proname
+            FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON n.oid = pronamespace WHERE p.oid = $1""";
+
+    private final Dispatcher dispatcher;
+    private final Channel client;
+    private final Map<Long, Prepared> builtIn = new HashMap<>();
+
+    FunctionCalls(Dispatcher dispatcher, Channel client) {
+        this.dispatcher = dispatcher;
+        this.client = client;
+    }
+
+    /** Answers a FunctionCall, up to its ReadyForQuery. */
+    void run(Buffer message) throws IOException {
+        Prepared query = queryOf(message.getUnsignedInt(Frames.HEADER_BYTES));
+        Parameters arguments = Parameters.ofFunctionCall(message);
+        client.setInFunctionCall(true);
+        try {
+            dispatcher.run(new Request(query, arguments, "", false, 0, null), true);
+        } finally {
+            client.setInFunctionCall(false);
+        }
+        dispatcher.blocks().sync();
+    }
+
+    private Prepared queryOf(long function) throws IOException {
+        Prepared query = builtIn.get(function);
+        if (query == null) {
+            query = find(function);
+            if (function < FIRST_OWN && builtIn.size() < KEPT_MAX) {
+                builtIn.put(function, query);
+            }
+        }
+        return query;
+    }
+
+    private Prepared find(long function) throws IOException {
+        Row found =
+                dispatcher
+                        .holderOfCatalogs(prepared(FIND, List.of()))
+                        .backend()
+                        .query(FIND, Long.toString(function))
+                        .stream()
+                        .findAny()
+                        .orElseThrow(
+                                () -> new SqlFailure("42883", "function with OID " + function + " does not exist"));
+        if (found.flag(3)) {
+            throw new SqlFailure(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot call function \"" + found.text(4) + "\" via fastpath interface");
+        }
+        List<Integer> types = Stream.of(found.text(1).split(" ", -1))
+                .filter(type -> !type.isEmpty())
+                .map(Integer::parseUnsignedInt)
+                .toList();
+        String arguments = IntStream.rangeClosed(1, types.size())
+                .mapToObj(number -> (number == types.size() && found.flag(2) ? "VARIADIC $" : "$") + number)
+                .collect(Collectors.joining(", "));
+        return prepared("SELECT " + found.text(0) + "(" + arguments + ")", types);
+    }
+
+    private static Prepared prepared(String sql, List<Integer> types) {
+        byte[] text = sql.getBytes(StandardCharsets.UTF_8);
+        return new Prepared("", text, types, Classifier.classify(text, Dialect.STANDARD));
+    }
+}
