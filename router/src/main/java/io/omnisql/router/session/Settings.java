@@ -94,6 +94,9 @@ final class Settings {
         ofStartup
                 .keySet()
                 .removeIf(name -> !given.contains(name.toLowerCase(Locale.ROOT)) || !SettingChanges.isCopied(name));
+        if (isOfDump) { // A group refuses a login with that name.
+            ofStartup.remove("application_name");
+        }
     }
 
     /** The settings of the client's startup parameters that a group must have too. */
