@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -187,6 +188,27 @@ class NotificationsIT {
             assertThat(trap.isTaken()).isTrue();
         } finally {
             resume.complete(true);
+        }
+    }
+
+    @Test
+    void busyClientMissesNothingWhileItsOtherChannelsChange() throws Exception {
+        List<Integer> keys = IntStream.range(1_000, 1_300)
+                .map(number -> 100 * number)
+                .boxed()
+                .toList();
+        try (Connection listener = listen();
+                var writer = new RawClient(router.sqlPort())) {
+            for (int key : keys) {
+                writer.send(FrontendMessage.query("INSERT INTO job VALUES (" + key + ")"));
+            }
+            for (int i = 0; i < 50; i++) {
+                TestCluster.execute(
+                        listener, "LISTEN c" + i, "NOTIFY nobody", "SELECT repeat('x', 100000)", "UNLISTEN c" + i);
+            }
+
+            assertThat(await(listener, keys.size()))
+                    .isEqualTo(keys.stream().map(key -> "jobs:" + key).toList());
         }
     }
 

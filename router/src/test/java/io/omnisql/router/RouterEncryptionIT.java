@@ -20,6 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 
 /** TLS from the client to the router, and from there to a group. */
 @Tag("long")
@@ -82,6 +83,10 @@ class RouterEncryptionIT {
                 "sslmode", "verify-full", "sslrootcert", certificate.trustFile().toString()))) {
             assertThat(TestCluster.query(connection, "SELECT count(*) FROM omnisql.groups"))
                     .containsExactly("1");
+            TestCluster.execute(connection, "LISTEN news");
+            router.execute("NOTIFY news");
+            assertThat(connection.unwrap(PGConnection.class).getNotifications((int) TestCluster.TIMEOUT.toMillis()))
+                    .hasSize(1);
         }
     }
 }
