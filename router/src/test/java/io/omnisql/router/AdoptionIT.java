@@ -56,9 +56,8 @@ class AdoptionIT {
             cluster.execute(
                     "CREATE TABLE base (a int); CREATE TABLE heir (b int) INHERITS (base); ALTER TABLE base ADD c int");
             TestRouter router = database.startRouter(Map.of("postgres.programs-folder", PostgresPrograms.path("")));
-            assertRefused(router, "materialized view public.kept");
-            assertThat(router.log()).contains("table public.heir with its columns in another order");
-            cluster.execute("DROP MATERIALIZED VIEW kept", "DROP TABLE heir, base");
+            assertRefused(router, "table public.heir with its columns in another order");
+            cluster.execute("DROP TABLE heir, base");
             List<String> before = schema(cluster.node(1).sqlPort(), "copy");
             asSuperuser(cluster, "CREATE TABLE public.privileged ()");
             router.start();
@@ -121,6 +120,8 @@ class AdoptionIT {
             assertThat(TestDatabase.stateOf(clerk, "DELETE FROM bill WHERE tenant = 150"))
                     .isEqualTo("42501");
         }
+        assertThat(router.query("SELECT DISTINCT kept.* FROM kept, \"Shop\".bill WHERE tenant = 150"))
+                .containsExactly("1");
         assertThat(router.query("TABLE total")).containsExactly("202");
     }
 

@@ -170,7 +170,6 @@ class RoutingIT {
                 "SET extra_float_digits = 0; SELECT count(*) FROM fixed",
                 "DO 'BEGIN TRUNCATE fixed; END'",
                 "DO 'BEGIN CREATE TABLE hidden (n int); PERFORM FROM fixed; END'",
-                "CREATE TABLE copied AS TABLE fixed",
                 "CREATE MATERIALIZED VIEW copied AS TABLE fixed",
                 "CREATE TEMP TABLE scratch (n int)",
                 "CREATE VIEW map AS TABLE omnisql.ranges",

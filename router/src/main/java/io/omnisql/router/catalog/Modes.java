@@ -4,12 +4,13 @@ import io.omnisql.postgres.server.Superuser;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The settings by which a router tells the groups' guards what a session does. {@code guards.sql} describes them. */
+/** The settings by which a router tells the groups' guards what a session does. {@code guards.sql} and {@code definitions.sql} describe them. */
 public final class Modes {
     public static final String PREFIX = "omnisql_shard.";
     public static final String MODE = PREFIX + "mode";
     public static final String RANGE = PREFIX + "range";
     public static final String GUARDS_CODE = PREFIX + "guards_code";
+    public static final String CREATES = PREFIX + "creates";
     public static final String SCHEMA = "schema";
 
     /** For a client's session. The guards pass only partitions that are pruned while planning, which needs the parameters. */

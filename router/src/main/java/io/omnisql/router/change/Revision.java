@@ -46,6 +46,7 @@ public final class Revision {
         system.execute(Scripts.read(
                         "common-revised.sql",
                         "code-blocks.sql",
+                        "definitions.sql",
                         "idempotency-keys.sql",
                         "reference-rows.sql",
                         "reference-tables.sql",

@@ -1,16 +1,28 @@
 package io.omnisql.router.code;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A text that runs as part of a statement.
  *
  * @param title its name in messages, such as "function total"
  * @param isOfShardedRows whether it runs for each row of a sharded table
+ * @param condition a second use that it needs, as a cast needs both of its types
  */
-record Definition(Kind kind, String title, Usage usage, boolean isOfShardedRows) {
+record Definition(
+        Kind kind,
+        String title,
+        Usage usage,
+        boolean isOfShardedRows,
+        @Nullable Reference condition) {
     enum Kind {
         STATEMENT,
         /** A function, a policy or a sequence. */
         EXPRESSION,
+        /** The call behind an operator, a cast or a domain. */
+        IMPLICIT,
+        /** The same for a row that is written: in its checks, its indexes or the condition of a trigger. */
+        CHECK,
         VIEW,
         DEFAULT,
         /** A trigger that PostgreSQL runs at the end of the statement. */
@@ -21,7 +33,12 @@ record Definition(Kind kind, String title, Usage usage, boolean isOfShardedRows)
 
     /** Whether it runs in the group of the row, also in a statement across groups. */
     boolean isTrigger() {
-        return kind == Kind.TRIGGER || kind == Kind.AFTER_TRIGGER;
+        return kind == Kind.TRIGGER || kind == Kind.AFTER_TRIGGER || kind == Kind.CHECK;
+    }
+
+    /** Whether it comes from {@code implicit-code.sql}. */
+    boolean isImplicit() {
+        return kind == Kind.IMPLICIT || kind == Kind.CHECK;
     }
 
     /** Whether it would take the name of a range for that of its table. */

@@ -48,6 +48,10 @@ public enum Feature {
     ROLES,
     /** CREATE, ALTER, DROP or COMMENT within code. */
     DEFINITION,
+    /** CREATE or ALTER in a computed text, other than CREATE of a temporary object. */
+    COMPUTED_DEFINITION,
+    /** ALTER INDEX or ALTER SEQUENCE within code, other than RENAME. */
+    ALTERS_INDEX_OR_SEQUENCE,
     /** CREATE of a temporary object. */
     TEMPORARY,
     /** WHEN OTHERS. */

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 /** Refuses, with 0A000, the statements that the groups would accept but answer differently from one PostgreSQL. */
 public final class Limits {
     private static final String ONE_KEY = "Send one statement for each shard key, or set omnisql.shard_key.";
+    private static final String OWN_STATEMENT = "Run that code in a statement of its own, such as UPDATE.";
 
     private Limits() {}
 
@@ -118,6 +119,30 @@ public final class Limits {
                 || !changes.names().stream().allMatch(name -> name.contains("."))) {
             refuse(reach.all(), Feature.LOCAL_SETTING, "SET LOCAL or set_config in this way");
             refuse(reach.all(), Feature.SESSION_SETTING, "SET or set_config in this way");
+        }
+    }
+
+    /** The limits of the code that DDL evaluates. Each group runs it for its own rows, and the router follows none of its effects. */
+    static void checkEvaluation(Reach reach, boolean isInSeveralGroups) {
+        check(reach, false);
+        for (Definition definition : reach.all()) {
+            Usage usage = definition.usage();
+            if (usage.has(Feature.DEFINITION)
+                    || usage.has(Feature.LOCAL_SETTING)
+                    || usage.has(Feature.SESSION_SETTING)
+                    || usage.has(Feature.SESSION_LOCK)) {
+                throw refusal(definition, "cannot change the schema or the session as a part of DDL", OWN_STATEMENT);
+            }
+        }
+        if (isInSeveralGroups
+                && (reach.needsFirstSequences()
+                        || reach.has(Feature.LAST_VALUE)
+                        || reach.has(Feature.FIRST_GROUP)
+                        || reach.hasInStatement(Feature.ROW_ADDRESS))) {
+            throw refusal(
+                    reach.all().getFirst(),
+                    "would use advisory locks, large objects, ctid or the state of a sequence in each group",
+                    OWN_STATEMENT);
         }
     }
 

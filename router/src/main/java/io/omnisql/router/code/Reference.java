@@ -1,6 +1,6 @@
 package io.omnisql.router.code;
 
-/** One use of a function, a relation or a setting. The name is raw and has no schema, so it stands for all objects of that name. */
+/** One use of a function, an operator, a type, a relation or a setting. The name is raw and has no schema, so it stands for all objects of that name. */
 record Reference(Use use, String name) {
     /** Each use of a relation is also a READ. */
     enum Use {
@@ -15,6 +15,17 @@ record Reference(Use use, String name) {
         SET,
         /** The same until the end of the transaction. */
         SET_LOCAL,
+        OPERATOR,
+        /** A conversion to a type. An empty name stands for any type of a parameter. */
+        TYPE,
+        /** A name after a dot, which can call a function of a row. */
+        FIELD,
+        /** DDL evaluates an expression on the columns of a table. Like the next two, it implies no READ. */
+        ALTER,
+        /** DDL evaluates the checks and indexes of a table. */
+        VALIDATE,
+        /** An empty name stands for any table. */
+        TRUNCATE,
         READ,
         ONLY,
         INSERT,

@@ -9,68 +9,164 @@ import io.omnisql.router.wire.Row;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The views, functions, triggers and defaults of one version of the schema, by the use that runs them. Immutable. */
 public final class StoredCode {
     /** That of an empty database. */
-    public static final StoredCode NONE = new StoredCode(Map.of(), Set.of(), Set.of());
+    public static final StoredCode NONE = new StoredCode(Map.of(), Set.of(), Set.of(), Set.of());
+
+    private static final int FIRST_CLIENT_OID = 16_384;
 
     private static final String SHARDED_TABLES =
             "SELECT relname FROM omnisql.sharded_table JOIN pg_catalog.pg_class ON oid = relation";
 
+    private static final String INDEXES_AND_SEQUENCES = """
+            SELECT relname FROM pg_catalog.pg_class WHERE relkind IN ('i', 'I', 'S') AND oid IN (
+              SELECT indexrelid FROM omnisql.sharded_table JOIN pg_catalog.pg_index ON indrelid = relation
+              UNION ALL SELECT objid FROM omnisql.sharded_table
+              JOIN pg_catalog.pg_depend ON refclassid = 'pg_catalog.pg_class'::pg_catalog.regclass AND refobjid = relation)""";
+
     private static final String REFERENCE_TABLES =
             "SELECT relname FROM omnisql.reference_table JOIN pg_catalog.pg_class ON oid = relation";
 
+    /** These matter only together with other features. */
+    private static final Set<Feature> HANDLERS =
+            Set.of(Feature.CATCH_ALL, Feature.CATCH_PARTITIONING, Feature.CATCH_GUARDS);
+
     private final Map<Reference, List<Definition>> definitions;
+    private final Set<Reference> implicitUses = new HashSet<>();
     private final Set<String> shardedTables;
+    private final Set<String> shardedIndexesAndSequences;
     private final Set<String> referenceTables;
 
     private StoredCode(
-            Map<Reference, List<Definition>> definitions, Set<String> shardedTables, Set<String> referenceTables) {
+            Map<Reference, List<Definition>> definitions,
+            Set<String> shardedTables,
+            Set<String> shardedIndexesAndSequences,
+            Set<String> referenceTables) {
         this.definitions = definitions;
         this.shardedTables = shardedTables;
+        this.shardedIndexesAndSequences = shardedIndexesAndSequences;
         this.referenceTables = referenceTables;
+        definitions.forEach((use, run) -> run.forEach(each -> addImplicit(implicitUses, use, each.condition())));
     }
 
-    /** Reads the schema that this session sees, in a group or in the router's PostgreSQL. */
+    /** Reads the schema that this session sees, in a group or in the router's PostgreSQL, without temporary objects. */
     public static StoredCode read(Backend session) throws IOException {
-        Map<Reference, List<Definition>> definitions = new HashMap<>();
-        for (Row row : session.execute(Scripts.read("stored-code.sql"))) {
-            Kind kind = Kind.valueOf(row.text(2));
-            Usage usage = UsageScanner.ofCode(row.text(4).getBytes(StandardCharsets.UTF_8));
-            if (kind == Kind.DEFAULT && row.flag(5) && usage.features().remove(Feature.NEXT_VALUE)) {
-                usage.features().add(Feature.SHARDED_DEFAULT);
-            }
-            var definition = new Definition(kind, row.text(3), usage, row.flag(5));
-            for (String use : row.text(0).split(" ", -1)) {
-                definitions
-                        .computeIfAbsent(
-                                new Reference(Use.valueOf(use), Messages.raw(row.text(1))), _ -> new ArrayList<>())
-                        .add(definition);
-            }
+        return new StoredCode(
+                        Map.of(),
+                        names(session, SHARDED_TABLES),
+                        names(session, INDEXES_AND_SEQUENCES),
+                        names(session, REFERENCE_TABLES))
+                .with(rows(session, false));
+    }
+
+    private static Set<String> names(Backend session, String query) throws IOException {
+        return session.execute(query).stream()
+                .map(row -> Messages.raw(row.text(0)))
+                .collect(Collectors.toSet());
+    }
+
+    /** The code of the permanent objects or of the session's temporary ones, for {@link #with}. */
+    static List<Row> rows(Backend session, boolean isTemporary) throws IOException {
+        List<Row> rows = new ArrayList<>();
+        for (String script : List.of("stored-code.sql", "implicit-code.sql")) {
+            rows.addAll(session.query(Scripts.read(script), Boolean.toString(isTemporary)));
         }
-        Set<String> tables = new HashSet<>();
-        session.execute(SHARDED_TABLES).forEach(row -> tables.add(Messages.raw(row.text(0))));
-        Set<String> shared = new HashSet<>();
-        session.execute(REFERENCE_TABLES).forEach(row -> shared.add(Messages.raw(row.text(0))));
-        return new StoredCode(definitions, tables, shared);
+        return rows;
+    }
+
+    /** The same with further code. Implicit code that only computes a value is left out, so it restricts no statement. */
+    StoredCode with(Collection<Row> rows) {
+        Set<Reference> wanted = new HashSet<>(implicitUses);
+        rows.forEach(row -> usesOf(row).forEach(use -> addImplicit(wanted, use, conditionOf(row))));
+        Map<Reference, List<Definition>> all = new HashMap<>();
+        definitions.forEach((use, run) -> all.put(use, new ArrayList<>(run)));
+        for (Row row : rows) {
+            Definition definition = definitionOf(row, wanted);
+            usesOf(row)
+                    .forEach(use ->
+                            all.computeIfAbsent(use, _ -> new ArrayList<>()).add(definition));
+        }
+        var whole = new StoredCode(all, shardedTables, shardedIndexesAndSequences, referenceTables);
+        Map<Reference, List<Definition>> kept = new HashMap<>();
+        all.forEach((use, run) -> kept.put(
+                use,
+                run.stream()
+                        .filter(each -> !each.isImplicit() || !whole.onlyComputes(each))
+                        .toList()));
+        return new StoredCode(kept, shardedTables, shardedIndexesAndSequences, referenceTables);
+    }
+
+    private static Stream<Reference> usesOf(Row row) {
+        return Stream.of(row.text(0).split(" ", -1))
+                .map(use -> new Reference(Use.valueOf(use), Messages.raw(row.text(1))));
+    }
+
+    private static @Nullable Reference conditionOf(Row row) {
+        return row.values().size() == 6 || row.optional(7) == null
+                ? null
+                : new Reference(Use.valueOf(row.text(6)), Messages.raw(row.text(7)));
+    }
+
+    private static void addImplicit(Set<Reference> uses, Reference use, @Nullable Reference condition) {
+        if (ImplicitUses.USES.contains(use.use())) {
+            uses.add(use);
+        }
+        if (condition != null) {
+            uses.add(condition);
+        }
+    }
+
+    private static Definition definitionOf(Row row, Set<Reference> implicitUses) {
+        Kind kind = Kind.valueOf(row.text(2));
+        Usage usage = UsageScanner.ofCode(row.text(4).getBytes(StandardCharsets.UTF_8), implicitUses);
+        if (kind == Kind.DEFAULT && row.flag(5) && usage.features().remove(Feature.NEXT_VALUE)) {
+            usage.features().add(Feature.SHARDED_DEFAULT);
+        }
+        return new Definition(kind, row.text(3), usage, row.flag(5), conditionOf(row));
+    }
+
+    private boolean onlyComputes(Definition definition) {
+        return closure(definition, _ -> true).stream()
+                .map(Definition::usage)
+                .allMatch(usage -> HANDLERS.containsAll(usage.features())
+                        && usage.references().stream().noneMatch(reference -> reference.use() == Use.READ));
     }
 
     /** What a statement may do. If it reaches dynamic SQL, its own strings may be executed too. */
     public Reach reachOf(byte[] statement) {
-        Reach plain = reachOf(UsageScanner.ofStatement(statement, false));
-        return plain.has(Feature.DYNAMIC) ? reachOf(UsageScanner.ofStatement(statement, true)) : plain;
+        return reachOf(statement, Set.of());
     }
 
-    private Reach reachOf(Usage statement) {
-        return new Reach(this, new Definition(Kind.STATEMENT, "the statement", statement, false));
+    /** The same with the object ids that the client has given for the types of the parameters. */
+    public Reach reachOf(byte[] statement, List<Integer> parameterTypes) {
+        boolean mayHaveCode = !implicitUses.isEmpty()
+                && parameterTypes.stream().anyMatch(type -> Integer.compareUnsigned(type, FIRST_CLIENT_OID) >= 0);
+        return reachOf(statement, mayHaveCode ? Set.of(new Reference(Use.TYPE, "")) : Set.of());
+    }
+
+    /** The same with uses that the text does not show. */
+    Reach reachOf(byte[] statement, Set<Reference> further) {
+        Reach plain = reachOf(UsageScanner.ofStatement(statement, false, implicitUses), further);
+        return plain.has(Feature.DYNAMIC)
+                ? reachOf(UsageScanner.ofStatement(statement, true, implicitUses), further)
+                : plain;
+    }
+
+    private Reach reachOf(Usage statement, Set<Reference> further) {
+        statement.references().addAll(further);
+        return new Reach(this, new Definition(Kind.STATEMENT, "the statement", statement, false, null));
     }
 
     /** Throws 0A000 if a trigger that the earlier schema lacked would get all writes to its table refused. */
@@ -91,11 +187,18 @@ public final class StoredCode {
         return usage.usesAny(use, shardedTables) || (usage.has(Feature.DYNAMIC) && !shardedTables.isEmpty());
     }
 
-    /** Whether a text may run DDL on a sharded table. Dynamic SQL beside a temporary object is taken to concern that. */
+    /** Whether a text may run DDL on a sharded table. Dynamic SQL that only creates and drops temporary objects does not. */
     boolean mayDefineShardedTable(Usage usage) {
-        return usage.has(Feature.TEMPORARY)
-                ? usage.usesAny(Use.DEFINE, shardedTables)
-                : usage.has(Feature.DEFINITION) && mayUseShardedTable(usage, Use.DEFINE);
+        boolean hasKnownTargets = usage.has(Feature.TEMPORARY) && !usage.has(Feature.COMPUTED_DEFINITION);
+        return usage.usesAny(Use.DEFINE, shardedTables)
+                || (usage.has(Feature.ALTERS_INDEX_OR_SEQUENCE)
+                        && usage.usesAny(Use.DEFINE, shardedIndexesAndSequences))
+                || (!hasKnownTargets && usage.has(Feature.DEFINITION) && mayUseShardedTable(usage, Use.DEFINE));
+    }
+
+    /** Whether a table of this name has rows outside group 1. */
+    boolean isInSeveralGroups(String table) {
+        return shardedTables.contains(table) || referenceTables.contains(table);
     }
 
     /** Whether a text names a sharded table as one that it writes to. */
@@ -141,13 +244,19 @@ public final class StoredCode {
         List<Definition> reached = new ArrayList<>(List.of(start));
         List<Reference> open = new ArrayList<>(start.usage().references());
         Set<Reference> seen = new HashSet<>();
+        Map<Reference, List<Definition>> waiting = new HashMap<>();
         while (!open.isEmpty()) {
             Reference reference = open.removeLast();
             if (!seen.add(reference)) {
                 continue;
             }
-            for (Definition definition : definitions.getOrDefault(reference, List.of())) {
-                if (filter.test(definition)) {
+            List<Definition> run = new ArrayList<>(definitions.getOrDefault(reference, List.of()));
+            run.addAll(waiting.getOrDefault(reference, List.of()));
+            for (Definition definition : run) {
+                if (definition.condition() != null && !seen.contains(definition.condition())) {
+                    waiting.computeIfAbsent(definition.condition(), _ -> new ArrayList<>())
+                            .add(definition);
+                } else if (filter.test(definition)) {
                     reached.add(definition);
                     open.addAll(referencesOf(definition, reference));
                 }

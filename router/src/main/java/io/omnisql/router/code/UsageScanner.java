@@ -27,6 +27,7 @@ final class UsageScanner {
     private static final Pattern SEQUENCE =
             Pattern.compile("\\('(?:\\w+\\.)?([a-z_][a-z_0-9]{0,62})'(?:::regclass)?\\)");
     private static final Set<String> BEFORE_COMMANDS = Set.of(";", "begin", "then", "else", "loop");
+    private static final Set<String> BEFORE_ALTERED = Set.of("alter", "index", "sequence", "if", "exists");
     private static final Set<String> AFTER_CURSOR = Set.of("for", "is", "with", "without", "(");
     private static final Set<String> CHANNEL_COMMANDS = Set.of("listen", "unlisten", "notify");
     private static final Set<String> BEFORE_TEMPORARY = Set.of("create", "replace", "local", "global");
@@ -37,6 +38,7 @@ final class UsageScanner {
     private final byte[] text;
     private final Lexer lexer;
     private final Usage found;
+    private final Set<Reference> implicitUses;
     private final boolean isCode;
     private final int nesting;
 
@@ -58,12 +60,18 @@ final class UsageScanner {
 
     private boolean isOnly;
     private boolean isInDefinition;
+    private boolean isBeforeIndexOrSequence;
+
+    /** Whether the text is only a piece or a pattern of dynamic SQL. */
+    private boolean isComputed;
+
     private boolean isInDeclarations;
 
     /** Whether the text is a value in a client's statement, which is only seldom executed. */
     private boolean isData;
 
-    private UsageScanner(byte[] text, Usage found, boolean isCode, int nesting) {
+    private UsageScanner(byte[] text, Usage found, Set<Reference> implicitUses, boolean isCode, int nesting) {
+        this.implicitUses = implicitUses;
         this.text = text;
         this.lexer = new Lexer(text, Dialect.STANDARD);
         this.found = found;
@@ -72,23 +80,29 @@ final class UsageScanner {
     }
 
     /** Reads a client's statement, with the code of a DO. Other strings count as code only if {@code readsStrings}. */
-    static Usage ofStatement(byte[] text, boolean readsStrings) {
-        return scan(text, false, readsStrings);
+    static Usage ofStatement(byte[] text, boolean readsStrings, Set<Reference> implicitUses) {
+        return scan(text, false, readsStrings, implicitUses);
     }
 
     /** Reads stored code. If that has dynamic SQL, its strings count as code too. */
     static Usage ofCode(byte[] text) {
-        Usage plain = scan(text, true, false);
-        return plain.has(Feature.DYNAMIC) ? scan(text, true, true) : plain;
+        return ofCode(text, Set.of());
     }
 
-    private static Usage scan(byte[] text, boolean isCode, boolean readsStrings) {
+    /** The same, and it also looks for these {@link ImplicitUses}. */
+    static Usage ofCode(byte[] text, Set<Reference> implicitUses) {
+        Usage plain = scan(text, true, false, implicitUses);
+        return plain.has(Feature.DYNAMIC) ? scan(text, true, true, implicitUses) : plain;
+    }
+
+    private static Usage scan(byte[] text, boolean isCode, boolean readsStrings, Set<Reference> implicitUses) {
         var found = new Usage(EnumSet.noneOf(Feature.class), new HashSet<>());
-        new UsageScanner(text, found, isCode, readsStrings ? NESTING_MAX : 0).run(true);
+        new UsageScanner(text, found, implicitUses, isCode, readsStrings ? NESTING_MAX : 0).run(true);
         return found;
     }
 
     private void run(boolean beginsWithCommand) {
+        found.references().addAll(ImplicitUses.in(text, implicitUses));
         previous = beginsWithCommand ? ";" : "";
         for (Token token = advance(); token != Token.END; ) {
             if (token == Token.STRING) {
@@ -128,7 +142,10 @@ final class UsageScanner {
                     text[lexer.start()] == '$' ? lexer.value() : lexer.value().replace("''", "'");
             boolean isWhole =
                     !isCode || previous.equals("execute") || previous.equals("=") || beforePrevious.equals("format");
-            var inner = new UsageScanner(code.getBytes(StandardCharsets.ISO_8859_1), found, true, nesting - 1);
+            var inner = new UsageScanner(
+                    code.getBytes(StandardCharsets.ISO_8859_1), found, implicitUses, true, nesting - 1);
+            inner.isComputed =
+                    isCode && !(previous.equals("execute") && lexer.end() < text.length && text[lexer.end()] == ';');
             inner.isData = isData || (!isCode && !isBody);
             inner.run(isWhole);
         }
@@ -195,7 +212,9 @@ final class UsageScanner {
         if (previous.equals("when") || previous.equals("or")) {
             condition(word);
         }
-        if (previous.equals(".") || !takeClause(word)) {
+        if (command.equals("refresh") && (previous.equals("materialized") || word.equals("concurrently"))) {
+            expected = Use.INSERT;
+        } else if (previous.equals(".") || !takeClause(word)) {
             name(word);
         }
     }
@@ -240,6 +259,8 @@ final class UsageScanner {
             case "create", "alter", "drop" -> {
                 mark(SHARED_OBJECTS.contains(next) ? Feature.ROLES : Feature.DEFINITION);
                 isInDefinition = !command.equals("drop") && !TEMPORARY.contains(next);
+                isBeforeIndexOrSequence = command.equals("alter") && (next.equals("index") || next.equals("sequence"));
+                mark(Feature.COMPUTED_DEFINITION, isInDefinition && isComputed);
             }
             case "reassign" -> mark(Feature.ROLES, next.equals("owned"));
             case "comment" -> mark(Feature.DEFINITION, next.equals("on"));
@@ -306,7 +327,7 @@ final class UsageScanner {
             return;
         }
         if (isInDefinition) {
-            refer(Use.DEFINE, name);
+            define(name);
         }
         if (next.equals("(") && expected != Use.INSERT) {
             call(name);
@@ -342,6 +363,14 @@ final class UsageScanner {
                 }
             }
             default -> {}
+        }
+    }
+
+    private void define(String name) {
+        refer(Use.DEFINE, name);
+        if (isBeforeIndexOrSequence && !BEFORE_ALTERED.contains(name)) {
+            isBeforeIndexOrSequence = false;
+            mark(Feature.ALTERS_INDEX_OR_SEQUENCE, !next.equals("rename"));
         }
     }
 

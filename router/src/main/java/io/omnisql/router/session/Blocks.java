@@ -6,6 +6,7 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.code.SettingChanges;
+import io.omnisql.router.code.TemporaryCode;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Channel;
@@ -45,6 +46,7 @@ final class Blocks {
     private final Channel client;
     private final Target control;
     private final CodeSettings codeSettings;
+    private final TemporaryCode temporaryCode = new TemporaryCode();
     private @Nullable Transaction transaction;
     private boolean isImplicit;
     private boolean hadOwnTimeout;
@@ -88,7 +90,12 @@ final class Blocks {
 
     /** What a request may do, in the schema that the client sees. */
     Reach reachOf(Request request) throws IOException {
-        return request.reach(transaction == null ? shared.engine().code() : transaction.code());
+        return request.reach(
+                temporaryCode.addedTo(transaction == null ? shared.engine().code() : transaction.code()));
+    }
+
+    TemporaryCode temporaryCode() {
+        return temporaryCode;
     }
 
     /** The settings that a request may change. The parameters of an EXECUTE are not those of its statement. */

@@ -5,10 +5,12 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.change.RoleWatch;
 import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Limits;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.code.SettingChanges;
+import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.KeyGuess;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.wire.Channel;
@@ -26,13 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class Direct {
     private static final int ATTEMPTS_MAX = 10;
     private static final String SEQUENCE_EXHAUSTED = "2200H";
-
-    /** Counts the writes to shared catalogs. Any DDL adds and removes dependencies, but only a change of an owner updates one. */
-    private static final String ROLE_CHANGES = """
-            SELECT pg_catalog.sum(pg_catalog.pg_stat_get_xact_tuples_updated(oid) + CASE relname WHEN 'pg_shdepend' THEN 0
-                     ELSE pg_catalog.pg_stat_get_xact_tuples_inserted(oid) + pg_catalog.pg_stat_get_xact_tuples_deleted(oid) END)
-                   - coalesce(nullif(pg_catalog.current_setting('omnisql_shard.noted_owners', true), '')::bigint, 0)
-            FROM pg_catalog.pg_class WHERE oid < 16384 AND relisshared AND relkind = 'r'""";
 
     /** Where a statement goes first. A pinned one must not run anywhere else. */
     private record Route(int group, Map<String, String> settings, boolean isPinned) {}
@@ -88,6 +83,18 @@ final class Direct {
                 settings.clearIdempotencyKey();
             }
         }
+    }
+
+    /** Runs a statement of the open block in group 1 with these settings, and returns that session. A refused one leaves no trace. */
+    Target tryInFirstGroup(Request request, Map<String, String> wanted) throws IOException {
+        Route usual = route(request, shared.catalog().layout());
+        if (usual.isPinned && usual.group != Layout.FIRST_GROUP) {
+            throw Refusal.unsupported("the statement needs group 1, but runs in group " + usual.group);
+        }
+        Limits.checkSettings(blocks.reachOf(request), blocks.changesOf(request));
+        Limits.check(blocks.reachOf(request), false);
+        var _ = attempt(request, new Route(Layout.FIRST_GROUP, wanted, true), null);
+        return targets.group(Layout.FIRST_GROUP);
     }
 
     private @Nullable String key(Outline outline) throws IOException {
@@ -265,8 +272,7 @@ final class Direct {
         transaction.takeSnapshot(route.settings, false);
         boolean hasWork = transaction.has(route.group);
         Target target = join(transaction, request, route);
-        Reach reach = blocks.reachOf(request);
-        targets.lastValues().before(reach, target);
+        before(request, target);
         if (hasWork) {
             transaction.beginAttempt(route.group);
         }
@@ -280,6 +286,16 @@ final class Direct {
         return target;
     }
 
+    private void before(Request request, Target target) throws IOException {
+        Reach reach = blocks.reachOf(request);
+        targets.lastValues().before(reach, target);
+        if (request.statement().action() == Action.DEFINITION
+                || reach.has(Feature.DEFINITION)
+                || CreateAs.relationOf(request).isPresent()) {
+            blocks.temporaryCode().mayChangeIn(target.backend());
+        }
+    }
+
     private static Target join(Transaction transaction, Request request, Route route) throws IOException {
         return transaction.isSerializable()
                         && !route.isPinned
@@ -291,9 +307,9 @@ final class Direct {
     /** The event triggers that refuse other DDL in a DO or a CALL do not fire for roles, databases and REASSIGN OWNED. */
     static void runWithoutChangeOfRoles(Target target, Request request, Channel client) throws IOException {
         long start = client.position();
-        long before = target.backend().execute(ROLE_CHANGES).getFirst().number(0);
+        var roles = new RoleWatch(target.backend());
         target.run(request);
-        if (target.backend().execute(ROLE_CHANGES).getFirst().number(0) != before) {
+        if (roles.hasSeenChange()) {
             client.takeBack(start);
             throw Sql.unsupported(
                     "a change of roles, owners or the database would reach only one group",
@@ -309,7 +325,7 @@ final class Direct {
             targets.reviseIfWriting(route.group);
             boolean isSent = false;
             try {
-                targets.lastValues().before(blocks.reachOf(request), target);
+                before(request, target);
                 RangePlans plans = target.rangePlans();
                 RangePlans.Attempt planned = key == null && changes.lasting().isEmpty()
                         ? plans.prepare(request, shared.catalog().layout(), route.settings)

@@ -15,6 +15,7 @@ import io.omnisql.router.pushdown.FilteredCopy;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.statement.Parameters;
+import io.omnisql.router.statement.QueryRelation;
 import io.omnisql.router.statement.TableCopy;
 import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.wire.Channel;
@@ -45,6 +46,7 @@ final class Dispatcher implements AutoCloseable {
     private final Commands commands;
     private final SetValue setValue;
     private final Dump dump;
+    private final CreateAs createAs;
     private final ReferenceWrites referenceWrites;
     private final Map<String, Prepared> statements = new HashMap<>();
     private final Cursors cursors;
@@ -64,6 +66,7 @@ final class Dispatcher implements AutoCloseable {
         this.everywhere = new Everywhere(shared, targets, settings, blocks, client);
         this.setValue = new SetValue(shared, targets, blocks, client, direct, everywhere);
         this.referenceWrites = new ReferenceWrites(shared, settings, blocks, client);
+        this.createAs = new CreateAs(this, settings, client, direct, everywhere, referenceWrites);
         this.dump = new Dump(shared, targets, settings, blocks, client);
         this.commands = new Commands(shared.services(), targets, settings, blocks, client, everywhere);
     }
@@ -84,6 +87,9 @@ final class Dispatcher implements AutoCloseable {
         }
         if (dump.isOfSession(request) && dump.run(request)) {
             return;
+        }
+        if (action == Action.DATA || action == Action.DEFINITION) {
+            blocks.temporaryCode().refresh();
         }
         switch (actionOf(request)) {
             case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, RELEASE, ROLLBACK_TO -> blocks.run(request);
@@ -187,6 +193,9 @@ final class Dispatcher implements AutoCloseable {
 
     /** With a shard key, the group allows what concerns only temporary objects. */
     private void runEverywhere(Request request) throws IOException {
+        if (createsFromQuery(request)) {
+            return;
+        }
         cursors.beforeDefinition();
         if (settings.tenant(shared.catalog().layout()) == null
                 || request.outline().isAboutRoles()) {
@@ -196,7 +205,31 @@ final class Dispatcher implements AutoCloseable {
         }
     }
 
-    private void runData(Request request) throws IOException {
+    /** Runs a statement that creates a permanent relation from a query. Returns false for any other. */
+    private boolean createsFromQuery(Request request) throws IOException {
+        Optional<QueryRelation> relation =
+                CreateAs.relationOf(request).filter(each -> each.form() != QueryRelation.Form.TEMPORARY_TABLE);
+        if (relation.isEmpty()) {
+            return false;
+        }
+        if (settings.tenant(shared.catalog().layout()) != null) {
+            if (!relation.get().explain().isEmpty()) { // The group's event triggers would not see it.
+                throw Sql.unsupported(
+                        "the new relation would reach only one group",
+                        "Make it temporary, or reset omnisql.shard_key.");
+            }
+            return false;
+        }
+        cursors.beforeWrite();
+        cursors.beforeDefinition();
+        createAs.run(request, relation.get());
+        return true;
+    }
+
+    void runData(Request request) throws IOException {
+        if (createsFromQuery(request)) {
+            return;
+        }
         if (targets.listening().needsControl(request.outline(), blocks.reachOf(request))) {
             targets.control().run(request);
             if (!request.portal().isEmpty()) {
@@ -303,6 +336,8 @@ final class Dispatcher implements AutoCloseable {
             Request request = resolved(Request.simple(statement));
             Target target = switch (blocks.status() == 'E' ? Action.LOCAL : actionOf(request)) {
                 case DATA, SHOW_IN_GROUP -> direct.describer(request);
+                case DEFINITION ->
+                    CreateAs.relationOf(request).isPresent() ? direct.describer(request) : targets.control();
                 case CURSOR -> cursors.holder(statement.outline().lastName());
                 default -> targets.control();
             };

@@ -42,6 +42,7 @@ final class Dump implements AutoCloseable {
     private static final Pattern TABLE =
             Pattern.compile("COPY " + RELATION + " (?:\\((.*)\\))? TO stdout;", Pattern.DOTALL);
     private static final Pattern SEQUENCE = Pattern.compile("SELECT last_value, is_called FROM " + RELATION);
+    private static final String IS_POPULATED = "c.relispopulated,";
     private static final String RESTRICTION = "restrict_nonsystem_relation_kind";
     private static final byte[] ANNOUNCEMENT =
             ("SELECT set_config(name, 'view, foreign-table', false) FROM pg_settings WHERE name = '" + RESTRICTION
@@ -107,11 +108,27 @@ final class Dump implements AutoCloseable {
             if (sql.contains("FROM pg_largeobject_metadata")) {
                 checkNoLargeObjects();
             }
-            runInCatalogs(
-                    sql.replaceFirst("datname = current_database\\(\\)$", "datname = " + Sql.literal(Names.DATABASE)));
+            runInCatalogs(withPopulatedViews(sql)
+                    .replaceFirst("datname = current_database\\(\\)$", "datname = " + Sql.literal(Names.DATABASE)));
         } else {
             throw unsupported();
         }
+    }
+
+    /** The dump refreshes the materialized views that are populated, and only group 1 knows which those are. */
+    private String withPopulatedViews(String sql) throws IOException {
+        if (!sql.contains(IS_POPULATED)) {
+            return sql;
+        }
+        String empty = joinAll(forGroups())
+                .getFirst()
+                .backend()
+                .row("SELECT ARRAY(SELECT oid::pg_catalog.regclass FROM pg_catalog.pg_class WHERE NOT relispopulated)")
+                .text(0);
+        return sql.replace(
+                IS_POPULATED,
+                "c.oid::pg_catalog.regclass::pg_catalog.text <> ALL (%s) AS relispopulated,"
+                        .formatted(Sql.literal(empty)));
     }
 
     private boolean readsCatalogs(Request request) throws IOException {

@@ -10,6 +10,7 @@ import io.omnisql.router.change.CodeBlock;
 import io.omnisql.router.change.SchemaChange;
 import io.omnisql.router.change.SequenceBlocks;
 import io.omnisql.router.change.UnvalidatedKeys;
+import io.omnisql.router.code.Evaluation;
 import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Limits;
 import io.omnisql.router.code.Reach;
@@ -111,6 +112,7 @@ final class Everywhere {
                 }
                 SortedMap<Integer, Target> all =
                         join(transaction, layout, Settings.with(unguarded(), Modes.GUARDS_CODE, "on"));
+                checkEvaluation(request.statement(), transaction);
                 if (isDefinition) {
                     define(all, request, transaction.change());
                 } else {
@@ -131,6 +133,13 @@ final class Everywhere {
         } catch (IOException | SqlFailure e) {
             client.takeBack(start);
             throw e;
+        }
+    }
+
+    private static void checkEvaluation(Prepared statement, Transaction transaction) throws IOException {
+        Optional<Evaluation> evaluation = Evaluation.of(Tokens.of(statement.sql()));
+        if (evaluation.isPresent()) {
+            evaluation.get().check(transaction.code());
         }
     }
 
@@ -159,6 +168,20 @@ final class Everywhere {
         }
     }
 
+    /** Gives the other groups and the history a definition whose effect group 1 already has, in the open block. */
+    void repeatAfterFirstGroup(Request definition) throws IOException {
+        SchemaChange change = blocks.transaction().change();
+        SortedMap<Integer, Target> all =
+                join(blocks.transaction(), change.layout(), Settings.with(unguarded(), Modes.GUARDS_CODE, "on"));
+        spread(all, change, () -> {
+            change.add(step(definition, all.firstEntry().getValue().backend()));
+            return List.of(definition.statement());
+        });
+        for (Target target : all.values()) {
+            target.backend().execute(PROTECT);
+        }
+    }
+
     /** Whether it is a DO block for {@link #runCodeBlock}. Temporary objects belong to one group. */
     boolean isDefiningBlock(Request request) throws IOException {
         return request.outline().has(0, "do")
@@ -183,6 +206,9 @@ final class Everywhere {
                     Target first = transaction.join(Layout.FIRST_GROUP, settings.forServers());
                     List<Prepared> definitions = record(first, request, reach, change);
                     var _ = transaction.join(Layout.FIRST_GROUP, forDefinitions);
+                    for (Prepared definition : definitions) {
+                        checkEvaluation(definition, transaction);
+                    }
                     return definitions;
                 });
                 for (Target target : all.values()) {

@@ -133,7 +133,7 @@ final class Prepared {
     @SuppressWarnings("ReferenceEquality") // The object stays until the schema changes.
     Reach reach(StoredCode code) {
         if (reach == null || reach.code() != code) {
-            reach = code.reachOf(sql);
+            reach = code.reachOf(sql, types);
         }
         return reach;
     }

@@ -195,7 +195,7 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
 
     private Action other() {
         return switch (word(0).text()) {
-            case "create", "alter", "drop", "grant", "revoke", "comment", "reassign", "security", "refresh", "import" ->
+            case "create", "alter", "drop", "grant", "revoke", "comment", "reassign", "security", "import" ->
                 Action.DEFINITION;
             case "lock" -> Action.EVERYWHERE;
             case "vacuum", "analyze", "analyse", "reindex", "cluster", "checkpoint" -> Action.MAINTENANCE;

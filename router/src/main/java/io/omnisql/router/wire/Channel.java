@@ -18,8 +18,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 import jdk.net.ExtendedSocketOptions;
 import org.jboss.logging.Logger;
@@ -48,6 +50,7 @@ public final class Channel implements Closeable {
     private long received;
     private char type;
     private int missing;
+    private @Nullable List<Buffer> completions;
     private boolean isInFunctionCall;
 
     private Channel(Closeable connection, @Nullable Socket socket, InputStream in, OutputStream out) {
@@ -197,6 +200,10 @@ public final class Channel implements Closeable {
 
     /** Passes the current message on, in bounded memory. If only a part of it could be sent, the receiver is closed. */
     public void passTo(Channel receiver) throws IOException {
+        if (type == 'C' && receiver.completions != null) {
+            receiver.completions.add(message());
+            return;
+        }
         if (receiver.isInFunctionCall && type == 'C') {
             return;
         }
@@ -259,6 +266,24 @@ public final class Channel implements Closeable {
         makeRoom(count);
         System.arraycopy(bytes, from, output, held, count);
         held += count;
+    }
+
+    /** Passes the answer of one statement to a channel. */
+    public interface Output {
+        /** Throws if the statement fails. */
+        void run() throws IOException;
+    }
+
+    /** Takes an answer but its CommandComplete, which it returns. That lets several statements answer as one. */
+    public Optional<Buffer> withoutCompletion(Output answer) throws IOException {
+        List<Buffer> withheld = new ArrayList<>();
+        completions = withheld;
+        try {
+            answer.run();
+            return withheld.reversed().stream().findFirst();
+        } finally {
+            completions = null;
+        }
     }
 
     /** The number of bytes that have been written. */

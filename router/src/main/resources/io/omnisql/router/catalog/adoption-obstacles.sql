@@ -1,6 +1,6 @@
 -- What a cluster with data has that a sharded database cannot have, for Adoption.
 SELECT pg_describe_object(tableoid, oid, 0) FROM (
-    SELECT tableoid, oid FROM pg_class WHERE relkind IN ('m', 'f')
+    SELECT tableoid, oid FROM pg_class WHERE relkind = 'f'
     UNION ALL SELECT tableoid, oid FROM pg_publication
     UNION ALL SELECT tableoid, oid FROM pg_subscription WHERE subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())
     UNION ALL SELECT tableoid, oid FROM pg_user_mapping

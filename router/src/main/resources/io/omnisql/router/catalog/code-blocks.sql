@@ -6,6 +6,7 @@
 -- omnisql_shard.depth           how many DDL statements are running. CREATE EXTENSION runs further ones
 -- omnisql_shard.callers         the part of PG_CONTEXT from the outermost of them on
 -- omnisql_shard.noted_owners    how many owners the noted statements have changed. The router refuses a block that has changed more
+-- omnisql_shard.noted_removals  the same for the dependencies on roles that they have removed, for RoleWatch
 
 CREATE OR REPLACE FUNCTION omnisql.note_definition(callers text, client_path text) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -32,14 +33,18 @@ DECLARE
   depth CONSTANT int := current_setting('omnisql_shard.depth')::int + CASE WHEN is_start THEN 1 ELSE -1 END;
   owners CONSTANT bigint := pg_stat_get_xact_tuples_updated('pg_shdepend'::regclass);
   noted_owners CONSTANT bigint := current_setting('omnisql_shard.noted_owners');
+  removals CONSTANT bigint := pg_stat_get_xact_tuples_deleted('pg_shdepend'::regclass);
+  noted_removals CONSTANT bigint := coalesce(nullif(current_setting('omnisql_shard.noted_removals', true), ''), '0');
 BEGIN
   PERFORM set_config('omnisql_shard.depth', depth::text, true);
   IF is_start AND depth = 1 THEN
     PERFORM set_config('omnisql_shard.noted_owners', (noted_owners - owners)::text, true);
+    PERFORM set_config('omnisql_shard.noted_removals', (noted_removals - removals)::text, true);
     PERFORM omnisql.note_definition(set_config('omnisql_shard.callers', substring(stack FROM '\n.*'), true), client_path);
     PERFORM set_config('omnisql_shard.mode', 'schema', true), set_config('omnisql_shard.guards_code', 'on', true);
   ELSIF depth = 0 THEN
     PERFORM set_config('omnisql_shard.noted_owners', (noted_owners + owners)::text, true);
+    PERFORM set_config('omnisql_shard.noted_removals', (noted_removals + removals)::text, true);
     PERFORM set_config('omnisql_shard.mode', 'routed', true), set_config('omnisql_shard.guards_code', '', true),
             set_config('omnisql_shard.callers', '', true);
     PERFORM omnisql.unsupported('a DO block cannot disable all triggers of a sharded or reference table', 'Disable them by name.')

@@ -85,8 +85,10 @@ DECLARE
   is_updatable CONSTANT boolean := old.relkind = 'r' AND NOT old.has_statement_actions
                                    AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent = old.relation);
 BEGIN
-  IF old.relkind = 'r' THEN
+  IF old.relkind <> 'p' THEN
     EXECUTE format('CREATE STATISTICS omnisql.guard_%s ON (omnisql.unreachable(%L)) FROM %s', old.relation::oid, name, name);
+  END IF;
+  IF old.relkind = 'r' THEN
     EXECUTE format('CREATE TRIGGER omnisql_guard BEFORE INSERT ON %s FOR EACH ROW EXECUTE FUNCTION omnisql.refuse_write(%L)', name, name);
   END IF;
   -- A client can register a table itself, and the checks of its own key type would run here.
@@ -150,7 +152,11 @@ BEGIN
   SELECT pg_get_userbyid(proowner), pg_get_functiondef(oid) FROM pg_proc WHERE prosqlbody IS NOT NULL AND proowner >= 16384;
   PERFORM omnisql.run_all(ARRAY(
     SELECT format('GRANT CREATE ON SCHEMA %I TO PUBLIC', nspname) FROM pg_namespace WHERE nspowner <> 10 AND nspname !~ '^pg_'));
-  PERFORM omnisql.replace_table(t, layout -> 'ranges') FROM unnest(ARRAY(SELECT t FROM omnisql.client_table t)) AS t;
+  PERFORM omnisql.replace_table(t, layout -> 'ranges') FROM unnest(ARRAY(
+    SELECT t FROM omnisql.client_table t
+    UNION ALL
+    SELECT (c.oid, nspname, relname, relkind, false, false)::omnisql.client_table
+    FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'm')) AS t;
 END $$;
 
 -- What a statement would change or ask here would not be that of the groups.

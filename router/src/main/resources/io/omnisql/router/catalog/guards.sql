@@ -82,31 +82,3 @@ BEGIN
     PERFORM omnisql.run_all(part.wanted);
   END LOOP;
 END $$;
-
--- All groups have the same schema. Temporary objects belong to one group.
-CREATE FUNCTION omnisql.check_definition() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-  is_everywhere boolean := current_setting('omnisql_shard.mode', true) IS NOT DISTINCT FROM 'schema';
-  is_temporary boolean[];
-BEGIN
-  IF tg_event = 'ddl_command_start' THEN
-    IF is_everywhere AND tg_tag ~ 'TABLE AS|SELECT INTO|MATERIALIZED VIEW' THEN
-      PERFORM omnisql.unsupported(tg_tag || ' is not supported in a sharded database', 'Use CREATE TABLE and INSERT ... SELECT.');
-    ELSIF tg_tag ~ 'PUBLICATION|SUBSCRIPTION|FOREIGN TABLE|FOREIGN SCHEMA' THEN
-      PERFORM omnisql.unsupported(tg_tag || ' is not supported in a sharded database', 'Use COPY to move data in and out.');
-    END IF;
-    RETURN;
-  ELSIF tg_event = 'sql_drop' THEN
-    is_temporary := ARRAY(SELECT o.is_temporary FROM pg_event_trigger_dropped_objects() o WHERE original);
-  ELSE
-    is_temporary := ARRAY(SELECT schema_name IS NOT DISTINCT FROM 'pg_temp' FROM pg_event_trigger_ddl_commands() WHERE tg_tag <> 'REINDEX');
-  END IF;
-  IF is_everywhere AND true = ANY (is_temporary) THEN
-    PERFORM omnisql.unsupported('temporary objects need a session in one group', 'Set omnisql.shard_key first.');
-  ELSIF NOT is_everywhere AND false = ANY (is_temporary) THEN
-    PERFORM omnisql.unsupported(tg_tag || ' would reach only one group', 'Send it to a router as a statement of its own, without omnisql.shard_key.');
-  END IF;
-END $$;
-CREATE EVENT TRIGGER omnisql_start ON ddl_command_start EXECUTE FUNCTION omnisql.check_definition();
-CREATE EVENT TRIGGER omnisql_drop ON sql_drop EXECUTE FUNCTION omnisql.check_definition();
-CREATE EVENT TRIGGER omnisql_end ON ddl_command_end EXECUTE FUNCTION omnisql.check_definition();

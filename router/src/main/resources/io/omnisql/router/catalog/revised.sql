@@ -26,7 +26,8 @@ END $$;
 -- The statements that give a new table of the same name all that LIKE does not copy, and that lead views and foreign keys to it.
 CREATE OR REPLACE FUNCTION omnisql.definitions(old regclass) RETURNS text[] LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
   SELECT omnisql.unsupported(format('this router cannot shard reference table %s', old), 'Upgrade it.') FROM omnisql.reference_table WHERE relation = old;
-    SELECT ARRAY(SELECT statement FROM (
+  SELECT omnisql.check_not_materialized(ARRAY[old]);
+  SELECT ARRAY(SELECT statement FROM (
     SELECT CASE contype WHEN 'f' THEN 3 ELSE 1 END, format('ALTER TABLE %s ADD CONSTRAINT %I %s', conrelid::regclass, conname, pg_get_constraintdef(oid))
     FROM pg_constraint WHERE conparentid = 0 AND (conrelid = old AND contype IN ('p', 'u', 'x', 'f', 'c') OR confrelid = old)
     UNION ALL
@@ -116,6 +117,7 @@ BEGIN
   PERFORM omnisql.run_all(ARRAY(
     SELECT format('ALTER TABLE ONLY %s ENABLE TRIGGER %I', tgrelid::regclass, tgname)
     FROM pg_trigger WHERE tgfoid = 'omnisql.refuse_write'::regproc AND tgenabled <> 'O'));
+  PERFORM omnisql.guard_materialized_views();
   PERFORM omnisql.adapt_triggers();
   PERFORM omnisql.copy_rights();
   PERFORM omnisql.divide_sequences(self.sequence_block);

@@ -1,24 +1,28 @@
 -- The texts that run when a statement uses a client's function or relation, for StoredCode. What has no text gets one with the same effect.
 -- Columns: the uses, the name of the used object, the kind, a title, the text, and whether it runs for each row of a sharded table.
 -- The last is false for a trigger that cannot tell a range from its table.
-WITH client_schema AS (
-  SELECT oid FROM pg_namespace WHERE nspname NOT IN ('omnisql', 'omnisql_ranges', 'pg_omnisql')
-), routine AS (
-  SELECT oid, proname, coalesce(pg_get_function_sqlbody(oid), prosrc) AS body
-  FROM pg_proc WHERE oid >= 16384 AND pronamespace IN (TABLE client_schema)
+-- $1 is true for the session's temporary objects, and false for all permanent ones. Printing a text locks its tables, so it prints no others.
+WITH scope AS (
+  SELECT oid FROM pg_namespace
+  WHERE CASE WHEN $1 THEN oid = pg_my_temp_schema() ELSE nspname !~ '^(omnisql(_ranges)?$|pg_(omnisql|temp))' END
+), scoped_relation AS (
+  SELECT oid FROM pg_class WHERE oid >= 16384 AND relnamespace IN (TABLE scope)
+), routine AS NOT MATERIALIZED (
+  SELECT oid, proname, pronamespace, coalesce(pg_get_function_sqlbody(oid), prosrc) AS body
+  FROM pg_proc WHERE oid >= 16384 AND pronamespace IN (SELECT oid FROM pg_namespace WHERE nspname NOT IN ('omnisql', 'omnisql_ranges', 'pg_omnisql'))
 ), called (class, caller, call) AS (
   SELECT classid, objid, format('%I()', proname) FROM routine JOIN pg_depend ON refclassid = 'pg_proc'::regclass AND refobjid = oid
-), of_relation (uses, relation, kind, title, body, is_for_rows) AS (
-  SELECT 'READ INSERT UPDATE DELETE', ev_class, 'VIEW', 'view', pg_get_viewdef(ev_class), false
-  FROM pg_rewrite WHERE oid >= 16384 AND ev_type = '1'
+), of_relation (uses, relation, kind, title, body, is_for_rows) AS MATERIALIZED (
+  SELECT 'READ INSERT UPDATE DELETE', oid, 'VIEW', 'view', pg_get_viewdef(oid), false FROM pg_class WHERE oid IN (TABLE scoped_relation) AND relkind = 'v'
+  UNION ALL
+  -- REFRESH counts as an INSERT.
+  SELECT 'INSERT', oid, 'EXPRESSION', 'materialized view', pg_get_viewdef(oid), false FROM pg_class WHERE oid IN (TABLE scoped_relation) AND relkind = 'm'
   UNION ALL
   SELECT CASE ev_type WHEN '2' THEN 'UPDATE' WHEN '3' THEN 'INSERT' ELSE 'DELETE' END, ev_class, 'TRIGGER', 'a rule of', pg_get_ruledef(oid), false
-  FROM pg_rewrite WHERE oid >= 16384 AND ev_type <> '1'
+  FROM pg_rewrite WHERE ev_class IN (TABLE scoped_relation) AND ev_type <> '1'
   UNION ALL
   SELECT 'READ', polrelid, 'EXPRESSION', 'a policy of', concat_ws(';', pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid)), false
-  FROM pg_policy
-  UNION ALL
-  SELECT 'INSERT UPDATE', conrelid, 'TRIGGER', 'a check of', call, false FROM called JOIN pg_constraint ON (tableoid, oid) = (class, caller)
+  FROM pg_policy WHERE polrelid IN (TABLE scoped_relation)
   UNION ALL
   SELECT 'READ', seqrelid, 'EXPRESSION', 'a query of', 'TABLE pg_sequences', false FROM pg_sequence
   UNION ALL
@@ -26,24 +30,24 @@ WITH client_schema AS (
     SELECT min(objid)::regclass FROM pg_depend JOIN pg_sequence ON seqrelid = objid
     WHERE (refclassid, refobjid, refobjsubid, deptype) = ('pg_class'::regclass, attrelid, attnum, 'i')))), true
   FROM pg_attribute JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
-  WHERE attrelid >= 16384 AND (atthasdef OR attidentity <> '' OR typdefault IS NOT NULL)
+  WHERE attrelid IN (TABLE scoped_relation) AND (atthasdef OR attidentity <> '' OR typdefault IS NOT NULL)
   UNION ALL
   -- The bits of tgtype: 1 ROW, 2 BEFORE, 4 INSERT, 8 DELETE, 16 UPDATE, 64 INSTEAD OF. The last kind runs where its view does.
   SELECT concat_ws(' ', CASE WHEN tgtype & 4 > 0 THEN 'INSERT' END, CASE WHEN tgtype & 8 > 0 THEN 'DELETE' END, CASE WHEN tgtype & 16 > 0 THEN 'UPDATE' END),
          tgrelid, CASE WHEN tgtype & 64 > 0 THEN 'EXPRESSION' WHEN tgtype & 2 > 0 OR tginitdeferred THEN 'TRIGGER' ELSE 'AFTER_TRIGGER' END,
          format('trigger %I of', tgname), concat(CASE WHEN tgdeferrable THEN 'DEFERRABLE;' END, body),
          tgtype & 1 > 0 AND omnisql.with_table_variables(proname, body) IS NULL
-  FROM pg_trigger JOIN routine ON routine.oid = tgfoid WHERE tgenabled IN ('O', 'A') AND tgtype & (4 | 8 | 16) > 0
+  FROM pg_trigger JOIN routine ON routine.oid = tgfoid WHERE tgrelid IN (TABLE scoped_relation) AND tgenabled IN ('O', 'A') AND tgtype & (4 | 8 | 16) > 0
   UNION ALL
   SELECT event, confrelid, 'TRIGGER', 'a foreign key to',
          concat(CASE WHEN event = 'DELETE' AND action = 'c' THEN 'DELETE FROM ' ELSE 'UPDATE ' END, conrelid::regclass), false
   FROM pg_constraint, LATERAL (VALUES ('DELETE', confdeltype), ('UPDATE', confupdtype)) AS actions (event, action)
   WHERE contype = 'f' AND action IN ('c', 'n', 'd')
 )
-SELECT 'CALL', proname, 'EXPRESSION', format('function %I', proname), body, false FROM routine
+SELECT 'CALL', proname, 'EXPRESSION', format('function %I', proname), body, false FROM routine WHERE pronamespace IN (TABLE scope)
 UNION ALL
 SELECT 'CALL', proname, 'EXPRESSION', format('aggregate %I', proname), call, false
-FROM called JOIN pg_proc ON (tableoid, oid) = (class, caller) WHERE prokind = 'a'
+FROM called JOIN pg_proc ON (tableoid, oid) = (class, caller) WHERE prokind = 'a' AND pronamespace IN (TABLE scope)
 UNION ALL
 SELECT uses, relname, kind, format('%s %I', title, relname), body, is_for_rows AND c.oid IN (SELECT t.relation FROM omnisql.sharded_table t)
-FROM of_relation JOIN pg_class c ON c.oid = relation WHERE relnamespace IN (TABLE client_schema) AND body IS NOT NULL
+FROM of_relation JOIN pg_class c ON c.oid = relation WHERE relnamespace IN (TABLE scope) AND body IS NOT NULL

@@ -3,6 +3,7 @@ package io.omnisql.router.code;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,7 +75,7 @@ class UsageScannerTest {
 
     @Test
     void takesNoValueOfAStatementForListen() {
-        assertThat(UsageScanner.ofStatement("INSERT INTO song VALUES ('Listen up')".getBytes(UTF_8), true)
+        assertThat(UsageScanner.ofStatement("INSERT INTO song VALUES ('Listen up')".getBytes(UTF_8), true, Set.of())
                         .features())
                 .doesNotContain(Feature.LISTEN);
     }

@@ -1,0 +1,88 @@
+package io.omnisql.router.code;
+
+import io.omnisql.router.wire.Backend;
+import io.omnisql.router.wire.Row;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The code of one client's temporary objects. Only its sessions in the groups know that, so it asks them after each DDL there. */
+public final class TemporaryCode {
+    /** Most temporary objects are tables without code, and this is much quicker than reading it. */
+    private static final String MAY_EXIST = """
+            SELECT FROM pg_catalog.pg_depend
+            WHERE refclassid = 'pg_catalog.pg_namespace'::pg_catalog.regclass AND refobjid = pg_catalog.pg_my_temp_schema() AND NOT EXISTS (
+              SELECT FROM pg_catalog.pg_class c WHERE (c.tableoid, c.oid) = (classid, objid) AND relkind = 'r' AND relchecks = 0
+                AND NOT (relhasrules OR relhastriggers OR relrowsecurity)
+                AND NOT EXISTS (SELECT FROM pg_catalog.pg_attribute WHERE attrelid = c.oid AND (atthasdef OR atttypid >= 16384))
+                AND NOT EXISTS (SELECT FROM pg_catalog.pg_index WHERE indrelid = c.oid AND coalesce(indexprs, indpred) IS NOT NULL))
+            LIMIT 1""";
+
+    private enum State {
+        OUTDATED,
+        /** It was read in a transaction. A rollback can bring back the earlier code, so that still counts. */
+        UNCOMMITTED,
+        CURRENT
+    }
+
+    private record Known(State state, Set<Row> rows) {}
+
+    private record Combined(StoredCode permanent, StoredCode all) {}
+
+    private final Map<Backend, Known> sessions = new HashMap<>();
+    private Set<Row> rows = Set.of();
+    private @Nullable Combined combined;
+
+    /** Notes that this session is about to run a statement which may have DDL. */
+    public void mayChangeIn(Backend session) {
+        sessions.compute(session, (_, known) -> new Known(State.OUTDATED, known == null ? Set.of() : known.rows));
+    }
+
+    /** Reads what may have changed. Call it between statements. */
+    public void refresh() throws IOException {
+        if (sessions.isEmpty() && rows.isEmpty()) {
+            return;
+        }
+        sessions.keySet().removeIf(Backend::isClosed);
+        Set<Row> all = new HashSet<>();
+        for (Map.Entry<Backend, Known> session : sessions.entrySet()) {
+            session.setValue(refreshed(session.getKey(), session.getValue()));
+            all.addAll(session.getValue().rows);
+        }
+        sessions.values().removeIf(known -> known.state != State.OUTDATED && known.rows.isEmpty());
+        if (!all.equals(rows)) {
+            rows = all;
+            combined = null;
+        }
+    }
+
+    private static Known refreshed(Backend session, Known known) throws IOException {
+        if (session.status() == 'I' && known.state != State.CURRENT) {
+            return new Known(State.CURRENT, read(session));
+        }
+        if (session.status() == 'T' && known.state == State.OUTDATED) {
+            Set<Row> both = new HashSet<>(known.rows);
+            both.addAll(read(session));
+            return new Known(State.UNCOMMITTED, both);
+        }
+        return known;
+    }
+
+    private static Set<Row> read(Backend session) throws IOException {
+        return session.execute(MAY_EXIST).isEmpty() ? Set.of() : Set.copyOf(StoredCode.rows(session, true));
+    }
+
+    /** All code that the client can reach. It stays the same object until that changes. */
+    public StoredCode addedTo(StoredCode permanent) {
+        if (rows.isEmpty()) {
+            return permanent;
+        }
+        if (combined == null || !combined.permanent.equals(permanent)) {
+            combined = new Combined(permanent, permanent.with(rows));
+        }
+        return combined.all;
+    }
+}
