@@ -304,7 +304,6 @@ class PushdownIT {
                 "SELECT j.id FROM job j JOIN shop s ON s.id = j.shop LIMIT 1 FOR UPDATE SKIP LOCKED",
                 "DELETE FROM job WHERE id NOT IN (SELECT id FROM job LIMIT 1 FOR UPDATE SKIP LOCKED)",
                 "DELETE FROM job j WHERE id IN (SELECT id FROM job WHERE shop = j.shop LIMIT 1 FOR UPDATE SKIP LOCKED)",
-                "DECLARE held CURSOR WITH HOLD FOR TABLE job",
                 "CREATE ROLE draft; SELECT count(*) FROM job"
             })
     void statementInDoubtIsRefused(String script) throws Exception {

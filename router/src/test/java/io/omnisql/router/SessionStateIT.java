@@ -145,6 +145,41 @@ class SessionStateIT {
         assertSame(script);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "BEGIN; DECLARE a HELD; FETCH a; UPDATE item SET n = n + 1; DECLARE b HELD; UPDATE item SET n = n - 1; COMMIT; FETCH ALL a; FETCH ALL b; CLOSE a; FETCH a",
+                "BEGIN; DECLARE c CURSOR FOR TABLE item; FETCH c; DECLARE a HELD; FETCH 150 a; MOVE 250 c; FETCH 200 a; MOVE ALL c; COMMIT; FETCH c; FETCH ALL a",
+                "BEGIN; DECLARE a SCROLL HELD; FETCH 150 a; COMMIT; FETCH PRIOR a; FETCH LAST a; BEGIN; FETCH FIRST a; ROLLBACK; FETCH a",
+                "BEGIN; DECLARE a HELD; ROLLBACK; FETCH a; BEGIN; DECLARE a HELD; SELECT 1 / 0; COMMIT; FETCH a",
+                "BEGIN; SAVEPOINT s; DECLARE a HELD; RELEASE s; SAVEPOINT t; DECLARE b HELD; FETCH c; ROLLBACK TO t; COMMIT; FETCH a; FETCH b",
+                "BEGIN; DECLARE a HELD; FETCH a; CLOSE a; DECLARE a HELD; FETCH a; CLOSE ALL; DECLARE b HELD; COMMIT; FETCH a; FETCH b",
+                "BEGIN; DECLARE a HELD; DECLARE a CURSOR FOR SELECT 1; ROLLBACK; BEGIN; DECLARE a CURSOR FOR TABLE item; DECLARE a HELD",
+                "BEGIN; DECLARE a HELD; DECLARE b CURSOR WITH HOLD FOR SELECT 1 / n FROM item; DELETE @2; COMMIT; FETCH a; SELECT key @2",
+                "BEGIN; DECLARE a HELD; INSERT INTO event VALUES (1, 'other'); COMMIT; FETCH a",
+                "BEGIN; DECLARE a HELD; CREATE TABLE draft (); ?; DROP TABLE draft; COMMIT; ?; FETCH ALL a",
+                "DECLARE a HELD;DECLARE b HELD; FETCH a; FETCH ALL b; DISCARD ALL; FETCH a",
+                "BEGIN; DECLARE a CURSOR WITH HOLD FOR SELECT to_timestamp(n) FROM item; COMMIT; SET timezone = 'Asia/Tokyo'; FETCH a"
+            })
+    void heldCursorOutlastsItsBlockOnlyIfThatCommits(String script) throws SQLException {
+        for (String level : List.of("read committed", "repeatable read")) {
+            assertSame("SET default_transaction_isolation = '" + level + "'; "
+                    + script.replace("HELD", "CURSOR WITH HOLD FOR SELECT key + n FROM item ORDER BY key"));
+        }
+    }
+
+    @Test
+    void heldCursorsOfBlocksAreBounded() throws SQLException {
+        String declare = "SELECT 1; DECLARE c%d CURSOR WITH HOLD FOR TABLE item";
+        try (Connection connection = router.connect()) {
+            for (int i = 0; i < 8; i++) {
+                TestCluster.execute(connection, declare.formatted(i));
+            }
+            assertThat(TestDatabase.stateOf(connection, declare.formatted(8))).isEqualTo("54000");
+            TestCluster.execute(connection, "CLOSE c0", declare.formatted(8));
+        }
+    }
+
     @Test
     void settingFollowsRandomChangesAndRollbacks() throws SQLException {
         List<String> steps = List.of(
@@ -158,6 +193,18 @@ class SessionStateIT {
                         .mapToObj(step ->
                                 steps.get(step).replace("#", Integer.toString(random.nextInt(Integer.MAX_VALUE))))
                         .collect(Collectors.joining("; ")));
+    }
+
+    @Test
+    void settingOfATriggerLeavesTheIdempotencyKeyToItsWrite() throws SQLException {
+        try (Connection connection = router.connect()) {
+            for (int i = 0; i < 2; i++) {
+                TestCluster.execute(
+                        connection, "SET omnisql.idempotency_key = 'once'", "INSERT INTO event VALUES (160, '160')");
+            }
+            assertThat(TestCluster.query(connection, "SELECT tenant() FROM event WHERE key = 160"))
+                    .containsExactly("160");
+        }
     }
 
     @Test

@@ -3,7 +3,7 @@ package io.omnisql.router.session;
 import static java.util.Objects.requireNonNull;
 
 import io.omnisql.postgres.login.ClientSettings;
-import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
@@ -39,6 +39,7 @@ final class Across implements AutoCloseable {
     private static final Duration MOVE_MAX = Duration.ofSeconds(10);
     private static final int REWRITES_MAX = 3;
     private static final int NO_CURSOR = Integer.MAX_VALUE;
+    private static final String FIND_CURSOR = "SELECT FROM pg_catalog.pg_cursors WHERE name = $1";
 
     /** The error of {@code omnisql.check_not_rewritten}. */
     static final String REWRITTEN = "a table was rewritten during the statement";
@@ -71,6 +72,36 @@ final class Across implements AutoCloseable {
 
     /** Returns the session that has run it. */
     Target run(Request request, Layout first) throws IOException {
+        return blocks.isOpen() && HeldCursors.isDeclaredBy(request.outline())
+                ? declareHeldInBlock(request, first)
+                : runInEngine(request, first);
+    }
+
+    /** Until the block commits, it is an ordinary cursor. */
+    private Target declareHeldInBlock(Request request, Layout layout) throws IOException {
+        String name = request.outline().word(1).text();
+        for (Target other : targets.others()) {
+            if (other.backend().status() == 'T') {
+                other.closePending();
+                if (!other.backend().query(FIND_CURSOR, Messages.utf8(name)).isEmpty()) {
+                    throw HeldCursors.duplicate(name);
+                }
+            }
+        }
+        int usualDepth = cursorDepth;
+        try {
+            return targets.inOwnEngine(() -> {
+                Target holder = runInEngine(request, layout);
+                targets.heldCursors()
+                        .addUncommitted(name, holder, blocks.transaction().savepointCount());
+                return holder;
+            });
+        } finally {
+            cursorDepth = usualDepth;
+        }
+    }
+
+    private Target runInEngine(Request request, Layout first) throws IOException {
         check(request.outline());
         shared.engine().follow(first); // The stored code must be current.
         Limits.checkAcross(blocks.reachOf(request));
@@ -175,12 +206,11 @@ final class Across implements AutoCloseable {
 
     private void check(Outline outline) throws IOException {
         settings.checkExactText();
-        if (HeldCursors.isDeclaredBy(outline) && !blocks.isOpen()) {
-            targets.heldCursors().checkFree(outline.word(1).text());
+        if (HeldCursors.isDeclaredBy(outline)) {
+            targets.heldCursors().checkRoom();
         } else if (outline.traits().has(Trait.RESOURCES)) {
             throw Sql.unsupported(
-                    "temporary objects, and cursors WITH HOLD in a transaction block, cannot be used across groups",
-                    "Leave them out, or name one shard key.");
+                    "temporary objects cannot be used across groups", "Leave them out, or name one shard key.");
         }
         if (outline.traits().hints().containsKey(ClientSettings.IDEMPOTENCY_KEY)) {
             throw Direct.keyNeedsOneGroup();
@@ -197,9 +227,10 @@ final class Across implements AutoCloseable {
         boolean isHeld = HeldCursors.isDeclaredBy(request.outline());
         if (engine.backend().status() == 'I') {
             engine.backend().execute(isHeld ? "BEGIN READ ONLY" : "BEGIN");
-            relay.beginTransaction();
+            relay.beginTransaction(engine);
             cursorDepth = NO_CURSOR;
         }
+        relay.listenTo(engine);
         try (var pushdown = new Pushdown(shared, targets, relay, copy, request, forGroups)) {
             blocks.codeSettings()
                     .follow(
@@ -241,7 +272,7 @@ final class Across implements AutoCloseable {
         if (!request.outline().isPlainRead() && !request.outline().isPlainWrite()) {
             checkUnchanged(engine.backend());
         }
-        if (HeldCursors.isDeclaredBy(request.outline())) {
+        if (HeldCursors.isDeclaredBy(request.outline()) && !blocks.isOpen()) {
             hold(transaction, engine, request);
         } else if (isCursor) {
             snapshot.take(shared.barrier(), transaction, forGroups);
@@ -266,18 +297,16 @@ final class Across implements AutoCloseable {
         return all;
     }
 
-    /** The commit reads all rows of the cursor, into a file if they are many. It is the only commit there, and its transaction is read-only. */
+    /** The commit reads all rows of a cursor, into a file if they are many. It is the only commit there, and its transaction is read-only. */
+    void store(Target holder) throws IOException {
+        targets.during(List.of(holder), () -> holder.runOwn("COMMIT"));
+    }
+
     private void hold(Transaction transaction, Target engine, Request request) throws IOException {
         String name = request.outline().word(1).text();
         targets.heldCursors().add(name, engine);
         try {
-            relay.during(transaction, forGroups(request), OwnWrites.ofCursor(false), snapshot, () -> {
-                try {
-                    targets.during(List.of(engine), () -> engine.backend().execute("COMMIT"));
-                } catch (SqlFailure e) {
-                    throw new Rejected(BackendMessage.error(e.error()));
-                }
-            });
+            relay.during(transaction, forGroups(request), OwnWrites.ofCursor(false), snapshot, () -> store(engine));
             transaction.checkNotRewritten();
         } catch (IOException | SqlFailure | Rejected e) {
             targets.heldCursors().close(name);
@@ -313,11 +342,17 @@ final class Across implements AutoCloseable {
         return last;
     }
 
-    /** Continues a cursor or a portal of the open block, which may have written since it was opened. */
-    void resume(Target holder, boolean isAfterWrite, StatementSnapshot ofCursor, Work work) throws IOException {
-        if (!holder.site().equals(Targets.CONTROL) && holder.backend().status() == 'T') {
+    /** The rows of a cursor depend on the settings at each fetch. */
+    void applySettings(Target holder) throws IOException {
+        if (!holder.site().equals(Targets.CONTROL)) {
             holder.settings().apply(settings.forServers());
         }
+    }
+
+    /** Continues a cursor or a portal of the open block, which may have written since it was opened. */
+    void resume(Target holder, boolean isAfterWrite, StatementSnapshot ofCursor, Work work) throws IOException {
+        applySettings(holder);
+        relay.listenTo(holder);
         try {
             relay.during(blocks.transaction(), settings.forServers(), OwnWrites.ofCursor(isAfterWrite), ofCursor, work);
         } catch (Rejected e) {

@@ -45,17 +45,19 @@ final class Blocks {
     private final Settings settings;
     private final Channel client;
     private final Target control;
+    private final HeldCursors.Storing storing;
     private final CodeSettings codeSettings;
     private final TemporaryCode temporaryCode = new TemporaryCode();
     private @Nullable Transaction transaction;
     private boolean isImplicit;
     private boolean hadOwnTimeout;
 
-    Blocks(Shared shared, Targets targets, Settings settings, Channel client) {
+    Blocks(Shared shared, Targets targets, Settings settings, Channel client, HeldCursors.Storing storing) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
         this.client = client;
+        this.storing = storing;
         this.control = targets.control();
         this.codeSettings = new CodeSettings(control, settings, client);
     }
@@ -196,10 +198,14 @@ final class Blocks {
     private void follow(Prepared statement, String name) throws IOException {
         switch (statement.action()) {
             case SAVEPOINT -> transaction().savepoint(name);
-            case RELEASE -> transaction().release(name);
+            case RELEASE -> {
+                transaction().release(name);
+                targets.heldCursors().released(transaction().savepointCount());
+            }
             case ROLLBACK_TO -> {
                 settings.reverted(false);
                 transaction().rollBackTo(name);
+                targets.heldCursors().rolledBack(transaction().savepointCount());
             }
             case TRANSACTION_MODE -> {
                 if (transaction != null) {
@@ -219,10 +225,12 @@ final class Blocks {
             try {
                 targets.listening().beforeCommit();
                 if (transaction != null) {
+                    targets.heldCursors().storeAll(storing);
                     updateSettings(transaction);
                     commit(transaction);
+                    targets.heldCursors().committed();
                 }
-            } catch (IOException | SqlFailure e) {
+            } catch (IOException | SqlFailure | Rejected e) {
                 end(() -> control.runOwn("ROLLBACK"));
                 throw e;
             }
@@ -256,6 +264,7 @@ final class Blocks {
         }
         transaction = null;
         isImplicit = false;
+        targets.heldCursors().rolledBack(0);
         codeSettings.endBlock();
         settings.reverted(true);
         inControl.run();

@@ -60,7 +60,7 @@ final class Dispatcher implements AutoCloseable {
         this.client = client;
         targets.setDefaults(settings.ofStartup());
         this.cursors = new Cursors(targets);
-        this.blocks = new Blocks(shared, targets, settings, client);
+        this.blocks = new Blocks(shared, targets, settings, client, this::storeCursor);
         this.across = new Across(shared, targets, settings, blocks, client);
         this.direct = new Direct(shared, targets, settings, blocks, client, across);
         this.everywhere = new Everywhere(shared, targets, settings, blocks, client);
@@ -236,6 +236,9 @@ final class Dispatcher implements AutoCloseable {
                 cursors.opened(request.portal(), targets.control(), StatementSnapshot.none(), SettingChanges.NONE);
             }
             return;
+        }
+        if (request.outline().has(0, "declare")) {
+            targets.heldCursors().checkName(request.outline().word(1).text());
         }
         if (!request.outline().isPlainRead()) {
             cursors.beforeWrite();
@@ -484,8 +487,13 @@ final class Dispatcher implements AutoCloseable {
         } else if (blocks.isOpen()) {
             across.resume(target, cursors.isAfterWrite(name), cursors.snapshot(name), followed);
         } else {
+            across.applySettings(target);
             work.run(target);
         }
+    }
+
+    private void storeCursor(String name, Target holder) throws IOException {
+        across.resume(holder, cursors.isAfterWrite(name), cursors.snapshot(name), () -> across.store(holder));
     }
 
     void closePortal(String name) {

@@ -1,29 +1,46 @@
 package io.omnisql.router.session;
 
+import static java.util.Objects.requireNonNull;
+
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.engine.Engine;
 import io.omnisql.router.statement.Outline;
+import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
-/** One client's cursors WITH HOLD across groups. Their rows are in a session of the router's PostgreSQL, which must outlast its layout. */
+/**
+ * One client's cursors WITH HOLD across groups. Their rows are in a session of the router's PostgreSQL, which must outlast its layout. A commit
+ * reads all cursors of a session, but each has its own snapshot. So a cursor that is declared in a block has a session to itself.
+ */
 final class HeldCursors {
     private static final int CURSORS_MAX = 100;
 
-    /** Each keeps a copy of the schema. */
-    private static final int SESSIONS_MAX = 4;
+    private static final int SESSIONS_MAX = 8;
+
+    /** The copies of the schema that those sessions keep. */
+    private static final int COPIES_MAX = 4;
+
+    /** Reads the rest of a cursor's rows into its session. */
+    interface Storing {
+        void store(String name, Target holder) throws IOException;
+    }
 
     private final Engine engine;
     private final Map<String, Target> holders = new HashMap<>();
-    private final Set<Target> retired = new HashSet<>();
+    private final Set<Target> retired = ConcurrentHashMap.newKeySet();
+
+    /** Those of the open block, each with the number of savepoints that it lies in. */
+    private final Map<String, Integer> uncommitted = new LinkedHashMap<>();
 
     HeldCursors(Engine engine) {
         this.engine = engine;
@@ -36,12 +53,22 @@ final class HeldCursors {
                         .anyMatch(at -> statement.has(at, "with"));
     }
 
-    /** Throws unless the client can declare another cursor with this name. */
-    void checkFree(String name) {
+    /** Throws if one of them has this name. */
+    void checkName(String name) {
         if (holders.containsKey(name)) {
-            throw new SqlFailure("42P03", "cursor \"" + Messages.utf8(name) + "\" already exists");
+            throw duplicate(name);
         }
-        if (holders.size() == CURSORS_MAX || retired.size() >= SESSIONS_MAX) {
+    }
+
+    static SqlFailure duplicate(String name) {
+        return new SqlFailure("42P03", "cursor \"" + Messages.utf8(name) + "\" already exists");
+    }
+
+    /** Throws unless the client can declare another one. */
+    void checkRoom() {
+        if (holders.size() == CURSORS_MAX
+                || retired.size() >= SESSIONS_MAX
+                || retired.stream().map(Target::site).distinct().count() >= COPIES_MAX) {
             throw new SqlFailure(SqlError.withHint(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "the session has too many cursors WITH HOLD across groups",
@@ -52,6 +79,43 @@ final class HeldCursors {
     void add(String name, Target holder) {
         holders.put(name, holder);
         engine.keepCopy(holder.backend(), holder.site().database());
+    }
+
+    /** Adds one that the open block has declared within this many savepoints. */
+    void addUncommitted(String name, Target holder, int savepoints) {
+        add(name, holder);
+        uncommitted.put(name, savepoints);
+    }
+
+    /** The block has released all but this many savepoints. */
+    void released(int savepoints) {
+        uncommitted.replaceAll((_, depth) -> Math.min(depth, savepoints));
+    }
+
+    /** The block has rolled back to the last of this many savepoints; 0 stands for its start. A cursor that has failed ends too. */
+    void rolledBack(int savepoints) {
+        Map.copyOf(uncommitted).forEach((name, depth) -> {
+            if (depth >= savepoints
+                    || requireNonNull(holders.get(name)).backend().status() == 'E') {
+                remove(name);
+            }
+        });
+    }
+
+    /** The block is about to commit. */
+    void storeAll(Storing storing) throws IOException {
+        for (String name : uncommitted.keySet()) {
+            storing.store(name, requireNonNull(holders.get(name)));
+        }
+    }
+
+    void committed() {
+        uncommitted.clear();
+    }
+
+    /** Any thread may call it. */
+    void cancel() {
+        retired.forEach(Target::cancel);
     }
 
     /** Closes a session that gets no further statements, as soon as it has no cursor. */
@@ -65,6 +129,7 @@ final class HeldCursors {
 
     /** The cursor with this name is gone, whatever its kind. */
     void remove(String name) {
+        uncommitted.remove(name);
         Target holder = holders.remove(name);
         if (holder != null && !holders.containsValue(holder)) {
             engine.releaseCopy(holder.backend());

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,9 @@ final class Relay {
     private final CommitBarrier barrier;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable Activity activity;
+    private final Map<Target, Long> transactionsOfSessions = new WeakHashMap<>();
     private long transactions;
+    private long transactionNumber;
     private volatile @Nullable Rewrite rewrite;
     private volatile @Nullable Backend busy;
     private volatile boolean isInOwnSavepoint;
@@ -140,8 +143,13 @@ final class Relay {
     }
 
     /** The names of cursors start again in each transaction of the router's PostgreSQL, but that in a group may go on. */
-    void beginTransaction() {
-        transactions++;
+    void beginTransaction(Target engine) {
+        transactionsOfSessions.put(engine, ++transactions);
+    }
+
+    /** The next activities are those of this session of the router's PostgreSQL. */
+    void listenTo(Target engine) {
+        transactionNumber = transactionsOfSessions.getOrDefault(engine, 0L);
     }
 
     /** Whether the last activity got an error of a group. */
@@ -336,7 +344,7 @@ final class Relay {
         return values >= 0
                 ? sql.substring(0, values) + ") OVERRIDING SYSTEM VALUE VALUES ("
                         + sql.substring(values + VALUES.length())
-                : CURSOR.matcher(sql).replaceFirst("$1 omnisql_" + transactions + "_$2");
+                : CURSOR.matcher(sql).replaceFirst("$1 omnisql_" + transactionNumber + "_$2");
     }
 
     private void passAnswer(Backend backend, Channel fdw, int group, boolean isOfOneRow) throws IOException {

@@ -115,6 +115,19 @@ final class Targets implements AutoCloseable {
         return Optional.ofNullable(open.get(ENGINE));
     }
 
+    /** Runs a statement across groups in a new session, which stays open only for its cursor WITH HOLD. */
+    Target inOwnEngine(ReferenceWrites.Execution statement) throws IOException {
+        Target usual = open.remove(ENGINE);
+        Target lastBefore = last;
+        try {
+            return statement.run();
+        } finally {
+            Optional.ofNullable(usual == null ? open.remove(ENGINE) : open.put(ENGINE, usual))
+                    .ifPresent(heldCursors::retire);
+            last = lastBefore;
+        }
+    }
+
     /** Notes where a statement has run. */
     void used(Target target) {
         last = target;
@@ -156,6 +169,7 @@ final class Targets implements AutoCloseable {
     void cancel() {
         isCancelled = true;
         control.cancel();
+        heldCursors.cancel();
         open.values().forEach(Target::cancel);
     }
 
