@@ -147,6 +147,22 @@ class FastPathIT {
     }
 
     @Test
+    void largeObjectHasAnOwnerPrivilegesAndAComment() throws SQLException {
+        router.execute(
+                "SELECT lo_create(77); COMMENT ON LARGE OBJECT 77 IS 'first'",
+                "GRANT SELECT, UPDATE ON LARGE OBJECT 77 TO PUBLIC",
+                "REVOKE UPDATE ON LARGE OBJECT 77 FROM PUBLIC",
+                "SET omnisql.shard_key = 100",
+                "ALTER LARGE OBJECT 77 OWNER TO CURRENT_USER",
+                "BEGIN; COMMENT ON LARGE OBJECT 77 IS 'second'; ROLLBACK");
+
+        assertThat(
+                        router.query(
+                                "SELECT obj_description(oid, 'pg_largeobject'), '=r/app' = ANY (lomacl) FROM pg_largeobject_metadata WHERE oid = 77"))
+                .containsExactly("first|t");
+    }
+
+    @Test
     void callCanUseTextAndAMalformedOneIsAnError() throws Exception {
         int id = Integer.parseInt(router.query("SELECT 'int4um'::regproc::oid").getFirst());
         Buffer oneText = Buffer.buffer()

@@ -193,6 +193,10 @@ final class Dispatcher implements AutoCloseable {
 
     /** With a shard key, the group allows what concerns only temporary objects. */
     private void runEverywhere(Request request) throws IOException {
+        if (request.outline().isAboutLargeObject()) {
+            everywhere.runInFirstGroup(request);
+            return;
+        }
         if (createsFromQuery(request)) {
             return;
         }

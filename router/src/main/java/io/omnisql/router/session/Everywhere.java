@@ -72,6 +72,12 @@ final class Everywhere {
         }
     }
 
+    /** For DDL of an object that neither the other groups nor the history have. */
+    void runInFirstGroup(Request request) throws IOException {
+        blocks.beginImplicit();
+        blocks.transaction().join(Layout.FIRST_GROUP, unguarded()).run(request);
+    }
+
     private void createConcurrently(Request plain) throws IOException {
         Map<String, String> forGroups = Settings.with(unguarded(), Modes.GUARDS_CODE, "on");
         var index = new ConcurrentIndex(targets, forGroups, plain);

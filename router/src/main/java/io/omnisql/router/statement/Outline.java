@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * What a router knows about one statement. Texts are raw: each character stands for one byte.
@@ -153,6 +154,16 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
                 || has(1, "database")
                 || ROLES.contains(word(1).text())
                 || (has(0, "comment") && (has(2, "role") || has(2, "database")));
+    }
+
+    /** Whether it changes the owner, the privileges or the comment of a large object. */
+    public boolean isAboutLargeObject() {
+        if (has(0, "alter")) {
+            return has(1, "large");
+        }
+        return (has(0, "grant") || has(0, "revoke") || has(0, "comment"))
+                && IntStream.range(1, words.size())
+                        .anyMatch(i -> has(i, "on") && has(i + 1, "large") && has(i + 2, "object"));
     }
 
     /** How a router executes it. */
