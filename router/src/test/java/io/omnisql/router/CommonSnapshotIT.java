@@ -64,6 +64,7 @@ class CommonSnapshotIT {
                 CREATE FUNCTION count_reloaded() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN PERFORM FROM purse; RETURN (SELECT count(*) FROM reloaded); END';
                 INSERT INTO purse VALUES (1, 100), (101, 100);
                 CALL omnisql.shard_table('purse', 'id', '{100}');
+                CREATE FUNCTION total() RETURNS bigint LANGUAGE sql AS 'SELECT sum(cents) FROM public.purse';
                 CREATE TABLE coin (purse int, kind int, PRIMARY KEY (purse));
                 CREATE TABLE "Coin's kind, ü" (kind int PRIMARY KEY);
                 INSERT INTO coin VALUES (1, 1), (101, 1);
@@ -123,7 +124,8 @@ class CommonSnapshotIT {
                 TOTAL,
                 "INSERT INTO report " + TOTAL + " RETURNING total",
                 "WITH counted AS (" + TOTAL + ") INSERT INTO report TABLE counted RETURNING total",
-                "UPDATE reloaded SET n = (" + TOTAL + ") RETURNING n"
+                "UPDATE reloaded SET n = (" + TOTAL + ") RETURNING n",
+                "UPDATE reloaded SET n = (SELECT total()) RETURNING n"
             })
     void statementOfAReadCommittedBlockHasOneSnapshotWithItsEarlierWrites(String sql) throws SQLException {
         try (Connection reader = reading.connect()) {

@@ -61,10 +61,8 @@ final class StatementSnapshot {
         if (outline.traits().kind() == Kind.READ || outline.has(0, "insert")) {
             return new StatementSnapshot(State.PENDING, reach.mayWriteInFunctions());
         }
-        return outline.traits().kind() == Kind.WRITE
-                        && !reach.hasInStatement(Feature.NO_WAIT)
-                        && !reach.callsStoredCode()
-                ? new StatementSnapshot(State.OPTIONAL, false)
+        return outline.traits().kind() == Kind.WRITE && !reach.hasInStatement(Feature.NO_WAIT)
+                ? new StatementSnapshot(State.OPTIONAL, reach.mayWriteInFunctions())
                 : none();
     }
 
