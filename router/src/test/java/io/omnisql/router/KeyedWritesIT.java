@@ -129,4 +129,13 @@ class KeyedWritesIT {
 
         assertThat(retry).succeedsWithin(TestCluster.TIMEOUT).isEqualTo(first);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DO 'BEGIN PERFORM sell(); END'", "SELECT sell(); SELECT sell()"})
+    void keyInAHintIsRefusedWhereItWouldBeIgnored(String sql) throws SQLException {
+        try (Connection connection = router.connect(Map.of("ApplicationName", "70"))) {
+            assertThat(TestDatabase.stateOf(connection, "/* omnisql: idempotency_key=hint */ " + sql))
+                    .isEqualTo("0A000");
+        }
+    }
 }

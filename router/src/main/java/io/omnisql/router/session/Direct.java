@@ -68,16 +68,13 @@ final class Direct {
         if (outline.traits().kind() == Kind.OTHER && !hasShardKey) {
             blocks.beginImplicit();
         }
-        String key = key(outline);
+        String key = key(request);
         try {
             String sought = route.isPinned || blocks.isOpen() ? null : KeyedRetry.keyOf(request, key);
             if (sought == null || KeyedRetry.hasFixedGroup(request, blocks.reachOf(request), layout)) {
                 return run(request, layout, route, key);
             }
-            try (var retry = new KeyedRetry(targets, route.settings, sought)) {
-                int group = retry.holder(shared.catalog().refresh()).orElse(route.group);
-                return run(request, layout, new Route(group, route.settings, false), key);
-            }
+            return runAfterSearch(request, route, sought, key);
         } finally {
             if (key != null) {
                 settings.clearIdempotencyKey();
@@ -97,9 +94,33 @@ final class Direct {
         return targets.group(Layout.FIRST_GROUP);
     }
 
-    private @Nullable String key(Outline outline) throws IOException {
-        String key = outline.isPlainRead() || blocks.isExplicit() ? null : settings.idempotencyKey();
-        if (key != null && blocks.isOpen()) {
+    /** A failover of group 1 ends the session that has the lock, so that is tried once more. */
+    private Target runAfterSearch(Request request, Route route, String sought, @Nullable String key)
+            throws IOException {
+        long start = client.position();
+        for (int attempt = 1; ; attempt++) {
+            try (var retry = new KeyedRetry(targets, route.settings, sought)) {
+                Layout layout = shared.catalog().refresh();
+                return run(
+                        request,
+                        layout,
+                        new Route(retry.holder(layout).orElse(route.group), route.settings, false),
+                        key);
+            } catch (IOException e) {
+                if (attempt == 2 || !client.takeBack(start)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** The session's key, if it applies. A node would ignore any key in a block that the router has begun. */
+    private @Nullable String key(Request request) throws IOException {
+        if (request.outline().isPlainRead() || blocks.isExplicit()) {
+            return null;
+        }
+        String key = settings.idempotencyKey();
+        if (blocks.isOpen() && KeyedRetry.keyOf(request, key) != null) {
             throw keyNeedsOneGroup();
         }
         return key;
@@ -341,8 +362,9 @@ final class Direct {
                 blocks.codeSettings().follow(target, changes, () -> target.run(request));
                 return target;
             } catch (IOException e) {
-                boolean isRepeatable =
-                        !isSent || key != null || request.outline().isPlainRead();
+                boolean isRepeatable = !isSent
+                        || KeyedRetry.keyOf(request, key) != null
+                        || request.outline().isPlainRead();
                 if (!isRepeatable || attempt == 2 || !client.takeBack(start)) {
                     throw new SqlFailure(
                             request.outline().isPlainRead()

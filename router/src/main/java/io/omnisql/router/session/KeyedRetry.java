@@ -29,18 +29,20 @@ final class KeyedRetry implements AutoCloseable {
     private final String key;
     private final Target first;
 
-    KeyedRetry(Targets targets, Map<String, String> settings, String key) throws IOException {
+    KeyedRetry(Targets targets, Map<String, String> settings, String key) {
         this.targets = targets;
         this.settings = settings;
         this.key = Sql.literal(key);
         this.first = targets.group(Layout.FIRST_GROUP);
-        var _ = ask(first, "SELECT pg_catalog.pg_advisory_lock(" + lock() + ")");
     }
 
     /** The key of the statement's hint, or else that of the session. */
     static @Nullable String keyOf(Request request, @Nullable String ofSession) {
         String hint = request.statement().traits().hints().get(ClientSettings.IDEMPOTENCY_KEY);
-        return hint == null ? ofSession : Messages.utf8(hint);
+        if (hint == null) {
+            return ofSession;
+        }
+        return hint.isEmpty() ? null : Messages.utf8(hint);
     }
 
     /** Whether each attempt writes to the same range. The guards refuse an UPDATE or DELETE whose range the planner does not know. */
@@ -53,8 +55,9 @@ final class KeyedRetry implements AutoCloseable {
         return (namesKey && request.executed() == null) || !reach.mayWriteShardedTable();
     }
 
-    /** Empty if no attempt has committed. */
+    /** Takes the lock. Empty if no attempt has committed. */
     OptionalInt holder(Layout layout) throws IOException {
+        var _ = ask(first, "SELECT pg_catalog.pg_advisory_lock(" + lock() + ")");
         for (int group : layout.groups()) {
             if (hasResult(targets.group(group))) {
                 return OptionalInt.of(group);

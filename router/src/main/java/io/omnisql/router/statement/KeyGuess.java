@@ -81,7 +81,7 @@ public record KeyGuess(
     /** The position of the key in the first row of VALUES. */
     private static int inserted(Outline statement, ShardedTable table, int name) {
         int column = table.keyPosition();
-        int at = name + 1;
+        int at = name + (statement.has(name + 1, "as") ? 3 : 1);
         if (statement.has(at, "(")) {
             column = -1;
             for (int count = 0; statement.word(at + 1).isName() && !statement.has(at, ")"); at += 2, count++) {

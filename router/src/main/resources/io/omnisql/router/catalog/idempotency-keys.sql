@@ -6,19 +6,22 @@ CREATE OR REPLACE FUNCTION omnisql.with_own_types(result bytea, type_names jsonb
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
   columns_max CONSTANT int := 1664;
+  head_bytes CONSTANT int := 7 + columns_max * (64 + 18);
+  head bytea := substr(result, 1, head_bytes);
   at int := 8;
   original bytea;
 BEGIN
-  IF length(result) < at OR substr(result, 1, 1) <> 'T' THEN
+  IF length(head) < at OR substr(head, 1, 1) <> 'T' THEN
     RETURN result;
   END IF;
-  FOR i IN 1 .. least(get_byte(result, 5) * 256 + get_byte(result, 6), columns_max) LOOP
-    at := at + position('\x00'::bytea IN substr(result, at, 64));
-    original := substr(result, at + 6, 4);
-    result := overlay(result PLACING '\x000000000000'::bytea || coalesce(oidsend(to_regtype(type_names ->> encode(original, 'hex'))), original) FROM at);
+  FOR i IN 1 .. least(get_byte(head, 5) * 256 + get_byte(head, 6), columns_max) LOOP
+    at := at + position('\x00'::bytea IN substr(head, at, 64));
+    original := substr(head, at + 6, 4);
+    EXIT WHEN length(original) < 4;
+    head := overlay(head PLACING '\x000000000000'::bytea || coalesce(oidsend(to_regtype(type_names ->> encode(original, 'hex'))), original) FROM at);
     at := at + 18;
   END LOOP;
-  RETURN result;
+  RETURN head || substr(result, head_bytes + 1);
 END $$;
 
 -- The argument for with_own_types in another group.

@@ -49,7 +49,7 @@ class OutlineTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             INSERT INTO kv VALUES (random(), -150)                        | true
             INSERT INTO public.kv (key, value) VALUES (('7'::int4), 150)  | true
-            INSERT INTO kv (key) VALUES ($1) ON CONFLICT DO NOTHING       | true
+            INSERT INTO kv AS k (key) VALUES ($1) ON CONFLICT DO NOTHING  | true
             INSERT INTO kv (key) VALUES ((100)::int * random())           | false
             INSERT INTO kv (key) VALUES (-random())                       | false
             INSERT INTO kv (key) VALUES (DEFAULT)                         | false
