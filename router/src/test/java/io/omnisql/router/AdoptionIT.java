@@ -58,12 +58,13 @@ class AdoptionIT {
             TestRouter router = database.startRouter(Map.of("postgres.programs-folder", PostgresPrograms.path("")));
             assertRefused(router, "table public.heir with its columns in another order");
             cluster.execute("DROP TABLE heir, base");
-            List<String> before = schema(cluster.node(1).sqlPort(), "copy");
+            List<String> before = schema(cluster.node(1).sqlPort(), "omnisql_partial_dump");
             asSuperuser(cluster, "CREATE TABLE public.privileged ()");
             router.start();
             assertRefused(router, "CREATE TABLE public.privileged");
             asSuperuser(cluster, "DROP TABLE public.privileged");
-            assertThat(schema(cluster.node(1).sqlPort(), "copy")).isEqualTo(before);
+            assertThat(schema(cluster.node(1).sqlPort(), "omnisql_partial_dump"))
+                    .isEqualTo(before);
 
             adoptDuringDdl(cluster, router);
             router.execute("DROP TABLE late", "CALL omnisql.shard_table('\"Shop\".bill', 'tenant', '{100}')");

@@ -350,6 +350,21 @@ class CommonSnapshotIT {
                 .contains("\n1\t", "\n101\t");
     }
 
+    @ParameterizedTest
+    @CsvSource({"nightly, 1, would miss rows", "omnisql_partial_dump, 0, CREATE TABLE public.purse"})
+    void groupRefusesADumpUnlessItAsksForAPartialOne(String application, int exitCode, String output)
+            throws IOException {
+        PostgresPrograms.assumeAvailable();
+        int port = database.group(1).node(1).sqlPort();
+        String named = "--dbname=host=127.0.0.1 port=%d dbname=omnisql user=%s password='%s' application_name=%s"
+                .formatted(port, TestCluster.ROLE, TestCluster.PASSWORD, application);
+
+        Program.Result result = run("pg_dump", port, named, "--table=purse");
+
+        assertThat(result.output()).contains(output);
+        assertThat(result.exitCode()).isEqualTo(exitCode);
+    }
+
     private static Program.Result run(String program, int port, String... options) throws IOException {
         String server = "--dbname=host=127.0.0.1 port=%d dbname=omnisql user=%s password='%s'"
                 .formatted(port, TestCluster.ROLE, TestCluster.PASSWORD);

@@ -63,6 +63,7 @@ final class ClientLogin implements Link.Listener {
     private @Nullable Startup checked;
     private @Nullable TlsSession encrypted;
     private long timer = -1;
+    private boolean refusesDumps;
     private boolean isOver;
 
     ClientLogin(Shared shared, Guards guards, Context loop, NetSocket socket) {
@@ -156,13 +157,7 @@ final class ClientLogin implements Link.Listener {
                     SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
                     "role \"" + startup.role() + "\" is OmniSQL's own and cannot log in from outside");
         }
-        // pg_dump reads no rows of a partitioned table, so the guards of a sharded database do not see it.
-        if (guards.routerSecret != null && "pg_dump".equals(parameters.get("application_name"))) {
-            throw new SqlFailure(SqlError.withHint(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "pg_dump at a group would miss rows of sharded tables",
-                    "Use backups, or COPY (TABLE name) TO at a router. For the schema alone, set PGAPPNAME."));
-        }
+        refusesDumps = guards.routerSecret != null && !isRouter && GroupDumps.admit(parameters);
         SqlError refusal =
                 shared.replication().unavailability().orElse(shared.registry().isDraining() ? Errors.DRAINING : null);
         if (refusal != null || shared.registry().isFull()) {
@@ -210,6 +205,9 @@ final class ClientLogin implements Link.Listener {
             return;
         }
         var session = new Session(shared, loop, client, startup, false);
+        if (refusesDumps) {
+            session.refuseDumps();
+        }
         if (!shared.registry().add(session)) {
             throw new SqlFailure(Errors.TOO_MANY_CLIENTS);
         }

@@ -84,6 +84,7 @@ final class Session implements Link.Listener, Target.Owner {
     private State current = new Opening();
     private boolean isHandling;
     private boolean isClientGone;
+    private boolean refusesDumps;
     private long pauseTimer = NO_TIMER;
     private @Nullable Pin countedPin;
     private Runnable uncountPin = () -> {};
@@ -124,6 +125,11 @@ final class Session implements Link.Listener, Target.Owner {
 
     boolean isLocal() {
         return isLocal;
+    }
+
+    /** The session will end if its client turns out to be pg_dump. */
+    void refuseDumps() {
+        refusesDumps = true;
     }
 
     /** Opens the first target and greets the client, or ends the session with the reason. */
@@ -314,6 +320,9 @@ final class Session implements Link.Listener, Target.Owner {
     }
 
     private void start(Request request, Transaction transaction) {
+        if (refusesDumps) {
+            GroupDumps.check(request);
+        }
         if (request.hasOnly("HS") && !(transaction instanceof Transaction.Block)) {
             becomeReady(transaction, true);
             return;

@@ -7,6 +7,7 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.sql.Classifier;
 import io.omnisql.postgres.sql.Dialect;
+import io.omnisql.postgres.sql.PgDump;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.change.SequenceBlocks;
@@ -43,11 +44,7 @@ final class Dump implements AutoCloseable {
             Pattern.compile("COPY " + RELATION + " (?:\\((.*)\\))? TO stdout;", Pattern.DOTALL);
     private static final Pattern SEQUENCE = Pattern.compile("SELECT last_value, is_called FROM " + RELATION);
     private static final String IS_POPULATED = "c.relispopulated,";
-    private static final String RESTRICTION = "restrict_nonsystem_relation_kind";
-    private static final byte[] ANNOUNCEMENT =
-            ("SELECT set_config(name, 'view, foreign-table', false) FROM pg_settings WHERE name = '" + RESTRICTION
-                            + "'")
-                    .getBytes(StandardCharsets.UTF_8);
+    private static final byte[] ANNOUNCEMENT = PgDump.ANNOUNCEMENT.getBytes(StandardCharsets.UTF_8);
 
     /** The transaction of a dump, its layout, and the session with its catalogs. */
     private record Source(Transaction transaction, Layout layout, Target catalogs) {}
@@ -71,7 +68,7 @@ final class Dump implements AutoCloseable {
     /** Whether pg_dump has sent this request. Under another application name, it is known by a setting that it makes at its start. */
     boolean isOfSession(Request request) throws IOException {
         isAnnounced = Arrays.equals(request.statement().sql(), ANNOUNCEMENT)
-                || (isAnnounced && settings.forServers().containsKey(RESTRICTION));
+                || (isAnnounced && settings.forServers().containsKey(PgDump.RESTRICTION));
         return isAnnounced || settings.isOfDump();
     }
 
@@ -86,7 +83,7 @@ final class Dump implements AutoCloseable {
             runInBlock(request, sql);
             return true;
         }
-        if (sql.startsWith("SELECT set_config(") && sql.contains(RESTRICTION)) {
+        if (sql.startsWith("SELECT set_config(") && sql.contains(PgDump.RESTRICTION)) {
             settings.changing(request.statement().traits());
             targets.control().run(request);
             return true;
@@ -167,7 +164,7 @@ final class Dump implements AutoCloseable {
 
     /** The restored sequence must continue after the blocks of all groups. Finding them needs views, which pg_dump has forbidden. */
     private void readSequence(Request request, String sequence) throws IOException {
-        List<Backend> all = joinAll(Settings.with(forGroups(), RESTRICTION, "")).stream()
+        List<Backend> all = joinAll(Settings.with(forGroups(), PgDump.RESTRICTION, "")).stream()
                 .map(Target::backend)
                 .toList();
         OptionalLong highest = new SequenceBlocks(all).highestBeyondFirstGroup(sequence);
