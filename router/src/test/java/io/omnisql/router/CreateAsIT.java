@@ -144,6 +144,8 @@ class CreateAsIT {
                 "CREATE MATERIALIZED VIEW made AS SELECT items() WITH NO DATA; SET omnisql.shard_key = 1; REFRESH MATERIALIZED VIEW made",
                 "CREATE MATERIALIZED VIEW made AS TABLE rate; CALL omnisql.shard_table('rate', 'n', '{5}')",
                 "DO 'BEGIN CREATE MATERIALIZED VIEW made AS TABLE rate; END'",
+                "DO $$ BEGIN EXECUTE 'EXPLAIN (ANALYZE) CREATE TABLE made AS TABLE rate'; END $$",
+                "DO $$ BEGIN EXECUTE 'EXPLAIN ANALYZE SELECT 1 INTO made'; END $$",
                 "CREATE TABLE made AS SELECT define()",
                 "CREATE TABLE made AS SELECT ctid AS address FROM item",
                 "SET omnisql.shard_key = 1; EXPLAIN ANALYZE CREATE TABLE made AS TABLE item"

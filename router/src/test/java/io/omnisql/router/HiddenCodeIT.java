@@ -43,6 +43,10 @@ class HiddenCodeIT {
             CREATE FUNCTION define() RETURNS int LANGUAGE sql AS 'CREATE TABLE IF NOT EXISTS hidden (); SELECT 1';
             CREATE FUNCTION counts() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM missed(0); RETURN NEW; END';
             CREATE FUNCTION passes() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+            CREATE FUNCTION has_item(int) RETURNS boolean LANGUAGE sql AS 'SELECT true FROM item WHERE key = 150';
+            CREATE FUNCTION remove_item(int) RETURNS void LANGUAGE sql AS 'DELETE FROM item WHERE key = 150';
+            CREATE OPERATOR @# (RIGHTARG = int, FUNCTION = has_item);
+            CREATE OPERATOR @^ (RIGHTARG = int, FUNCTION = remove_item);
             CREATE OPERATOR ### (RIGHTARG = int, FUNCTION = missed);
             CREATE OPERATOR @! (RIGHTARG = int, FUNCTION = locked);
             CREATE OPERATOR ~~ (LEFTARG = mood, RIGHTARG = int, FUNCTION = matches);
@@ -178,6 +182,8 @@ class HiddenCodeIT {
     @ValueSource(
             strings = {
                 "SELECT @! key FROM item WHERE key = 150",
+                "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; TABLE estate; SELECT @# 1",
+                "SET omnisql.shard_snapshot = separate; DECLARE c CURSOR FOR TABLE item; SELECT @^ 1; FETCH ALL FROM c",
                 "ALTER TABLE item ADD CHECK (locked(key))",
                 "DO 'BEGIN ALTER TABLE item ADD CHECK (locked(key)); END'",
                 "ALTER TABLE item ALTER name TYPE text USING ctid",

@@ -52,6 +52,8 @@ public enum Feature {
     COMPUTED_DEFINITION,
     /** ALTER INDEX or ALTER SEQUENCE within code, other than RENAME. */
     ALTERS_INDEX_OR_SEQUENCE,
+    /** EXPLAIN ANALYZE of a CREATE or SELECT INTO within code, which fires no event triggers. */
+    EXPLAINED_DEFINITION,
     /** CREATE of a temporary object. */
     TEMPORARY,
     /** WHEN OTHERS. */

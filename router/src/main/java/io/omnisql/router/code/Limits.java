@@ -47,6 +47,12 @@ public final class Limits {
         if (usage.has(Feature.LISTEN)) {
             throw refusal(definition, "would listen in only one group", "Send LISTEN as a statement of its own.");
         }
+        if (usage.has(Feature.EXPLAINED_DEFINITION)) {
+            throw refusal(
+                    definition,
+                    "would create a relation in only one group",
+                    "Send that EXPLAIN as a statement of its own.");
+        }
         if (usage.has(Feature.ROLES)) {
             throw refusal(
                     definition,

@@ -61,6 +61,8 @@ final class UsageScanner {
     private boolean isOnly;
     private boolean isInDefinition;
     private boolean isBeforeIndexOrSequence;
+    private boolean isAnalyzed;
+    private boolean isInString;
 
     /** Whether the text is only a piece or a pattern of dynamic SQL. */
     private boolean isComputed;
@@ -147,6 +149,7 @@ final class UsageScanner {
             inner.isComputed =
                     isCode && !(previous.equals("execute") && lexer.end() < text.length && text[lexer.end()] == ';');
             inner.isData = isData || (!isCode && !isBody);
+            inner.isInString = !isBody;
             inner.run(isWhole);
         }
     }
@@ -212,6 +215,9 @@ final class UsageScanner {
         if (previous.equals("when") || previous.equals("or")) {
             condition(word);
         }
+        if (isCode && command.equals("explain")) {
+            explained(word);
+        }
         if (command.equals("refresh") && (previous.equals("materialized") || word.equals("concurrently"))) {
             expected = Use.INSERT;
         } else if (previous.equals(".") || !takeClause(word)) {
@@ -225,6 +231,16 @@ final class UsageScanner {
                 && (next.equals("%")
                         || (next.isEmpty() && text[text.length - 1] == ' ')
                         || (next.equals("*") && command.equals("unlisten")));
+    }
+
+    /** Outside of dynamic SQL, INTO names a variable. */
+    private void explained(String word) {
+        isAnalyzed = word.equals("analyze") || word.equals("analyse") || (isAnalyzed && !word.equals("explain"));
+        boolean selectsInto =
+                isInString && word.equals("into") && !previous.equals("insert") && !previous.equals("merge");
+        mark(
+                Feature.EXPLAINED_DEFINITION,
+                isAnalyzed && (word.equals("create") || selectsInto) && !TEMPORARY.contains(next));
     }
 
     /** The name or the code of an error, or of its class, in an EXCEPTION clause. */

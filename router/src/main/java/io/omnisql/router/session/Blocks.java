@@ -96,6 +96,12 @@ final class Blocks {
                 temporaryCode.addedTo(transaction == null ? shared.engine().code() : transaction.code()));
     }
 
+    /** Whether a request is a plain read that also reaches no write through a view, an operator or a cast. */
+    boolean onlyReads(Request request) throws IOException {
+        return request.outline().isPlainRead()
+                && !(reachOf(request).mayWrite() && reachOf(request).mayWriteInFunctions());
+    }
+
     TemporaryCode temporaryCode() {
         return temporaryCode;
     }

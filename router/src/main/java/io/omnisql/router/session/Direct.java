@@ -317,10 +317,11 @@ final class Direct {
         }
     }
 
-    private static Target join(Transaction transaction, Request request, Route route) throws IOException {
+    private Target join(Transaction transaction, Request request, Route route) throws IOException {
         return transaction.isSerializable()
                         && !route.isPinned
                         && request.outline().readsNoTable()
+                        && !blocks.reachOf(request).callsStoredCode()
                 ? transaction.joinWithoutRows(route.group, route.settings)
                 : transaction.join(route.group, route.settings);
     }
@@ -362,12 +363,10 @@ final class Direct {
                 blocks.codeSettings().follow(target, changes, () -> target.run(request));
                 return target;
             } catch (IOException e) {
-                boolean isRepeatable = !isSent
-                        || KeyedRetry.keyOf(request, key) != null
-                        || request.outline().isPlainRead();
+                boolean isRepeatable = !isSent || KeyedRetry.keyOf(request, key) != null || blocks.onlyReads(request);
                 if (!isRepeatable || attempt == 2 || !client.takeBack(start)) {
                     throw new SqlFailure(
-                            request.outline().isPlainRead()
+                            blocks.onlyReads(request)
                                     ? SqlState.SERIALIZATION_FAILURE
                                     : SqlState.STATEMENT_COMPLETION_UNKNOWN,
                             "the connection to group " + route.group + " was lost: " + e.getMessage());

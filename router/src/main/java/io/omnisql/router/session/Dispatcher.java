@@ -244,7 +244,7 @@ final class Dispatcher implements AutoCloseable {
         if (request.outline().has(0, "declare")) {
             targets.heldCursors().checkName(request.outline().word(1).text());
         }
-        if (!request.outline().isPlainRead()) {
+        if (!blocks.onlyReads(request)) {
             cursors.beforeWrite();
         }
         if (everywhere.isDefiningBlock(request)) {
