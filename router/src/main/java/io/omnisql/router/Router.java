@@ -30,8 +30,8 @@ final class Router {
     private static final Duration START_MAX = Duration.ofMinutes(10);
     private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
-    /** In the router's PostgreSQL a client has two sessions, and at times a third. */
-    private static final int SESSIONS_PER_CLIENT = 3;
+    /** In the router's PostgreSQL a client has two sessions, and at times one for an analysis and one for cursors WITH HOLD. */
+    private static final int SESSIONS_PER_CLIENT = 4;
 
     /** For the history, dumps, idle sessions of analyses, and those that are just ending. */
     private static final int OWN_SESSIONS = 50;
@@ -107,7 +107,10 @@ final class Router {
                 ? chosen.sockets().get()
                 : PostgresServer.defaultSocketFolder(chosen.folder());
         var settings = new PostgresServer.Settings(
-                chosen.folder(), sockets, SESSIONS_PER_CLIENT * clientsMax + OWN_SESSIONS, Engine.PARAMETERS);
+                chosen.folder(),
+                sockets,
+                SESSIONS_PER_CLIENT * clientsMax + OWN_SESSIONS + Engine.SPARE_SESSIONS,
+                Engine.PARAMETERS);
         if (chosen.control().isPresent()) {
             return PostgresServer.sidecar(settings, chosen.control().get(), PostgresVersion.OF_ROUTERS);
         }

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +34,10 @@ class SessionStateIT {
             CREATE TABLE event (key int, tenant text);
             CREATE TABLE late (key int);
             INSERT INTO item SELECT generate_series(1, 600), 0;
+            CREATE TABLE line (key int, n int);
+            INSERT INTO line SELECT key, n FROM unnest('{1,150,450}'::int[]) AS key, generate_series(1, 3500) AS n;
+            CREATE FUNCTION same(n int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN n; END';
+            CREATE FUNCTION assign(name text, setting text) RETURNS text RETURN set_config(name, setting, false);
             CREATE FUNCTION enter(id int) RETURNS text RETURN set_config('app.tenant', id::text, false);
             CREATE FUNCTION visit(id int) RETURNS text RETURN set_config('app.tenant', id::text, true);
             CREATE FUNCTION leave() RETURNS void LANGUAGE sql AS 'RESET app.tenant';
@@ -65,12 +71,13 @@ class SessionStateIT {
     static void start() throws Exception {
         database = new TestDatabase(folder);
         database.addGroup(1, Map.of());
-        database.addGroup(1, Map.of());
+        database.addGroup(3, Map.of());
         plain = new PlainPostgres();
         plain.execute(SCHEMA);
         router = database.addRouter(Map.of());
         router.execute(SCHEMA, """
                 CALL omnisql.shard_table('item', 'key', '{101,401}');
+                CALL omnisql.shard_table('line', 'key', together_with => 'item');
                 CALL omnisql.shard_table('event', 'key', together_with => 'item')""");
     }
 
@@ -134,6 +141,8 @@ class SessionStateIT {
                 "BEGIN; INSERT INTO event VALUES (1, '150'); INSERT INTO event VALUES (150, '150'); COMMIT; ?",
                 "BEGIN; INSERT INTO event VALUES (1, '1'); INSERT INTO event VALUES (150, '150'); COMMIT; ?",
                 "SELECT enter(max(key)) FROM item; ?; BEGIN; SAVEPOINT s; SELECT visit(min(key)) FROM item; ?; ROLLBACK TO s; ?",
+                "SET omnisql.shard_key = 150; SELECT put('tenant', 2); SET LOCAL app.tenant = 1; SELECT tenant()",
+                "SET omnisql.shard_key = 150; SELECT put('tenant', 2); BEGIN; SELECT visit(1); SELECT enter(3); ROLLBACK; SELECT tenant()",
                 "PREPARE p (int) AS SELECT enter($1); EXECUTE p (4); ?",
                 "SET omnisql.shard_key = 1; SELECT enter(5); SET omnisql.shard_key = 150; SELECT tenant(); CALL enter_and_fail(); RESET omnisql.shard_key; ?",
                 "BEGIN; SET app.tenant = 1; SELECT lend('tenant', 2); SHOW app.tenant; SET app.tenant = 1; SELECT tenant(); COMMIT; ?",
@@ -143,6 +152,170 @@ class SessionStateIT {
             })
     void settingOfCodeIsThatOfTheWholeSession(String script) throws SQLException {
         assertSame(script);
+        assertSame("SET omnisql.read_level = local; " + script);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET LOCAL app.tenant = 1; SELECT enter(1)",
+                "SET LOCAL app.tenant = 1; SELECT enter(1) WHERE false",
+                "SET LOCAL app.tenant = 1; SAVEPOINT s; SELECT enter(1); ROLLBACK TO s",
+                "SET app.tenant = 1; SELECT put('tenant', 2)",
+                "SET app.tenant = 1; SET LOCAL app.tenant = 2; SELECT put('other', 3)",
+                "SELECT enter(1); SELECT put('tenant', 2)",
+                "SELECT put('tenant', 2); SET app.tenant = 1; SELECT put('tenant', 9)",
+                "RESET ALL; SET omnisql.shard_key = 150; SELECT put('tenant', 2)",
+                "SET timezone = 'Asia/Tokyo'; SELECT assign('lock_timeout', '7s'); SET LOCAL lock_timeout = 800",
+                "SET LOCAL lock_timeout = '7s'; SELECT assign('lock_timeout', '7s')",
+                "SET LOCAL lock_timeout = '7s'; SELECT put('other', 1)",
+                "SET app.tenant = 2; SELECT set_config('app.tenant', '3', n = 0) @2",
+                "INSERT INTO late VALUES (1); SET app.tenant = 2"
+            })
+    void settingThatClientAndCodeChangeInOneBlockKeepsItsLastValue(String block) throws SQLException {
+        String show = "; SELECT tenant() || current_setting('lock_timeout'); ";
+        for (String end : List.of("COMMIT", "ROLLBACK", "COMMIT AND CHAIN; ROLLBACK")) {
+            String key = block.contains("late") ? "1" : "150";
+            assertSame("SET omnisql.shard_key = " + key + "; SET app.tenant = 9; BEGIN; " + block + show + end + show
+                    + "SHOW app.tenant");
+        }
+    }
+
+    @Test
+    void settingWithAShardKeyFollowsRandomChangesToFewValues() throws SQLException {
+        List<String> steps = List.of(
+                ("BEGIN|COMMIT; BEGIN|COMMIT|ROLLBACK|BEGIN; SAVEPOINT s|ROLLBACK TO s|SELECT enter(#)|SELECT enter(#) WHERE false|"
+                                + "SELECT visit(#)|SELECT put('tenant', #)|SELECT put('other', #)|SELECT lend('tenant', #)|SET app.tenant = #|SET LOCAL app.tenant = #|"
+                                + "SELECT set_config('app.tenant', '#', false)|RESET app.tenant|SELECT tenant()")
+                        .split("\\|", -1));
+        var random = new Random(TestDatabase.seed());
+        for (int i = 0; i < Integer.getInteger("scripts", 40); i++) {
+            assertSame(random.ints(12, 0, steps.size())
+                    .mapToObj(step -> steps.get(step).replace("#", Integer.toString(random.nextInt(3))))
+                    .collect(Collectors.joining(
+                            "; ",
+                            "SET omnisql.shard_key = 150; BEGIN; SAVEPOINT s; ",
+                            "; SELECT tenant(); COMMIT; SELECT tenant()")));
+        }
+    }
+
+    @Test
+    void settingOfCodeDoesNotPinTheSessionInItsGroup() throws SQLException {
+        try (Connection connection = router.connect()) {
+            TestCluster.execute(
+                    connection,
+                    "SET omnisql.shard_key = 150",
+                    "SELECT enter(1)",
+                    "BEGIN",
+                    "SET LOCAL app.tenant = 2",
+                    "SELECT enter(2)",
+                    "COMMIT");
+            assertThat(TestCluster.query(connection, "SHOW omnisql.pinned")).containsExactly("no");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DECLARE c CURSOR FOR LINES; SAVEPOINT s; FETCH c; ROLLBACK TO s; UPDATE line SET n = -n; MOVE 1500 c; FETCH c; ROLLBACK TO s; FETCH ALL c",
+                "DECLARE c CURSOR FOR LINES; SAVEPOINT s; SAVEPOINT t; MOVE 4000 c; RELEASE t; SELECT 1 / n @2; ROLLBACK TO s; FETCH ALL c; CLOSE c",
+                "DECLARE c CURSOR WITH HOLD FOR LINES; SAVEPOINT s; FETCH c; ROLLBACK TO s; COMMIT; FETCH ALL c",
+                "DECLARE c CURSOR FOR SELECT same(n) FROM line WHERE n > (SELECT 1) ORDER BY key, n; SAVEPOINT s; FETCH c; ROLLBACK TO s; FETCH ALL c",
+                "SET omnisql.shard_snapshot = separate; DECLARE c CURSOR FOR TABLE line; SAVEPOINT s; FETCH c; ROLLBACK TO s; MOVE 10490 c; FETCH ALL c",
+                "DECLARE c CURSOR FOR LINES FOR SHARE; SAVEPOINT s; FETCH c; ROLLBACK TO s; CLOSE c",
+                "SAVEPOINT s; DECLARE c CURSOR FOR LINES; FETCH c; ROLLBACK TO s; DECLARE c CURSOR FOR LINES; FETCH c; ROLLBACK TO s; FETCH c"
+            })
+    void cursorSurvivesRollbacksToLaterSavepoints(String script) throws SQLException {
+        for (String level : List.of("READ COMMITTED", "REPEATABLE READ")) {
+            assertSame("BEGIN ISOLATION LEVEL " + level + "; "
+                    + script.replace("LINES", "SELECT key * n FROM line ORDER BY key, n"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "TABLE line FOR UPDATE; SAVEPOINT s; FETCH c; ROLLBACK TO s; FETCH c",
+                "SELECT same(n) FROM line; SAVEPOINT s; FETCH c; ROLLBACK TO s; DELETE FROM line WHERE n = 3000; FETCH 2000 c"
+            })
+    void cursorThatCannotContinueAfterARollbackIsRefused(String script) throws SQLException {
+        assertLastIsRefused("BEGIN; DECLARE c CURSOR FOR " + script);
+    }
+
+    @Test
+    void cursorThatFindsOtherRowsAfterARollbackIsRefused() throws SQLException {
+        router.execute("CREATE TABLE copy AS TABLE line", "CALL omnisql.shard_table('copy', 'key', '{101}')");
+        try (Connection connection = router.connect()) {
+            TestCluster.execute(
+                    connection,
+                    "SET omnisql.shard_snapshot = separate",
+                    "BEGIN",
+                    "DECLARE c CURSOR FOR TABLE copy",
+                    "SAVEPOINT s",
+                    "FETCH c",
+                    "ROLLBACK TO s");
+            router.execute("DELETE FROM copy WHERE n = 5");
+            assertThat(TestDatabase.stateOf(connection, "FETCH ALL c")).isEqualTo("0A000");
+        } finally {
+            router.execute("DROP TABLE copy");
+        }
+    }
+
+    @Test
+    void heldCursorKeepsItsRowsWhileARangeMoves() throws SQLException {
+        router.execute("CREATE TABLE moved AS TABLE item", "CALL omnisql.shard_table('moved', 'key', '{101,401}')");
+        try (Connection connection = router.connect()) {
+            TestCluster.execute(connection, "BEGIN", "DECLARE c CURSOR WITH HOLD FOR TABLE moved", "FETCH c", "COMMIT");
+            router.execute("CALL omnisql.move_range('moved', 401, 2)", "DELETE FROM moved");
+            assertThat(TestCluster.query(connection, "TABLE moved")).isEmpty();
+            assertThat(TestCluster.query(connection, "FETCH ALL c")).hasSize(599);
+        } finally {
+            router.execute("DROP TABLE moved");
+        }
+    }
+
+    @Test
+    void heldCursorWhoseCommitIsCancelledRollsItsBlockBack() throws SQLException {
+        try (Connection connection = router.connect()) {
+            TestCluster.execute(
+                    connection,
+                    "BEGIN",
+                    "DECLARE c CURSOR WITH HOLD FOR SELECT pg_sleep(1) FROM item",
+                    "DELETE FROM item WHERE key = 150");
+            var commit = CompletableFuture.supplyAsync(() -> TestDatabase.stateOf(connection, "COMMIT"));
+            Awaitility.await().atMost(TestCluster.TIMEOUT).until(() -> {
+                connection.unwrap(PGConnection.class).cancelQuery();
+                return commit.isDone();
+            });
+            assertThat(commit).isCompletedWithValue("57014");
+            assertThat(TestDatabase.stateOf(connection, "FETCH c")).isEqualTo("34000");
+            assertThat(TestCluster.query(connection, "TABLE item")).hasSize(600);
+        }
+    }
+
+    @Test
+    void heldCursorsOfAllClientsLeaveOneToEach() throws SQLException {
+        String declare = "SELECT 1; DECLARE c%d CURSOR WITH HOLD FOR TABLE item";
+        List<Connection> clients = new ArrayList<>();
+        List<String> states = new ArrayList<>();
+        try {
+            for (int client = 0; client < 9; client++) {
+                clients.add(router.connect());
+                TestCluster.execute(clients.getLast(), declare.formatted(0));
+                for (int i = 1; i < 8; i++) {
+                    states.add(TestDatabase.stateOf(clients.getLast(), declare.formatted(i)));
+                }
+            }
+            assertThat(states).containsOnly("", "54000").endsWith("54000");
+            TestCluster.execute(clients.getFirst(), "CLOSE ALL");
+            TestCluster.execute(clients.getLast(), declare.formatted(1));
+        } finally {
+            for (Connection client : clients) {
+                try (client) {
+                    TestCluster.execute(client, "CLOSE ALL");
+                }
+            }
+        }
     }
 
     @ParameterizedTest
@@ -260,14 +433,18 @@ class SessionStateIT {
                 "BEGIN; SELECT lend('tenant', 1); SELECT tenant() @2",
                 "SELECT set_config('app.tenant', '1', n = 0) @1",
                 "SELECT set_config('omnisql.shard_key', '1', false) @1",
-                "BEGIN; SET LOCAL app.tenant = 1; SELECT enter(1)",
+                "BEGIN; SET LOCAL app.tenant = 1; SELECT enter(1); SELECT tenant() @2",
+                "SET lock_timeout = 900; BEGIN; SET LOCAL lock_timeout = 0; DO 'BEGIN RESET lock_timeout;END'",
                 "INSERT INTO late VALUES (1)",
-                "SET omnisql.shard_key = 1; BEGIN; INSERT INTO late VALUES (1); SET app.tenant = 2",
                 "BEGIN; DECLARE c CURSOR FOR SELECT enter(1)",
                 "INSERT INTO event VALUES (1), (150)",
                 "SELECT set_config('role', 'none', false) FROM item"
             })
     void settingInDoubtIsRefused(String script) throws SQLException {
+        assertLastIsRefused(script);
+    }
+
+    private static void assertLastIsRefused(String script) throws SQLException {
         List<String> statements = statements(script);
         try (Connection connection = router.connect()) {
             for (String sql : statements.subList(0, statements.size() - 1)) {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class Engine {
     /** The port in the name of the socket at which the foreign servers reach the router. */
     public static final int GATEWAY_PORT = 5435;
+
+    /** The number of {@link #spareSessions}. */
+    public static final int SPARE_SESSIONS = 50;
 
     /** PostgreSQL's settings that differ from a node's. */
     public static final Map<String, String> PARAMETERS = Map.ofEntries(
@@ -89,6 +93,7 @@ public final class Engine {
     private volatile @Nullable Copy copy;
     private @Nullable Draft draft;
     private final Map<Backend, String> keptCopies = new ConcurrentHashMap<>();
+    private final Semaphore spareSessions = new Semaphore(SPARE_SESSIONS);
     private long copies;
     private volatile StoredCode code = StoredCode.NONE;
     private boolean isCodeOutdated;
@@ -291,6 +296,11 @@ public final class Engine {
         connect(built.database, layout);
         draft = new Draft(entry, built);
         return built;
+    }
+
+    /** A client needs a permit for each session beyond its own share. */
+    public Semaphore spareSessions() {
+        return spareSessions;
     }
 
     /** Keeps the copy of an idle session until {@link #releaseCopy}, unless a role with objects in it is dropped. */

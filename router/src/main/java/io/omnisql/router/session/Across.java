@@ -11,6 +11,7 @@ import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.change.SchemaChange;
+import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Limits;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.code.SettingChanges;
@@ -89,15 +90,16 @@ final class Across implements AutoCloseable {
             }
         }
         int usualDepth = cursorDepth;
+        targets.heldCursors().reserve(1);
         try {
             return targets.inOwnEngine(() -> {
                 Target holder = runInEngine(request, layout);
-                targets.heldCursors()
-                        .addUncommitted(name, holder, blocks.transaction().savepointCount());
+                targets.heldCursors().addUncommitted(name, holder);
                 return holder;
             });
         } finally {
             cursorDepth = usualDepth;
+            targets.heldCursors().reserve(0);
         }
     }
 
@@ -274,7 +276,7 @@ final class Across implements AutoCloseable {
         }
         if (HeldCursors.isDeclaredBy(request.outline()) && !blocks.isOpen()) {
             hold(transaction, engine, request);
-        } else if (isCursor) {
+        } else if (isCursor || (request.outline().has(0, "declare") && !reach.has(Feature.ROW_LOCK))) {
             snapshot.take(shared.barrier(), transaction, forGroups);
         } else if (isAutocommitQuery(request) && !pushdown.wasSplit()) {
             transaction.checkNotRewritten();
@@ -304,8 +306,8 @@ final class Across implements AutoCloseable {
 
     private void hold(Transaction transaction, Target engine, Request request) throws IOException {
         String name = request.outline().word(1).text();
-        targets.heldCursors().add(name, engine);
         try {
+            targets.heldCursors().add(name, engine);
             relay.during(transaction, forGroups(request), OwnWrites.ofCursor(false), snapshot, () -> store(engine));
             transaction.checkNotRewritten();
         } catch (IOException | SqlFailure | Rejected e) {
@@ -353,8 +355,11 @@ final class Across implements AutoCloseable {
     void resume(Target holder, boolean isAfterWrite, StatementSnapshot ofCursor, Work work) throws IOException {
         applySettings(holder);
         relay.listenTo(holder);
+        Map<String, String> forGroups = blocks.transaction().hasSavepoints()
+                ? Settings.with(settings.forServers(), Scans.SYNCHRONIZED, "off")
+                : settings.forServers();
         try {
-            relay.during(blocks.transaction(), settings.forServers(), OwnWrites.ofCursor(isAfterWrite), ofCursor, work);
+            relay.during(blocks.transaction(), forGroups, OwnWrites.ofCursor(isAfterWrite), ofCursor, work);
         } catch (Rejected e) {
             throw relay.hasOldMap() ? Refusal.moved() : e;
         }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** The client's settings that one session has, and the statements that change them. */
 final class AppliedSettings {
     /** No setting has this value. */
-    private static final String UNKNOWN = "\0";
+    static final String UNKNOWN = "\0";
 
     /** A group's node surveys a session after each change of its settings, which pays only in a long series. The length is an estimate. */
     private static final int GENERIC_RUNS_MIN = 200;
@@ -214,12 +214,18 @@ final class AppliedSettings {
         own.removeIf(SettingChanges::isCopied);
         changedByCode(own, own);
         for (String name : names) {
-            if (name.contains(".") && !outside.containsKey(name) && session.status() != 'I') {
+            if (name.contains(".") && !outside.containsKey(name)) {
                 outside = Settings.with(outside, name, "");
                 atSavepoints.replaceAll(saved -> saved.containsKey(name) ? saved : Settings.with(saved, name, ""));
                 setLocally.add(name);
             }
         }
+    }
+
+    /** These settings may have any value after the open transaction. */
+    void forgetAfterTransaction(Set<String> names) {
+        setLocally.addAll(names);
+        names.forEach(name -> outside = Settings.with(outside, name, UNKNOWN));
     }
 
     /** These settings may have any value now. */

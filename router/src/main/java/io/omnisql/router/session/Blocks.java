@@ -59,7 +59,7 @@ final class Blocks {
         this.client = client;
         this.storing = storing;
         this.control = targets.control();
-        this.codeSettings = new CodeSettings(control, settings, client);
+        this.codeSettings = new CodeSettings(control, settings, client, this::subtransaction);
     }
 
     /** I, T or E. */
@@ -88,6 +88,10 @@ final class Blocks {
             transaction = new Transaction(shared, targets, mode());
         }
         return transaction;
+    }
+
+    Subtransaction subtransaction() {
+        return transaction == null ? Subtransaction.TOP : transaction.subtransaction();
     }
 
     /** What a request may do, in the schema that the client sees. */
@@ -204,14 +208,10 @@ final class Blocks {
     private void follow(Prepared statement, String name) throws IOException {
         switch (statement.action()) {
             case SAVEPOINT -> transaction().savepoint(name);
-            case RELEASE -> {
-                transaction().release(name);
-                targets.heldCursors().released(transaction().savepointCount());
-            }
+            case RELEASE -> transaction().release(name);
             case ROLLBACK_TO -> {
                 settings.reverted(false);
                 transaction().rollBackTo(name);
-                targets.heldCursors().rolledBack(transaction().savepointCount());
             }
             case TRANSACTION_MODE -> {
                 if (transaction != null) {
@@ -240,6 +240,7 @@ final class Blocks {
                 end(() -> control.runOwn("ROLLBACK"));
                 throw e;
             }
+            codeSettings.committed();
         }
         end(inControl);
     }
@@ -270,7 +271,7 @@ final class Blocks {
         }
         transaction = null;
         isImplicit = false;
-        targets.heldCursors().rolledBack(0);
+        targets.heldCursors().endBlock();
         codeSettings.endBlock();
         settings.reverted(true);
         inControl.run();

@@ -1,15 +1,19 @@
 package io.omnisql.router.session;
 
 import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Sql;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the settings that one client's functions, triggers and DO blocks change. It reads them before and after a statement, and repeats
@@ -17,28 +21,31 @@ import java.util.stream.Collectors;
  * their group for as long as they last.
  */
 final class CodeSettings {
-    /** With more names in one block, any setting counts as one of them. */
     private static final int NAMES_MAX = 2_000;
 
-    private static final String ANY = "";
-
+    private final Set<String> named = new HashSet<>();
     private final Target control;
     private final Settings settings;
     private final Channel client;
+    private final Supplier<Subtransaction> subtransaction;
+    private final LastingValues lasting = new LastingValues();
 
     /** The settings of the open block whose present value may end with it. */
     private final Set<String> setLocally = new HashSet<>();
 
-    private final Set<String> setByClient = new HashSet<>();
-    private final Set<String> setWithoutCopy = new HashSet<>();
+    /** The session in which only the commit shows what code has set. */
+    private @Nullable Target inDoubt;
+
     private OptionalInt groupOfBlock = OptionalInt.empty();
     private OptionalInt groupOfSession = OptionalInt.empty();
     private boolean hasCopiedInBlock;
+    private boolean hasComputedLocal;
 
-    CodeSettings(Target control, Settings settings, Channel client) {
+    CodeSettings(Target control, Settings settings, Channel client, Supplier<Subtransaction> subtransaction) {
         this.control = control;
         this.settings = settings;
         this.client = client;
+        this.subtransaction = subtransaction;
     }
 
     /** The only group that has all settings of the client, if some could not be copied. */
@@ -57,72 +64,130 @@ final class CodeSettings {
             statement.run();
             return;
         }
-        if (!changes.canBeCopied()) {
-            noteExclusive(changes.lasting(), setWithoutCopy, setByClient);
-            statement.run();
-            confine(target, changes);
-            return;
+        count(changes);
+        if (hasComputedLocal) {
+            setLocally.addAll(changes.lasting());
         }
-        Map<String, String> before = Settings.valuesIn(target.backend(), changes.names());
+        // After a rollback the control session's value would replace one that only the group has.
+        boolean isCopied = changes.canBeCopied()
+                && !(isInBlock()
+                        && groupOfSession.equals(OptionalInt.of(target.site().group())));
+        boolean mayHideChange = isInBlock()
+                && target.site().group() > 0
+                && !changes.lasting().isEmpty()
+                && !(isCopied && Collections.disjoint(changes.lasting(), setLocally));
+        Map<String, String> markers = mayHideChange ? lasting.mark(target, setLocally) : Map.of();
+        Map<String, String> before = Settings.valuesIn(target.backend(), isCopied ? changes.names() : Set.of());
         long start = client.position();
         try {
             statement.run();
         } catch (Rejected e) {
-            if (!isInBlock()) { // A procedure may have committed before its error.
-                copyOrFail(target, changes, before, start);
+            if (!isInBlock() && isCopied) { // A procedure may have committed before its error.
+                afterStatement(start, () -> copy(target, changes, before, markers));
             }
             throw e;
         }
-        copyOrFail(target, changes, before, start);
+        afterStatement(start, () -> {
+            if (isCopied) {
+                copy(target, changes, before, markers);
+                return;
+            }
+            if (mayHideChange) {
+                awaitCommit(target, changes.lasting(), markers);
+            }
+            confine(target, changes);
+        });
     }
 
-    /** Outside a block the statement has committed, so the session cannot go on without its settings. */
-    private void copyOrFail(Target target, SettingChanges changes, Map<String, String> before, long start)
-            throws IOException {
+    private void afterStatement(long start, Across.Work work) throws IOException {
         try {
-            copy(target, changes, before);
+            work.run();
         } catch (IOException | SqlFailure | Rejected e) {
             client.takeBack(start);
             if (isInBlock()) {
                 throw e;
             }
-            control.backend().close();
-            throw new SqlFailure(Errors.STATE_LOST);
+            throw endSession();
         }
     }
 
-    private void copy(Target target, SettingChanges changes, Map<String, String> before) throws IOException {
-        Map<String, String> after = Settings.valuesIn(target.backend(), changes.names());
-        Set<String> changed = after.keySet().stream()
-                .filter(name -> !after.getOrDefault(name, "").equals(before.get(name)))
-                .collect(Collectors.toSet());
-        for (String name : changes.lasting()) {
-            // Nothing shows whether the code has made a local value last.
-            if (before.containsKey(name)
-                    && !changed.contains(name)
-                    && (setLocally.contains(name) || setLocally.contains(ANY))) {
+    /** After a commit the session cannot go on without its settings. */
+    private SqlFailure endSession() {
+        control.backend().close();
+        return new SqlFailure(Errors.STATE_LOST);
+    }
+
+    private void copy(Target target, SettingChanges changes, Map<String, String> before, Map<String, String> markers)
+            throws IOException {
+        Map<String, String> changed = Settings.valuesIn(target.backend(), changes.names());
+        Set<String> unclear = new HashSet<>(changed.keySet());
+        if (isInBlock()) {
+            changes.local().stream().filter(changed::containsKey).forEach(setLocally::add);
+        }
+        changed.entrySet().removeAll(before.entrySet());
+        // Nothing shows whether the code has made a local value last.
+        unclear.removeIf(
+                name -> changed.containsKey(name) || !changes.lasting().contains(name) || !setLocally.contains(name));
+        if (!unclear.isEmpty()) {
+            awaitCommit(target, unclear, markers);
+        }
+        if (!adopt(changed, changes.local(), target)) {
+            confine(target, changes);
+            return;
+        }
+        target.settings().changedByCode(changed.keySet(), changes.lasting());
+        if (isInBlock()) {
+            lasting.changed(changed.keySet(), confinement().isPresent());
+        }
+    }
+
+    /** Code may have set these for the session. The block stays in its group, whose commit will show that. */
+    private void awaitCommit(Target target, Set<String> names, Map<String, String> markers) throws IOException {
+        int group = target.site().group();
+        if (group == 0 || confinement().orElse(group) != group) {
+            throw unclearValue(names.iterator().next());
+        }
+        lasting.changed(names.stream().filter(SettingChanges::isCopied).collect(Collectors.toSet()), true);
+        lasting.keep(markers, subtransaction.get());
+        inDoubt = target;
+        groupOfBlock = OptionalInt.of(group);
+        Set<String> builtIn = new HashSet<>(names);
+        builtIn.removeIf(name -> name.contains(".") || !setLocally.contains(name));
+        Settings.valuesIn(target.backend(), builtIn).forEach((name, value) -> {
+            if (lasting.isMarker(name, value)) {
                 throw unclearValue(name);
             }
-        }
-        note(changes.local(), setLocally);
-        after.keySet().retainAll(changed);
-        if (changed.isEmpty() || adopt(after, changes, target)) {
-            target.settings().changedByCode(changed, changes.lasting());
-        } else {
-            confine(target, changes);
+        });
+    }
+
+    /** The groups have committed the block, and the control session is about to. */
+    void committed() {
+        try {
+            if (inDoubt != null && !adopt(lasting.read(inDoubt), Set.of(), inDoubt)) {
+                throw endSession();
+            }
+        } catch (IOException | SqlFailure | Rejected e) {
+            throw endSession();
         }
     }
 
-    /** Returns false for a value that only a group accepts, such as a role that is not committed. */
-    private boolean adopt(Map<String, String> values, SettingChanges changes, Target source) throws IOException {
-        boolean isInBlock = isInBlock();
-        String sql = values.entrySet().stream()
+    private static String assignments(Map<String, String> values, Set<String> local) {
+        return values.entrySet().stream()
                 .map(each -> "pg_catalog.set_config(%s, %s, %s)"
                         .formatted(
                                 Sql.literal(each.getKey()),
                                 Sql.literal(each.getValue()),
-                                changes.local().contains(each.getKey())))
+                                local.contains(each.getKey())))
                 .collect(Collectors.joining(", ", "SELECT ", ""));
+    }
+
+    /** Returns false for a value that only a group accepts, such as a role that is not committed. */
+    private boolean adopt(Map<String, String> values, Set<String> local, Target source) throws IOException {
+        if (values.isEmpty()) {
+            return true;
+        }
+        boolean isInBlock = isInBlock();
+        String sql = assignments(values, local);
         settings.changing(values.keySet());
         try {
             control.runOwn(isInBlock ? "SAVEPOINT omnisql_copy; " + sql + "; RELEASE omnisql_copy" : sql);
@@ -140,7 +205,7 @@ final class CodeSettings {
     }
 
     private void confine(Target target, SettingChanges changes) {
-        note(changes.local(), setLocally);
+        noteLocal(changes);
         if (changes.lasting().isEmpty()) {
             groupOfBlock = OptionalInt.of(target.site().group());
         } else {
@@ -149,25 +214,34 @@ final class CodeSettings {
         }
     }
 
-    /** The client's own SET, RESET or set_config is about to run in the control session. */
-    void changingByClient(SettingChanges changes) {
-        noteExclusive(changes.names(), setByClient, setWithoutCopy);
-        note(changes.local(), setLocally);
-    }
-
-    /** After the block the router gives the group the client's value, which would replace a later one of the code. */
-    private void noteExclusive(Set<String> names, Set<String> noted, Set<String> excluded) {
-        for (String name : names) {
-            if (SettingChanges.isCopied(name) && excluded.contains(name)) {
-                throw unclearValue(name);
-            }
+    /**
+     * The client's own SET, RESET or set_config has run in the control session, in a block.
+     *
+     * @param group the session that has run it too
+     */
+    void changedByClient(SettingChanges changes, @Nullable Target group) throws IOException {
+        noteLocal(changes);
+        lasting.changed(settings.copiedAmong(changes.names()), group != null);
+        if (group != null && changes.canBeCopied() && !changes.lasting().isEmpty()) { // The value may be volatile.
+            group.backend().execute(assignments(Settings.valuesIn(control.backend(), changes.lasting()), Set.of()));
         }
-        note(names, noted);
     }
 
-    private void note(Set<String> names, Set<String> noted) {
+    /** Bounds what a block remembers. Throws if it names too many settings. */
+    void count(SettingChanges changes) {
         if (isInBlock()) {
-            noted.addAll(noted.size() < NAMES_MAX ? names : Set.of(ANY));
+            if (named.size() >= NAMES_MAX && !named.containsAll(changes.names())) {
+                throw new SqlFailure(
+                        SqlState.PROGRAM_LIMIT_EXCEEDED, "a transaction can change at most " + NAMES_MAX + " settings");
+            }
+            named.addAll(changes.names());
+        }
+    }
+
+    private void noteLocal(SettingChanges changes) {
+        if (isInBlock()) {
+            setLocally.addAll(settings.copiedAmong(changes.local()));
+            hasComputedLocal |= changes.local().contains("");
         }
     }
 
@@ -183,8 +257,10 @@ final class CodeSettings {
 
     void endBlock() {
         setLocally.clear();
-        setByClient.clear();
-        setWithoutCopy.clear();
+        named.clear();
+        lasting.clear();
+        inDoubt = null;
+        hasComputedLocal = false;
         groupOfBlock = OptionalInt.empty();
         hasCopiedInBlock = false;
     }

@@ -2,21 +2,29 @@ package io.omnisql.router.session;
 
 import io.omnisql.router.code.SettingChanges;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Where and since when the cursors and portals of one client are open. */
 final class Cursors {
     private static final int CURSORS_MAX = 10_000;
 
-    private record Cursor(Target holder, long writesBefore, StatementSnapshot snapshot, SettingChanges changes) {}
+    private record Cursor(
+            Target holder,
+            long writesBefore,
+            StatementSnapshot snapshot,
+            SettingChanges changes,
+            Subtransaction openedIn) {}
 
     private final Targets targets;
+    private final Blocks blocks;
     private final LinkedHashMap<String, Cursor> open = new LinkedHashMap<>();
     private long writes;
     private long writesAtDefinition;
 
-    Cursors(Targets targets) {
+    Cursors(Targets targets, Blocks blocks) {
         this.targets = targets;
+        this.blocks = blocks;
     }
 
     /** A statement that may write is about to run. */
@@ -31,7 +39,7 @@ final class Cursors {
 
     void opened(String name, Target holder, StatementSnapshot snapshot, SettingChanges changes) {
         snapshot(name).close();
-        open.putLast(name, new Cursor(holder, writes, snapshot, changes));
+        open.putLast(name, new Cursor(holder, writes, snapshot, changes, blocks.subtransaction()));
         if (open.size() > CURSORS_MAX) {
             open.pollFirstEntry();
         }
@@ -66,11 +74,26 @@ final class Cursors {
     }
 
     void closePortal(String name) {
-        Cursor cursor = open.remove(name);
-        if (cursor != null) {
-            cursor.holder.closeLater('P', name);
-            cursor.snapshot.close();
-        }
+        Optional.ofNullable(open.get(name)).ifPresent(cursor -> cursor.holder.closeLater('P', name));
+        closed(name);
+    }
+
+    /** Its session has closed it. */
+    void closed(String name) {
+        snapshot(name).close();
+        open.remove(name);
+        targets.heldCursors().remove(name);
+    }
+
+    /** The router's PostgreSQL lacks the client's savepoints. So after a ROLLBACK TO this ends the cursors there that are undone or have failed. */
+    void rolledBack() {
+        Map.copyOf(open).forEach((name, cursor) -> {
+            if (cursor.holder.site().group() == 0
+                    && (cursor.openedIn.isRolledBack()
+                            || cursor.holder.backend().status() == 'E')) {
+                closePortal(name);
+            }
+        });
     }
 
     /** The servers have closed them all. */

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Executes the statements of one client, each in the way of its {@link Action}, and keeps its prepared statements and cursors. */
 final class Dispatcher implements AutoCloseable {
@@ -59,8 +60,8 @@ final class Dispatcher implements AutoCloseable {
         this.settings = settings;
         this.client = client;
         targets.setDefaults(settings.ofStartup());
-        this.cursors = new Cursors(targets);
         this.blocks = new Blocks(shared, targets, settings, client, this::storeCursor);
+        this.cursors = new Cursors(targets, blocks);
         this.across = new Across(shared, targets, settings, blocks, client);
         this.direct = new Direct(shared, targets, settings, blocks, client, across);
         this.everywhere = new Everywhere(shared, targets, settings, blocks, client);
@@ -82,7 +83,7 @@ final class Dispatcher implements AutoCloseable {
             blocks.beginImplicit();
         }
         if (blocks.status() == 'E') {
-            blocks.run(request);
+            controlBlock(request);
             return;
         }
         if (dump.isOfSession(request) && dump.run(request)) {
@@ -92,7 +93,7 @@ final class Dispatcher implements AutoCloseable {
             blocks.temporaryCode().refresh();
         }
         switch (actionOf(request)) {
-            case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, RELEASE, ROLLBACK_TO -> blocks.run(request);
+            case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, RELEASE, ROLLBACK_TO -> controlBlock(request);
             case TRANSACTION_MODE -> setTransaction(request);
             case SETTING -> set(request);
             case LOCAL -> holderOfSettings(request.outline()).run(request);
@@ -114,6 +115,13 @@ final class Dispatcher implements AutoCloseable {
                 throw Sql.unsupported(
                         "prepared transactions are not supported through a router", "Connect to a group for them.");
             case DATA -> runData(withQueryForCopy(resolved(request)));
+        }
+    }
+
+    private void controlBlock(Request request) throws IOException {
+        blocks.run(request);
+        if (request.statement().action() == Action.ROLLBACK_TO) {
+            cursors.rolledBack();
         }
     }
 
@@ -143,30 +151,33 @@ final class Dispatcher implements AutoCloseable {
         Statement statement = request.statement().traits();
         Parameters bound = request.parameters();
         Settings.check(statement);
-        if (blocks.isOpen()) {
-            blocks.codeSettings().changingByClient(blocks.changesOf(request));
-        }
-        if (blocks.confinement().isPresent()) {
-            setInGroup(request, blocks.confinement().getAsInt());
-        }
+        SettingChanges changes = blocks.changesOf(request);
+        blocks.codeSettings().count(changes);
+        Target group = blocks.confinement().isPresent()
+                ? setInGroup(
+                        request,
+                        settings.copiedAmong(changes.names()),
+                        blocks.confinement().getAsInt())
+                : null;
         if (statement.has(Trait.SET_CONFIG)) { // A node needs no names of local settings, but a router copies them too.
             statement = statement.boundTo(request.statement().text());
         }
         settings.changing(
                 bound == null ? statement : statement.boundTo(bound.bytes().toString(StandardCharsets.ISO_8859_1)));
         targets.control().run(request);
-        if (!blocks.isOpen()) {
+        if (blocks.isOpen()) {
+            blocks.codeSettings().changedByClient(changes, group);
+        } else {
             settings.reverted(true);
         }
     }
 
     /** The router sends a group only the values that change in the control session, which would not undo what code has set there. */
-    private void setInGroup(Request request, int group) throws IOException {
-        Set<String> names = blocks.changesOf(request).names();
+    private @Nullable Target setInGroup(Request request, Set<String> names, int group) throws IOException {
         boolean resetsAll =
                 request.outline().has(0, "reset") && request.outline().has(1, "all");
-        if (!resetsAll && !(names.stream().anyMatch(SettingChanges::isCopied) && hasOwnValues(group, names))) {
-            return;
+        if (!resetsAll && (names.isEmpty() || !hasOwnValues(group, names))) {
+            return null;
         }
         Target target = blocks.isOpen()
                 ? blocks.transaction()
@@ -179,6 +190,7 @@ final class Dispatcher implements AutoCloseable {
             client.takeBack(start);
         }
         target.settings().changedByClient(names);
+        return target;
     }
 
     /** Asking a part of the block could take its snapshot. */
@@ -458,16 +470,17 @@ final class Dispatcher implements AutoCloseable {
             cursors.clear();
             return;
         }
+        if (outline.has(0, "close")) {
+            runInHolder(outline.lastName(), holder -> holder.run(request));
+            cursors.closed(outline.lastName());
+            return;
+        }
         continueWith(outline.lastName(), holder -> {
             holder.run(request);
             if (!request.portal().isEmpty()) {
                 cursors.opened(request.portal(), holder, StatementSnapshot.none(), SettingChanges.NONE);
             }
         });
-        if (outline.has(0, "close")) {
-            cursors.snapshot(outline.lastName()).close();
-            targets.heldCursors().remove(outline.lastName());
-        }
     }
 
     /** Something for the session that has a cursor or a portal. */
@@ -477,6 +490,11 @@ final class Dispatcher implements AutoCloseable {
 
     /** Works on the cursor or the portal with this name. */
     void continueWith(String name, CursorWork work) throws IOException {
+        blocks.begun().ifPresent(open -> open.scans().checkLocks(cursors.snapshot(name)));
+        runInHolder(name, work);
+    }
+
+    private void runInHolder(String name, CursorWork work) throws IOException {
         Target target = cursors.holder(name);
         if (blocks.status() == 'E') {
             throw new SqlFailure(
@@ -502,7 +520,6 @@ final class Dispatcher implements AutoCloseable {
 
     void closePortal(String name) {
         cursors.closePortal(name);
-        targets.heldCursors().remove(name);
     }
 
     /** Any thread may call it. */

@@ -10,7 +10,7 @@ import io.omnisql.router.engine.Engine;
 import io.omnisql.router.statement.Outline;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +39,10 @@ final class HeldCursors {
     private final Map<String, Target> holders = new HashMap<>();
     private final Set<Target> retired = ConcurrentHashMap.newKeySet();
 
-    /** Those of the open block, each with the number of savepoints that it lies in. */
-    private final Map<String, Integer> uncommitted = new LinkedHashMap<>();
+    /** Those of the open block. */
+    private final Set<String> uncommitted = new LinkedHashSet<>();
+
+    private int borrowedSessions;
 
     HeldCursors(Engine engine) {
         this.engine = engine;
@@ -69,42 +71,48 @@ final class HeldCursors {
         if (holders.size() == CURSORS_MAX
                 || retired.size() >= SESSIONS_MAX
                 || retired.stream().map(Target::site).distinct().count() >= COPIES_MAX) {
-            throw new SqlFailure(SqlError.withHint(
-                    SqlState.PROGRAM_LIMIT_EXCEEDED,
-                    "the session has too many cursors WITH HOLD across groups",
-                    "Close the oldest ones."));
+            throw tooMany("session");
         }
+    }
+
+    private static SqlFailure tooMany(String owner) {
+        return new SqlFailure(SqlError.withHint(
+                SqlState.PROGRAM_LIMIT_EXCEEDED,
+                "the " + owner + " has too many cursors WITH HOLD across groups",
+                "Close the oldest ones."));
+    }
+
+    /** Keeps room for their sessions and this many more, or throws. The first is the client's own, and all clients share the others. */
+    void reserve(int more) {
+        int change = Math.max(0, Set.copyOf(holders.values()).size() + more - 1) - borrowedSessions;
+        if (change <= 0) {
+            engine.spareSessions().release(-change);
+        } else if (!engine.spareSessions().tryAcquire(change)) {
+            throw tooMany("router");
+        }
+        borrowedSessions += change;
     }
 
     void add(String name, Target holder) {
         holders.put(name, holder);
+        reserve(0);
         engine.keepCopy(holder.backend(), holder.site().database());
     }
 
-    /** Adds one that the open block has declared within this many savepoints. */
-    void addUncommitted(String name, Target holder, int savepoints) {
+    /** Adds one that the open block has declared. */
+    void addUncommitted(String name, Target holder) {
         add(name, holder);
-        uncommitted.put(name, savepoints);
+        uncommitted.add(name);
     }
 
-    /** The block has released all but this many savepoints. */
-    void released(int savepoints) {
-        uncommitted.replaceAll((_, depth) -> Math.min(depth, savepoints));
-    }
-
-    /** The block has rolled back to the last of this many savepoints; 0 stands for its start. A cursor that has failed ends too. */
-    void rolledBack(int savepoints) {
-        Map.copyOf(uncommitted).forEach((name, depth) -> {
-            if (depth >= savepoints
-                    || requireNonNull(holders.get(name)).backend().status() == 'E') {
-                remove(name);
-            }
-        });
+    /** The block has ended, and with it those that it has not committed. */
+    void endBlock() {
+        List.copyOf(uncommitted).forEach(this::remove);
     }
 
     /** The block is about to commit. */
     void storeAll(Storing storing) throws IOException {
-        for (String name : uncommitted.keySet()) {
+        for (String name : uncommitted) {
             storing.store(name, requireNonNull(holders.get(name)));
         }
     }
@@ -136,6 +144,7 @@ final class HeldCursors {
             if (retired.remove(holder)) {
                 holder.backend().close();
             }
+            reserve(0);
         }
     }
 

@@ -47,7 +47,7 @@ final class OwnWrites {
                             + pg_catalog.pg_stat_get_xact_tuples_deleted(relation)) AS counted (written)
             WHERE pid = pg_catalog.pg_backend_pid() AND mode = 'RowExclusiveLock' AND written > 0 GROUP BY 1""";
 
-    private static final Pattern LOCKS = Pattern.compile(" FOR (UPDATE|SHARE)( OF r\\d+)?$");
+    static final Pattern LOCKS = Pattern.compile(" FOR (UPDATE|SHARE)( OF r\\d+)?$");
 
     /** The ids of the session's transaction and of its open subtransactions. */
     private static final String TRANSACTION_IDS = """

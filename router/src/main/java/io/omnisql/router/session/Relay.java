@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -216,17 +217,30 @@ final class Relay {
         Target target;
         OwnWrites.Admitted admitted;
         String sent;
+        boolean locks =
+                sql.startsWith("DECLARE ") && OwnWrites.LOCKS.matcher(sql).find();
         try {
             target = admit(group, name, sql);
             admitted = activity().writes.admit(activity(), target, sql, !name.isEmpty());
             sent = forGroup(group, admitted.sql());
+            if (locks) {
+                scans().addLocking(cursorIn(sql), activity().snapshot);
+            }
         } catch (IOException | SqlFailure e) {
             skipRequest(fdw, type);
             return fail(fdw, e);
         }
-        if (admitted.snapshot().covers(sql)) {
-            return declare(fdw, target, sent, admitted.snapshot());
+        if (sql.startsWith("CLOSE ") || sql.startsWith("FETCH ")) {
+            return useCursor(fdw, target, cursorIn(sql), sent);
         }
+        if (admitted.snapshot().covers(sql) || (sql.startsWith("DECLARE ") && !locks && keepsScans())) {
+            return declare(fdw, target, cursorIn(sql), sent, admitted.snapshot());
+        }
+        return forward(fdw, target, type, first == null ? null : replaced(first, start, sql, sent));
+    }
+
+    /** Passes a request and its answer on. Without {@code first}, its first message is still unread. */
+    private char forward(Channel fdw, Target target, char type, @Nullable Buffer first) throws IOException {
         Backend backend = target.backend();
         boolean isForwarded = false;
         busy = backend;
@@ -234,13 +248,13 @@ final class Relay {
             if (first == null) {
                 fdw.passTo(backend.channel());
             } else {
-                backend.send(replaced(first, start, sql, sent));
+                backend.send(first);
             }
             for (char next = type; next != 'Q' && next != 'S'; fdw.passTo(backend.channel())) {
                 next = fdw.next();
             }
             isForwarded = true;
-            passAnswer(backend, fdw, group, type == 'B');
+            passAnswer(backend, fdw, target.site().group(), type == 'B', null);
             return 'T';
         } catch (SqlFailure e) {
             return fail(fdw, e);
@@ -273,8 +287,51 @@ final class Relay {
         }
     }
 
-    /** Answers the messages from the Parse of a DECLARE to their Sync, with a kept snapshot. */
-    private char declare(Channel fdw, Target target, String sql, StatementSnapshot snapshot) throws IOException {
+    private Scans scans() {
+        return activity().transaction.scans();
+    }
+
+    /** Whether a rollback can end the cursors that open now, and they can repeat their rows. */
+    private boolean keepsScans() {
+        return activity().transaction.hasSavepoints()
+                && "off".equals(activity().settings.get(Scans.SYNCHRONIZED));
+    }
+
+    /** Answers a FETCH or a CLOSE, also of a cursor that a rollback has ended. */
+    private char useCursor(Channel fdw, Target target, String cursor, String sql) throws IOException {
+        Backend backend = target.backend();
+        busy = backend;
+        try {
+            if (sql.startsWith("CLOSE ")) {
+                scans().remove(cursor);
+                target.closeLater('P', cursor);
+                target.closePending();
+                return ignore(fdw, sql);
+            }
+            Scans.Scan scan = scans().get(cursor);
+            if (scan != null && scan.isLost()) {
+                var _ = activity().writes.admit(activity(), target, scan.declare(), false);
+                scan.reopen(backend);
+            }
+            backend.send(FrontendMessage.query(sql));
+            passAnswer(backend, fdw, target.site().group(), false, scan);
+            return 'T';
+        } catch (Rejected e) {
+            fdw.write(noted(e.message(), target.site().group()));
+            return 'T';
+        } catch (SqlFailure e) {
+            return fail(fdw, e);
+        } catch (IOException e) {
+            backend.close();
+            return fail(fdw, e);
+        } finally {
+            busy = null;
+        }
+    }
+
+    /** Answers the messages from the Parse of a DECLARE to their Sync, with the snapshot if that covers it. */
+    private char declare(Channel fdw, Target target, String cursor, String sql, StatementSnapshot snapshot)
+            throws IOException {
         char type = fdw.next();
         Buffer bind = fdw.size() > STATEMENT_BYTES_MAX ? null : fdw.message();
         skipRequest(fdw, type);
@@ -285,14 +342,18 @@ final class Relay {
         Backend backend = target.backend();
         busy = backend;
         try {
-            backend.send(FrontendMessage.query(snapshot.opening(sql, parameters)));
+            String opening = snapshot.covers(sql) ? snapshot.opening(sql, parameters) : parameters.inlinedIn(sql);
+            if (keepsScans()) {
+                scans().add(cursor, snapshot, sql, opening);
+            }
+            backend.send(FrontendMessage.query(opening));
             Buffer answer = Messages.message('C', Buffer.buffer("DECLARE CURSOR\0"));
             for (char next = backend.next(); next != 'Z'; next = backend.next()) {
                 answer = next == 'E' ? noted(backend.error(), target.site().group()) : answer;
             }
             fdw.write(answer);
             return 'T';
-        } catch (IOException e) {
+        } catch (IOException | SqlFailure e) {
             return fail(fdw, e);
         } finally {
             busy = null;
@@ -344,14 +405,23 @@ final class Relay {
         return values >= 0
                 ? sql.substring(0, values) + ") OVERRIDING SYSTEM VALUE VALUES ("
                         + sql.substring(values + VALUES.length())
-                : CURSOR.matcher(sql).replaceFirst("$1 omnisql_" + transactionNumber + "_$2");
+                : CURSOR.matcher(sql).replaceFirst("$1 " + cursorIn(sql));
     }
 
-    private void passAnswer(Backend backend, Channel fdw, int group, boolean isOfOneRow) throws IOException {
+    /** The name in the groups of the cursor that a statement of postgres_fdw uses, if any. */
+    private String cursorIn(String sql) {
+        Matcher found = CURSOR.matcher(sql);
+        return found.lookingAt() ? "omnisql_" + transactionNumber + "_" + found.group(2) : "";
+    }
+
+    private void passAnswer(Backend backend, Channel fdw, int group, boolean isOfOneRow, Scans.@Nullable Scan scan)
+            throws IOException {
         Buffer complete = null;
         for (char type = backend.next(); type != 'Z'; type = backend.next()) {
             if (type == 'E') {
                 fdw.write(noted(backend.error(), group));
+            } else if (type == 'D' && scan != null) {
+                scan.passRow(backend, fdw);
             } else if (type == 'C' && isOfOneRow) {
                 complete = backend.message();
             } else if (type != 'S' && type != 'A' && type != 'N') {

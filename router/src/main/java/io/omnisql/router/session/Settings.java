@@ -159,6 +159,17 @@ final class Settings {
                 .forEach(customNames::add);
     }
 
+    /** Those of these settings that groups get from the control session. A computed name stands for all that the client is known to have. */
+    Set<String> copiedAmong(Set<String> names) {
+        Set<String> copied = new HashSet<>(names);
+        if (names.contains("")) {
+            copied.addAll(customNames);
+            copied.addAll(builtIn.keySet());
+        }
+        copied.removeIf(name -> !SettingChanges.isCopied(name));
+        return copied;
+    }
+
     /** A rollback or a commit may have changed what was set before. */
     void reverted(boolean isTransactionOver) {
         isStale |= hasChanged;
@@ -285,9 +296,11 @@ final class Settings {
 
     /** The values of those of these settings that a session knows. */
     static Map<String, String> valuesIn(Backend session, Set<String> names) throws IOException {
-        return byName(session.query(
-                "SELECT name, pg_catalog.current_setting(name, true) FROM pg_catalog.unnest($1::pg_catalog.text[]) AS name",
-                Sql.array(List.copyOf(names))));
+        return names.isEmpty()
+                ? new HashMap<>()
+                : byName(session.query(
+                        "SELECT name, pg_catalog.current_setting(name, true) FROM pg_catalog.unnest($1::pg_catalog.text[]) AS name",
+                        Sql.array(List.copyOf(names))));
     }
 
     private static Map<String, String> byName(List<Row> rows) {

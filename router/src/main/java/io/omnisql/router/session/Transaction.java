@@ -60,7 +60,7 @@ final class Transaction {
         }
     }
 
-    private record Savepoint(String name, SchemaChange.@Nullable Mark mark) {}
+    private record Savepoint(String name, SchemaChange.@Nullable Mark mark, Subtransaction after) {}
 
     private static final class Part {
         private final Target target;
@@ -138,6 +138,7 @@ final class Transaction {
     private final Targets targets;
     private final SortedMap<Integer, Part> parts = new TreeMap<>();
     private final List<Savepoint> savepoints = new ArrayList<>();
+    private final Scans scans;
     private Mode mode;
     private Snapshot snapshot = new Snapshot.Pending();
     private @Nullable SchemaChange change;
@@ -150,6 +151,7 @@ final class Transaction {
         this.shared = shared;
         this.targets = targets;
         this.mode = mode;
+        this.scans = new Scans(this, shared.memory());
     }
 
     /** Passes a SET TRANSACTION on to the parts that have begun. */
@@ -421,7 +423,8 @@ final class Transaction {
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "a transaction can have at most " + SAVEPOINTS_MAX + " savepoints");
         }
-        savepoints.add(new Savepoint(name, change == null ? null : change.mark()));
+        savepoints.add(
+                new Savepoint(name, change == null ? null : change.mark(), new Subtransaction(subtransaction())));
     }
 
     void release(String name) throws IOException {
@@ -438,7 +441,10 @@ final class Transaction {
 
     void rollBackTo(String name) throws IOException {
         int index = indexOf(name);
-        savepoints.subList(index + 1, savepoints.size()).clear();
+        Savepoint reached = savepoints.get(index);
+        reached.after.rollBack();
+        savepoints.subList(index, savepoints.size()).clear();
+        savepoints.add(new Savepoint(name, reached.mark, new Subtransaction(subtransaction())));
         for (Part part : parts.values()) {
             if (part.depth > index) {
                 part.target.backend().execute("ROLLBACK TO omnisql_" + index);
@@ -448,7 +454,7 @@ final class Transaction {
             }
         }
         if (change != null) {
-            change.rollBackTo(savepoints.get(index).mark);
+            change.rollBackTo(reached.mark);
             changedCode = null;
         }
     }
@@ -459,6 +465,15 @@ final class Transaction {
             throw Sql.unsupported("the router cannot read the name of this savepoint", "Use a plain name.");
         }
         return index;
+    }
+
+    /** The innermost one. */
+    Subtransaction subtransaction() {
+        return savepoints.isEmpty() ? Subtransaction.TOP : savepoints.getLast().after;
+    }
+
+    Scans scans() {
+        return scans;
     }
 
     int savepointCount() {
@@ -585,6 +600,7 @@ final class Transaction {
     void rollBack() {
         targets.engine().ifPresent(engine -> engine.backend().rollBack());
         endParts();
+        scans.clear();
         if (change != null) {
             change.close();
             change = null;

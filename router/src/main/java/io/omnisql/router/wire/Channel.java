@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.Checksum;
 import javax.net.ssl.SSLSocket;
 import jdk.net.ExtendedSocketOptions;
 import org.jboss.logging.Logger;
@@ -232,12 +233,20 @@ public final class Channel implements Closeable {
 
     /** The same for several receivers. After a failure the caller must close them all. */
     public void passToAll(List<Channel> receivers) throws IOException {
+        passToAll(receivers, null);
+    }
+
+    /** The same, and it adds the body to a checksum. */
+    public void passToAll(List<Channel> receivers, @Nullable Checksum checksum) throws IOException {
         byte[] header = header();
         for (Channel receiver : receivers) {
             receiver.write(header, 0, header.length);
         }
         while (missing > 0) {
             int piece = piece();
+            if (checksum != null) {
+                checksum.update(input.array(), input.position(), piece);
+            }
             for (Channel receiver : receivers) {
                 receiver.write(input.array(), input.position(), piece);
             }

@@ -1,0 +1,147 @@
+package io.omnisql.router.session;
+
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.router.wire.Backend;
+import io.omnisql.router.wire.Channel;
+import io.omnisql.router.wire.Sql;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cursors of postgres_fdw in one transaction that a ROLLBACK TO can damage. It opens them only when a client's cursor reaches a range, so
+ * the client's cursor can outlast them. A lost one is opened again, and must repeat its rows so far.
+ */
+final class Scans {
+    /** While this setting is on, a second scan of a large table starts elsewhere. */
+    static final String SYNCHRONIZED = "synchronize_seqscans";
+
+    private static final int SCAN_BYTES = 256;
+
+    /** One of those cursors. Its texts are raw. */
+    final class Scan {
+        private final String name;
+        private final StatementSnapshot owner;
+        private final String declare;
+
+        /** Empty if it locks rows. */
+        private final String opening;
+
+        private final Checksum sent = new CRC32C();
+        private long rows;
+        private Subtransaction openedIn = transaction.subtransaction();
+        private Subtransaction fetchedIn = openedIn;
+
+        private Scan(String name, StatementSnapshot owner, String declare, String opening) {
+            this.name = name;
+            this.owner = owner;
+            this.declare = declare;
+            this.opening = opening;
+        }
+
+        /** The statement of postgres_fdw. */
+        String declare() {
+            return declare;
+        }
+
+        void passRow(Backend group, Channel fdw) throws IOException {
+            try {
+                group.channel().passToAll(List.of(fdw), sent);
+            } catch (IOException e) {
+                fdw.close();
+                throw e;
+            }
+            rows++;
+            fetchedIn = transaction.subtransaction();
+        }
+
+        boolean isLost() {
+            return !opening.isEmpty() && openedIn.isRolledBack();
+        }
+
+        /** Brings it back to its position. An error of the group is {@link Rejected}. */
+        void reopen(Backend group) throws IOException {
+            var repeated = new CRC32C();
+            Buffer error = null;
+            group.send(FrontendMessage.query(opening + "; FETCH " + rows + " FROM " + name));
+            for (char type = group.next(); type != 'Z'; type = group.next()) {
+                if (type == 'D') {
+                    group.channel().passToAll(List.of(), repeated);
+                } else if (type == 'E') {
+                    error = group.error();
+                }
+            }
+            if (error != null) {
+                throw new Rejected(error);
+            }
+            if (repeated.getValue() != sent.getValue()) {
+                throw cannotContinue("its rows or their order have changed");
+            }
+            openedIn = transaction.subtransaction();
+        }
+
+        private long bytes() {
+            return (long) SCAN_BYTES + declare.length() + opening.length();
+        }
+    }
+
+    private final Transaction transaction;
+    private final Memory.Account memory;
+    private final Map<String, Scan> open = new HashMap<>();
+
+    Scans(Transaction transaction, Memory memory) {
+        this.transaction = transaction;
+        this.memory = memory.new Account();
+    }
+
+    /** Notes one with the statements that open it. The snapshot identifies the client's statement. */
+    void add(String name, StatementSnapshot owner, String declare, String opening) {
+        var scan = new Scan(name, owner, declare, opening);
+        if (!memory.add(scan.bytes())) {
+            throw new SqlFailure(Errors.TOO_LARGE);
+        }
+        open.put(name, scan);
+    }
+
+    void addLocking(String name, StatementSnapshot owner) {
+        add(name, owner, "", "");
+    }
+
+    @Nullable
+    Scan get(String name) {
+        return open.get(name);
+    }
+
+    /** postgres_fdw reads ahead, so a rollback also frees the locks of rows that the client has yet to fetch. */
+    void checkLocks(StatementSnapshot owner) {
+        for (Scan scan : open.values()) {
+            if (scan.owner.equals(owner) && scan.opening.isEmpty() && scan.fetchedIn.isRolledBack()) {
+                throw cannotContinue("it locks rows");
+            }
+        }
+    }
+
+    private static SqlFailure cannotContinue(String cause) {
+        return Sql.unsupported(
+                "a cursor across groups cannot continue after the rollback of a fetch, because " + cause,
+                "Fetch before you set the savepoint.");
+    }
+
+    void remove(String name) {
+        Scan removed = open.remove(name);
+        if (removed != null) {
+            boolean _ = memory.add(-removed.bytes());
+        }
+    }
+
+    void clear() {
+        open.clear();
+        memory.set(0);
+    }
+}
