@@ -116,6 +116,20 @@ class FastPathIT {
     }
 
     @Test
+    void callFindsTheTypesOfItsArgumentsInTheGroupOfTheShardKey() throws SQLException {
+        database.group(2).execute("SELECT lo_create(0) FROM generate_series(1, 1000)"); // Its object ids now differ.
+        try (Connection connection = router.connect()) {
+            TestCluster.execute(
+                    connection,
+                    "CREATE DOMAIN amount AS int",
+                    "CREATE FUNCTION overloaded(k text) RETURNS int RETURN 1",
+                    "CREATE FUNCTION overloaded(k amount) RETURNS int RETURN 2",
+                    "SET omnisql.shard_key = 100");
+            assertThat(callTwice(connection, "overloaded")).containsOnly("[0, 0, 0, 2]");
+        }
+    }
+
+    @Test
     void largeObjectCommitsAndRollsBackWithTheRowsOfAnotherGroup() throws SQLException {
         byte[] content = new byte[1 << 20];
         new Random(1).nextBytes(content);

@@ -29,11 +29,13 @@ final class FunctionCalls {
             FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_namespace n ON n.oid = pronamespace WHERE p.oid = $1""";
 
     private final Dispatcher dispatcher;
+    private final Types types;
     private final Channel client;
     private final Map<Long, Prepared> builtIn = new HashMap<>();
 
-    FunctionCalls(Dispatcher dispatcher, Channel client) {
+    FunctionCalls(Dispatcher dispatcher, Types types, Channel client) {
         this.dispatcher = dispatcher;
+        this.types = types;
         this.client = client;
     }
 
@@ -62,28 +64,23 @@ final class FunctionCalls {
     }
 
     private Prepared find(long function) throws IOException {
-        Row found =
-                dispatcher
-                        .holderOfCatalogs(prepared(FIND, List.of()))
-                        .backend()
-                        .query(FIND, Long.toString(function))
-                        .stream()
-                        .findAny()
-                        .orElseThrow(
-                                () -> new SqlFailure("42883", "function with OID " + function + " does not exist"));
+        Target holder = dispatcher.holderOfCatalogs(prepared(FIND, List.of()));
+        Row found = holder.backend().query(FIND, Long.toString(function)).stream()
+                .findAny()
+                .orElseThrow(() -> new SqlFailure("42883", "function with OID " + function + " does not exist"));
         if (found.flag(3)) {
             throw new SqlFailure(
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "cannot call function \"" + found.text(4) + "\" via fastpath interface");
         }
-        List<Integer> types = Stream.of(found.text(1).split(" ", -1))
+        List<Integer> declared = Stream.of(found.text(1).split(" ", -1))
                 .filter(type -> !type.isEmpty())
-                .map(Integer::parseUnsignedInt)
+                .map(type -> types.forClient(holder.site(), Integer.parseUnsignedInt(type)))
                 .toList();
-        String arguments = IntStream.rangeClosed(1, types.size())
-                .mapToObj(number -> (number == types.size() && found.flag(2) ? "VARIADIC $" : "$") + number)
+        String arguments = IntStream.rangeClosed(1, declared.size())
+                .mapToObj(number -> (number == declared.size() && found.flag(2) ? "VARIADIC $" : "$") + number)
                 .collect(Collectors.joining(", "));
-        return prepared("SELECT " + found.text(0) + "(" + arguments + ")", types);
+        return prepared("SELECT " + found.text(0) + "(" + arguments + ")", declared);
     }
 
     private static Prepared prepared(String sql, List<Integer> types) {

@@ -47,6 +47,11 @@ final class Types {
         return translate(Site.FIRST, site, type, type);
     }
 
+    /** The type of a parameter; 0, which lets a server infer it, if group 1 lacks it. */
+    int forClient(Site site, int type) {
+        return translate(site, Site.FIRST, type, 0);
+    }
+
     /** Changes a RowDescription or a ParameterDescription of this site into that for the client. */
     Buffer forClient(Site site, Buffer description) {
         if (site.equals(Site.FIRST)) {
@@ -54,7 +59,7 @@ final class Types {
         }
         if (description.getByte(0) == 't') {
             for (int at = Frames.HEADER_BYTES + Short.BYTES; at < description.length(); at += Integer.BYTES) {
-                description.setInt(at, translate(site, Site.FIRST, description.getInt(at), 0));
+                description.setInt(at, forClient(site, description.getInt(at)));
             }
             return description;
         }
