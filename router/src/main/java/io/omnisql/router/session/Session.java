@@ -41,6 +41,9 @@ final class Session implements AutoCloseable {
     /** The name for the unnamed portal if it must outlast the router's own statements. */
     private static final String UNNAMED = "omnisql_unnamed";
 
+    /** The types of messages after which an idle client is still idle: Close, Flush, and the rest of a COPY that has failed. */
+    private static final String KEEPING_IDLE = "CHdcf";
+
     /** Without bytes if there was no memory for it. */
     private record Message(char type, @Nullable Buffer bytes) {
         Buffer whole() {
@@ -74,7 +77,7 @@ final class Session implements AutoCloseable {
         this.targets = targets;
         this.dispatcher = new Dispatcher(shared, targets, settings, client);
         this.blocks = dispatcher.blocks();
-        this.functionCalls = new FunctionCalls(dispatcher, client);
+        this.functionCalls = new FunctionCalls(dispatcher, shared.types(), client);
         this.rangeNames = shared.rangeNames();
         this.memory = shared.memory().new Account();
     }
@@ -82,6 +85,7 @@ final class Session implements AutoCloseable {
     /** Returns when the client has gone. */
     void serve() throws IOException {
         boolean isSkipping = false;
+        boolean isIdle = true;
         for (Message message = next(); message.type != 'X'; message = next()) {
             boolean endsRequest = message.type == 'S' || (!isSkipping && (message.type == 'Q' || message.type == 'F'));
             if (!isSkipping) {
@@ -92,7 +96,8 @@ final class Session implements AutoCloseable {
                 ready();
             }
             memory.set(dispatcher.statementBytes() + boundBytes);
-            if (endsRequest && !blocks.isOpen()) {
+            isIdle = endsRequest ? !blocks.isOpen() : isIdle && KEEPING_IDLE.indexOf(message.type) >= 0;
+            if (isIdle) {
                 targets.listening().whileIdle(this::peek);
             }
         }
