@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
-/** LISTEN and NOTIFY through a router. Keys from 100 on are in group 2. The tests that change the groups come last. */
+/** LISTEN and NOTIFY through a router. Keys from 100 on are in group 2. The tests that change the groups come last, and build on each other. */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NotificationsIT {
@@ -38,7 +38,8 @@ class NotificationsIT {
             CREATE TABLE job (key int);
             CREATE TABLE quiet (key int);
             CREATE FUNCTION announce() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_notify(''jobs'', NEW.key::text); RETURN NULL; END';
-            CREATE TRIGGER announce AFTER INSERT ON job FOR EACH ROW EXECUTE FUNCTION announce()""";
+            CREATE TRIGGER announce AFTER INSERT ON job FOR EACH ROW WHEN (NEW.key <> 199) EXECUTE FUNCTION announce();
+            CREATE FUNCTION scratch() RETURNS void LANGUAGE plpgsql AS 'BEGIN CREATE TEMP TABLE scratch () ON COMMIT DROP; END'""";
 
     @TempDir
     static Path folder;
@@ -115,6 +116,8 @@ class NotificationsIT {
             strings = {
                 "NOTIFY jobs | LISTEN jobs | LISTEN jobs | INSERT INTO job VALUES (1) | INSERT INTO job VALUES (100) | UNLISTEN jobs | NOTIFY jobs",
                 "BEGIN | INSERT INTO job VALUES (100) | LISTEN jobs | COMMIT",
+                "BEGIN | INSERT INTO quiet VALUES (1) | DECLARE c CURSOR WITH HOLD FOR SELECT 1 | INSERT INTO job VALUES (199) | COMMIT",
+                "LISTEN a | BEGIN | SET omnisql.shard_key = 100 | SELECT scratch() | RESET omnisql.shard_key | NOTIFY a | COMMIT",
                 "BEGIN | LISTEN a | ROLLBACK | NOTIFY a | LISTEN a; SELECT 1 / 0 | NOTIFY a | LISTEN a; NOTIFY a, 'ü'",
                 "BEGIN | LISTEN a | SAVEPOINT s | LISTEN b | UNLISTEN a | ROLLBACK TO s | NOTIFY a | NOTIFY b | COMMIT",
                 "LISTEN a | BEGIN | UNLISTEN * | SELECT 1 / 0 | LISTEN b | COMMIT | NOTIFY a | NOTIFY b | NOTIFY a; UNLISTEN a",
@@ -173,6 +176,35 @@ class NotificationsIT {
     }
 
     @Test
+    void clientStaysIdleAfterMessagesThatBeginNoRequest() throws Exception {
+        try (var listener = new RawClient(router.sqlPort())) {
+            listener.send(
+                    FrontendMessage.query("LISTEN jobs"),
+                    FrontendMessage.copyFail("late"),
+                    FrontendMessage.close('S', "unused"),
+                    FrontendMessage.FLUSH);
+            assertThat(listener.readUntil('3')).isEqualTo("CZ3");
+
+            router.execute("NOTIFY jobs");
+            assertThat(listener.readUntil('A')).isEqualTo("A");
+        }
+    }
+
+    @Test
+    void commitWarnsIfAGroupThatOnlyNotifiesFails() throws Exception {
+        var trap = new Wire.Trap(List.of("NOTIFY lost", "COMMIT"), false, () -> {
+            throw new IllegalStateException("This closes the connection");
+        });
+        try (var writer = new RawClient(router.sqlPort())) {
+            router.wires().forEach(wire -> wire.set(trap));
+            writer.send(FrontendMessage.query("INSERT INTO job VALUES (666); NOTIFY lost"));
+
+            assertThat(writer.readAnswer().getLast()).contains("WARNING", "may not have sent its notifications");
+            assertThat(router.query("SELECT key FROM job WHERE key = 666")).containsExactly("666");
+        }
+    }
+
+    @Test
     void notifiedClientFindsTheRowsEvenIfTheCommitStopsHalfway() throws Exception {
         var resume = new CompletableFuture<Boolean>();
         var trap = new Wire.Trap(List.of("PREPARE TRANSACTION", "COMMIT PREPARED"), false, resume::join);
@@ -227,17 +259,42 @@ class NotificationsIT {
 
     @Test
     @Order(Order.DEFAULT + 1)
-    void listenerFollowsAGroupThatIsAddedAndRemoved() throws Exception {
-        try (Connection listener = listen()) {
-            database.addGroup(1, Map.of()).awaitReady();
+    void listenerFollowsANewGroupOrEndsIfItsRouterIsLate() throws Exception {
+        var resume = new CompletableFuture<Boolean>();
+        TestRouter second = database.addRouter(Map.of());
+        try (Connection listener = listen();
+                Connection late = second.connect()) {
+            TestCluster.execute(late, "LISTEN jobs", "INSERT INTO job VALUES (100)");
+            router.execute("INSERT INTO job VALUES (101)");
+            assertThat(await(listener, 2)).containsExactly("jobs:100", "jobs:101");
+            assertThat(await(late, 2)).containsExactly("jobs:100", "jobs:101");
+
+            TestCluster added = database.addGroup(1, Map.of());
+            second.wires().getLast().set(new Wire.Trap(List.of("LISTEN \"jobs\""), false, resume::join));
+            added.awaitReady();
             Awaitility.await()
                     .atMost(TestCluster.TIMEOUT)
                     .untilAsserted(() -> assertThat(router.log()).contains("Listening in new groups"));
 
             router.execute("CALL omnisql.move_range('job', 100, 3)", "INSERT INTO job VALUES (300)");
             assertThat(await(listener, 1)).containsExactly("jobs:300");
+            resume.complete(true);
+            assertThatThrownBy(() -> await(late, 1)).hasFieldOrPropertyWithValue("SQLState", "57P01");
+        } finally {
+            resume.complete(true);
+            second.kill();
+        }
+    }
 
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void listenerOutlastsARemovedGroupWhereNoTransactionCanNotify() throws Exception {
+        try (Connection listener = listen();
+                Connection notifier = router.connect()) {
+            TestCluster.execute(notifier, "SET omnisql.shard_key = 300", "BEGIN", "NOTIFY jobs");
             router.execute("CALL omnisql.remove_group(3)", "LISTEN other"); // LISTEN makes the router follow at once.
+            assertThat(TestDatabase.stateOf(notifier, "COMMIT")).isEqualTo("40001");
+
             database.group(3).leader().kill();
             TestCluster.execute(listener, "INSERT INTO job VALUES (301)");
             assertThat(await(listener, 1)).containsExactly("jobs:301");
@@ -245,7 +302,7 @@ class NotificationsIT {
     }
 
     @Test
-    @Order(Order.DEFAULT + 2)
+    @Order(Order.DEFAULT + 3)
     void lossOfAGroupEndsOnlyTheSessionsThatListen() throws Exception {
         try (Connection listener = listen();
                 Connection former = listen()) {

@@ -15,6 +15,7 @@ import io.omnisql.router.commit.TwoPhaseCommit;
 import io.omnisql.router.snapshot.CommitBarrier;
 import io.omnisql.router.snapshot.SnapshotMode;
 import io.omnisql.router.wire.Backend;
+import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class Transaction {
 
     /** Deferred constraints wait for locks during the commit. */
     private static final String HAS_WRITTEN = """
-            SELECT pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL,
+            SELECT pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL, pg_catalog.pg_my_temp_schema() <> 0,
                    CASE pg_catalog.current_setting('lock_timeout') WHEN '0' THEN pg_catalog.set_config('lock_timeout', '%s', true) END""".formatted(LOCK_TIMEOUT);
 
     private static final SqlError SNAPSHOT_AFTER_LOCK = SqlError.withHint(
@@ -539,25 +540,40 @@ final class Transaction {
         if (all.stream().anyMatch(part -> part.session().isClosed())) {
             throw new IOException("a group has ended the session");
         }
+        if (all.stream().anyMatch(this::notifiesInRemovedGroup)) {
+            throw Refusal.moved();
+        }
         if (all.size() == 1 && change == null) {
             return all;
         }
+        if (!mayHaveWritten) {
+            return List.of();
+        }
         List<Participant> writers = new ArrayList<>();
+        boolean mustFirstBeHome = change != null || mode.isReadOnly();
         for (Participant part : all) {
-            if (mayHaveWritten && part.session().execute(HAS_WRITTEN).getFirst().flag(0)) {
+            Row answer = part.session().execute(HAS_WRITTEN).getFirst();
+            if (answer.flag(0)) {
+                // PostgreSQL may refuse to prepare a part with temporary objects, held cursors or session locks.
+                mustFirstBeHome |= writers.isEmpty()
+                        && (answer.flag(1) || partOf(part).target.hasState());
                 writers.add(part);
             }
         }
-        return change == null ? withNotifierAsHome(writers, all) : writers;
+        return mustFirstBeHome ? writers : withNotifierAsHome(writers, all);
+    }
+
+    /** No router listens there, and it cannot be a home. Unlike a write, NOTIFY takes no lock that would have delayed the removal. */
+    private boolean notifiesInRemovedGroup(Participant part) {
+        return partOf(part).mayHaveNotified
+                && !shared.catalog().layout().groups().contains(part.group());
     }
 
     /** PostgreSQL cannot prepare a part that has notified, and the home is not prepared. A part that only notifies counts as a writer if it can. */
     private List<Participant> withNotifierAsHome(List<Participant> writers, List<Participant> all) {
-        boolean canPrepareAll = writers.stream()
-                .map(this::partOf)
-                .noneMatch(part -> part.mayHaveNotified || part.target.hasState() || mode.isReadOnly());
-        Stream<Participant> home = (canPrepareAll ? all : writers)
-                .stream().filter(each -> partOf(each).mayHaveNotified).limit(1);
+        Stream<Participant> home = Stream.concat(writers.stream(), all.stream())
+                .filter(each -> partOf(each).mayHaveNotified)
+                .limit(1);
         return Stream.concat(home, writers.stream()).distinct().toList();
     }
 
