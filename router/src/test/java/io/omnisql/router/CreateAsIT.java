@@ -146,6 +146,7 @@ class CreateAsIT {
                 "DO 'BEGIN CREATE MATERIALIZED VIEW made AS TABLE rate; END'",
                 "DO $$ BEGIN EXECUTE 'EXPLAIN (ANALYZE) CREATE TABLE made AS TABLE rate'; END $$",
                 "DO $$ BEGIN EXECUTE 'EXPLAIN ANALYZE SELECT 1 INTO made'; END $$",
+                "PREPARE p AS SELECT 1 INTO made; EXPLAIN ANALYZE EXECUTE p",
                 "CREATE TABLE made AS SELECT define()",
                 "CREATE TABLE made AS SELECT ctid AS address FROM item",
                 "SET omnisql.shard_key = 1; EXPLAIN ANALYZE CREATE TABLE made AS TABLE item"
@@ -154,6 +155,21 @@ class CreateAsIT {
         try (Connection client = connect()) {
             client.setAutoCommit(false);
             assertThat(stateOf(client, sql)).isEqualTo("0A000");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "EXPLAIN (ANALYZE false, COSTS) CREATE TABLE made AS TABLE item",
+                "EXPLAIN (ANALYZE, ANALYZE 'off') SELECT key INTO made FROM item",
+                "SET omnisql.shard_key = 150; EXPLAIN (COSTS, ANALYZE 0) CREATE TABLE made AS TABLE item"
+            })
+    void explainThatDoesNotAnalyzeCreatesNothing(String sql) throws SQLException {
+        try (Connection client = connect()) {
+            client.setAutoCommit(false);
+            TestCluster.execute(client, sql);
+            assertThat(stateOf(client, "TABLE made")).isEqualTo("42P01");
         }
     }
 
@@ -199,20 +215,33 @@ class CreateAsIT {
     }
 
     @Test
-    void dumpRefreshesTheViewsThatHaveRows() throws SQLException {
+    void restoreRefreshesTheViewsThatHadRows() throws SQLException {
         PostgresPrograms.assumeAvailable();
-        router.execute(
-                "CREATE MATERIALIZED VIEW \"Full\" AS SELECT 1",
-                "CREATE MATERIALIZED VIEW unfilled AS SELECT 1 WITH NO DATA");
-        Program.Result dump = Program.run(
-                folder,
-                TestCluster.TIMEOUT,
-                Map.of("PGPASSWORD", TestCluster.PASSWORD),
-                PostgresPrograms.path("pg_dump"),
-                "postgresql://app@127.0.0.1:" + router.sqlPort() + "/omnisql");
-        assertThat(dump.output())
-                .contains("REFRESH MATERIALIZED VIEW public.\"Full\"", "CREATE MATERIALIZED VIEW public.unfilled")
-                .doesNotContain("REFRESH MATERIALIZED VIEW public.unfilled");
+        router.execute("""
+                CREATE SCHEMA dumped; SET search_path = dumped;
+                CREATE TABLE keys AS SELECT key FROM public.item;
+                CREATE MATERIALIZED VIEW "Full" AS TABLE keys; CREATE UNIQUE INDEX ON "Full" (key);
+                CREATE MATERIALIZED VIEW highest AS SELECT max(key) AS key FROM "Full";
+                CREATE MATERIALIZED VIEW unfilled AS SELECT 1 WITH NO DATA""");
+        runProgram("pg_dump", router.sqlPort(), "--format=custom", "--schema=dumped", "--file=dump");
+        router.execute("DROP SCHEMA dumped CASCADE");
+        runProgram("pg_restore", plain.port(), "dump");
+        runProgram("pg_restore", router.sqlPort(), "dump");
+        try (Connection sharded = connect();
+                Connection one = plain.connect()) {
+            for (Connection restored : List.of(one, sharded)) {
+                assertThat(TestCluster.query(restored, "SELECT name FROM dumped.highest JOIN item USING (key)"))
+                        .containsExactly("b");
+                assertThat(stateOf(restored, "TABLE dumped.unfilled")).isEqualTo("55000");
+            }
+        }
+    }
+
+    private static void runProgram(String name, int port, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(PostgresPrograms.path(name), "--dbname=" + plain.url(port)));
+        command.addAll(List.of(arguments));
+        assertThat(Program.run(folder, TestCluster.TIMEOUT, command.toArray(String[]::new)))
+                .isEqualTo(new Program.Result(0, ""));
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,12 +57,13 @@ class HiddenCodeIT {
             CREATE CAST (int AS box_size) WITH FUNCTION size_of AS ASSIGNMENT;
             CREATE CAST (weight AS int) WITH FUNCTION grams AS IMPLICIT;
             CREATE DOMAIN amount AS int CHECK (VALUE > ### 0);
+            CREATE DOMAIN preset AS int DEFAULT missed(0);
             CREATE DOMAIN amounts AS amount[];
             CREATE FUNCTION takes(amount) RETURNS int RETURN 1;
             CREATE TABLE stock (amount amount); CREATE TABLE parcel (size box_size); CREATE TABLE load (weight weight);
             CREATE TABLE checked (n int CHECK (n > ### 0));
             CREATE TABLE indexed (n int); CREATE INDEX ON indexed (missed(n));
-            CREATE TABLE watched (n int);
+            CREATE TABLE watched (n int); CREATE TABLE rival ();
             CREATE TRIGGER passes BEFORE INSERT ON watched FOR EACH ROW WHEN (missed(0) = 0) EXECUTE FUNCTION passes();
             CREATE TRIGGER counts BEFORE TRUNCATE ON watched EXECUTE FUNCTION counts();
             CREATE VIEW through_view AS SELECT ### 1;
@@ -122,6 +124,8 @@ class HiddenCodeIT {
                 "INSERT INTO indexed VALUES (1)",
                 "INSERT INTO watched VALUES (1)",
                 "TRUNCATE watched",
+                "ALTER TABLE estate ADD m preset",
+                "ALTER TABLE estate ADD valid boolean CHECK (NOT valid OR missed(0) = 0)",
                 "ALTER TABLE estate ADD m int DEFAULT ### 1",
                 "ALTER TABLE ONLY estate ALTER n TYPE bigint USING missed(n)",
                 "ALTER TABLE estate ADD CONSTRAINT few CHECK (n > missed(0)) NOT VALID; ALTER TABLE estate VALIDATE CONSTRAINT few",
@@ -132,6 +136,54 @@ class HiddenCodeIT {
         try (Connection client = begin()) {
             assertThatThrownBy(() -> TestCluster.execute(client, sql))
                     .hasMessageContaining("function missed uses ONLY");
+        }
+    }
+
+    @Test
+    void functionOfAConcurrentIndexIsFound() {
+        assertThatThrownBy(() -> router.execute("CREATE INDEX CONCURRENTLY ON indexed (missed(n))"))
+                .hasMessageContaining("function missed uses ONLY");
+    }
+
+    /** Each reading of the stored code scans pg_policy. */
+    @Test
+    void migrationReadsTheStoredCodeOnlyForDefinitionsThatMayRunSome() throws SQLException {
+        String scans = "SELECT sum(pg_stat_get_xact_numscans(oid)) FROM pg_class WHERE relname ~ '^pg_policy'";
+        try (Connection client = begin()) {
+            TestCluster.execute(
+                    client,
+                    "DROP FUNCTION size_of, grams, place, matches, equals, locked, has_item, remove_item CASCADE",
+                    "DROP OPERATOR ### (NONE, int) CASCADE");
+            long first = Long.parseLong(TestCluster.query(client, scans).getFirst());
+            TestCluster.execute(client, "COMMENT ON TABLE estate IS ''");
+            long second = Long.parseLong(TestCluster.query(client, scans).getFirst());
+            TestCluster.execute(
+                    client, "ALTER TABLE estate ADD m varchar(9) DEFAULT 'a'", "CREATE INDEX ON estate (lower(m))");
+            assertThat(Long.parseLong(TestCluster.query(client, scans).getFirst()) - second)
+                    .isPositive()
+                    .isEqualTo(second - first);
+            for (String column : List.of("int DEFAULT missed(0)", "preset")) {
+                assertThat(stateOf(client, "SAVEPOINT s; ALTER TABLE estate ADD k " + column))
+                        .isEqualTo("0A000");
+                TestCluster.execute(client, "ROLLBACK TO s");
+            }
+            assertThat(stateOf(client, "ALTER TABLE item ADD k oid DEFAULT lo_create(0)"))
+                    .isEqualTo("0A000");
+        }
+    }
+
+    /** One taken in group 1 alone would not be a common snapshot. The query of the channels reaches no group. */
+    @Test
+    void lookingForTemporaryCodeTakesNoSnapshot() throws SQLException {
+        try (Connection client = router.connect()) {
+            TestCluster.execute(client, "LISTEN news", "DO 'BEGIN CREATE TEMP TABLE own (); DROP TABLE own; END'");
+            TestCluster.execute(
+                    client,
+                    "BEGIN ISOLATION LEVEL REPEATABLE READ",
+                    "LOCK rival IN ACCESS SHARE MODE",
+                    "SELECT pg_listening_channels()");
+            router.execute("INSERT INTO rival DEFAULT VALUES");
+            assertThat(TestCluster.query(client, "SELECT count(*) FROM rival")).containsExactly("1");
         }
     }
 
@@ -175,6 +227,10 @@ class HiddenCodeIT {
             assertThat(stateOf(client, "INSERT INTO own VALUES (1)")).isEqualTo("0A000");
             TestCluster.execute(client, "ALTER TABLE own DROP CONSTRAINT c");
             assertThat(stateOf(client, "INSERT INTO own VALUES (1)")).isEmpty();
+            TestCluster.execute(
+                    client,
+                    "DO $$ BEGIN EXECUTE 'CREATE TRIGGER t BEFORE INSERT ON own EXECUTE FUNCTION cou' || 'nts()'; END $$");
+            assertThat(stateOf(client, "INSERT INTO own VALUES (1)")).isEqualTo("0A000");
         }
     }
 
@@ -185,6 +241,8 @@ class HiddenCodeIT {
                 "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; TABLE estate; SELECT @# 1",
                 "SET omnisql.shard_snapshot = separate; DECLARE c CURSOR FOR TABLE item; SELECT @^ 1; FETCH ALL FROM c",
                 "ALTER TABLE item ADD CHECK (locked(key))",
+                "SET omnisql.shard_key = 150; CREATE TRIGGER pg_temp BEFORE INSERT ON item EXECUTE FUNCTION passes()",
+                "SET omnisql.shard_key = 150; DROP TRIGGER passes ON watched",
                 "DO 'BEGIN ALTER TABLE item ADD CHECK (locked(key)); END'",
                 "ALTER TABLE item ALTER name TYPE text USING ctid",
                 "ALTER TABLE estate ADD m int DEFAULT define()",
@@ -210,6 +268,11 @@ class HiddenCodeIT {
                 "DECLARE c CURSOR FOR SELECT FROM item WHERE mood = 'sad'::text OR tags ? 'a'; DELETE FROM item; FETCH ALL FROM c",
                 "ALTER TABLE estate ALTER n SET DEFAULT missed(0), ADD CHECK (locked(n))",
                 "ALTER TABLE checked ADD m int",
+                "SELECT 1::preset",
+                "DO $$ BEGIN CREATE TEMP TABLE t (n int); EXECUTE format('CREATE INDEX ON %I (n)', 't'); EXCEPTION WHEN OTHERS THEN END $$",
+                "SET omnisql.shard_key = 150; CREATE TEMP TABLE t (n serial, m int GENERATED ALWAYS AS IDENTITY); DO 'BEGIN INSERT INTO t DEFAULT VALUES; EXCEPTION WHEN OTHERS THEN END'",
+                "SET omnisql.shard_key = 150; CREATE TEMP TABLE t (); CREATE TRIGGER g BEFORE INSERT ON t EXECUTE FUNCTION passes(); INSERT INTO t DEFAULT VALUES; DROP TRIGGER g ON t",
+                "SET omnisql.shard_key = 150; CREATE TEMP TABLE t (); CREATE POLICY p ON t; CREATE RULE r AS ON INSERT TO t DO NOTHING; DROP POLICY p ON t; DROP RULE r ON t",
                 "ALTER TABLE item ADD amount int",
                 "DO 'BEGIN ALTER INDEX item_pkey RENAME TO renamed; EXCEPTION WHEN OTHERS THEN END'",
                 "DO $$ BEGIN EXECUTE format('CREATE TEMP TABLE %I (n int)', 't'); EXECUTE 'CREATE INDEX ON t (n)'; DROP TABLE t; EXCEPTION WHEN OTHERS THEN END $$",

@@ -3,13 +3,30 @@ package io.omnisql.router.code;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.router.code.Reference.Use;
 import io.omnisql.router.statement.Tokens;
+import io.omnisql.router.wire.Backend;
+import io.omnisql.router.wire.Sql;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** What DDL or TRUNCATE evaluates at once, such as the default of a new column. Most DDL only stores the code that it names. */
 public final class Evaluation {
+    /** Whether expressions with these names could run a client's code. Any type can contain a domain, and operators and casts need no name. */
+    private static final String MAY_RUN_CODE = """
+            SELECT FROM pg_catalog.pg_proc WHERE oid >= 16384 AND proname = ANY ($1::pg_catalog.name[])
+            UNION ALL SELECT FROM pg_catalog.pg_type WHERE oid >= 16384 AND typname = ANY ($1::pg_catalog.name[])
+              AND EXISTS (SELECT FROM pg_catalog.pg_type WHERE oid >= 16384 AND typtype = 'd')
+            UNION ALL SELECT FROM pg_catalog.pg_proc p JOIN pg_catalog.pg_language l ON l.oid = prolang
+            WHERE p.oid >= 16384 AND lanname NOT IN ('c', 'internal')
+              AND p.oid IN (SELECT castfunc FROM pg_catalog.pg_cast UNION ALL SELECT oprcode FROM pg_catalog.pg_operator)""";
+
+    /** The scanner takes the ON UPDATE of a foreign key for a write. */
+    private static final Set<Feature> HARMLESS = Set.of(Feature.WRITE, Feature.NEXT_VALUE);
+
     private final StringBuilder expressions = new StringBuilder();
     private final Set<Reference> stored = new HashSet<>();
 
@@ -56,7 +73,10 @@ public final class Evaluation {
         if (rewrites || action.hasAny(0, "validate", "attach")) {
             stored.add(checks);
             add(change);
-        } else if (action.has(0, "add") && !isKey && action.count("not", "valid") == 0) {
+        } else if (action.has(0, "add") && !isKey && action.find("not", "valid") == action.size()) {
+            if (action.find("default") == action.size()) {
+                stored.add(new Reference(Use.ALTER, ""));
+            }
             add(action.from(action.has(1, "column") ? 2 : 1));
         }
     }
@@ -68,10 +88,25 @@ public final class Evaluation {
         }
     }
 
+    /** Whether {@link #check} could fail in this session's schema. It is much quicker than reading the stored code after each DDL. */
+    public boolean needsCheck(Backend session) throws IOException {
+        Tokens tokens = Tokens.of(text());
+        List<String> names = IntStream.range(0, tokens.size())
+                .mapToObj(tokens::name)
+                .distinct()
+                .toList();
+        return stored.stream().anyMatch(each -> each.use() != Use.ALTER)
+                || !HARMLESS.containsAll(
+                        UsageScanner.ofStatement(text(), false, Set.of()).features())
+                || !session.query(MAY_RUN_CODE, Sql.array(names)).isEmpty();
+    }
+
+    private byte[] text() {
+        return expressions.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
     /** Throws 0A000 if the result could differ from that in one PostgreSQL. */
     public void check(StoredCode code) {
-        Limits.checkEvaluation(
-                code.reachOf(expressions.toString().getBytes(StandardCharsets.UTF_8), stored),
-                table.isEmpty() || code.isInSeveralGroups(table));
+        Limits.checkEvaluation(code.reachOf(text(), stored), table.isEmpty() || code.isInSeveralGroups(table));
     }
 }

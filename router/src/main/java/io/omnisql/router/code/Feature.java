@@ -48,7 +48,7 @@ public enum Feature {
     ROLES,
     /** CREATE, ALTER, DROP or COMMENT within code. */
     DEFINITION,
-    /** CREATE or ALTER in a computed text, other than CREATE of a temporary object. */
+    /** CREATE or ALTER in a computed text, other than CREATE of a temporary object or of an index that is not unique. */
     COMPUTED_DEFINITION,
     /** ALTER INDEX or ALTER SEQUENCE within code, other than RENAME. */
     ALTERS_INDEX_OR_SEQUENCE,

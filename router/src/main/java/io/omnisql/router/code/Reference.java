@@ -20,7 +20,7 @@ record Reference(Use use, String name) {
         TYPE,
         /** A name after a dot, which can call a function of a row. */
         FIELD,
-        /** DDL evaluates an expression on the columns of a table. Like the next two, it implies no READ. */
+        /** DDL evaluates an expression on the columns of a table; with an empty name, the default of a domain. Like the next two, it implies no READ. */
         ALTER,
         /** DDL evaluates the checks and indexes of a table. */
         VALIDATE,

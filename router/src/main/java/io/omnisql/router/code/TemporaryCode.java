@@ -1,25 +1,28 @@
 package io.omnisql.router.code;
 
+import io.omnisql.router.catalog.Scripts;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Row;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The code of one client's temporary objects. Only its sessions in the groups know that, so it asks them after each DDL there. */
 public final class TemporaryCode {
-    /** Most temporary objects are tables without code, and this is much quicker than reading it. */
-    private static final String MAY_EXIST = """
-            SELECT FROM pg_catalog.pg_depend
-            WHERE refclassid = 'pg_catalog.pg_namespace'::pg_catalog.regclass AND refobjid = pg_catalog.pg_my_temp_schema() AND NOT EXISTS (
-              SELECT FROM pg_catalog.pg_class c WHERE (c.tableoid, c.oid) = (classid, objid) AND relkind = 'r' AND relchecks = 0
+    /** For each object: whether it is a sequence or a table without other code than defaults, and whether it has defaults. */
+    private static final String OBJECTS = """
+            SELECT DISTINCT EXISTS (
+              SELECT FROM pg_catalog.pg_class c WHERE (c.tableoid, c.oid) = (classid, objid) AND relkind IN ('r', 'S') AND relchecks = 0
                 AND NOT (relhasrules OR relhastriggers OR relrowsecurity)
-                AND NOT EXISTS (SELECT FROM pg_catalog.pg_attribute WHERE attrelid = c.oid AND (atthasdef OR atttypid >= 16384))
-                AND NOT EXISTS (SELECT FROM pg_catalog.pg_index WHERE indrelid = c.oid AND coalesce(indexprs, indpred) IS NOT NULL))
-            LIMIT 1""";
+                AND NOT EXISTS (SELECT FROM pg_catalog.pg_attribute WHERE attrelid = c.oid AND (attgenerated <> '' OR atttypid >= 16384))
+                AND NOT EXISTS (SELECT FROM pg_catalog.pg_index WHERE indrelid = c.oid AND coalesce(indexprs, indpred) IS NOT NULL)),
+              EXISTS (SELECT FROM pg_catalog.pg_attribute WHERE attrelid = objid AND (atthasdef OR attidentity <> ''))
+            FROM pg_catalog.pg_depend
+            WHERE refclassid = 'pg_catalog.pg_namespace'::pg_catalog.regclass AND refobjid = pg_catalog.pg_my_temp_schema()""";
 
     private enum State {
         OUTDATED,
@@ -71,8 +74,15 @@ public final class TemporaryCode {
         return known;
     }
 
+    /** Most temporary objects are simple tables, and the scripts take much longer than creating one. */
     private static Set<Row> read(Backend session) throws IOException {
-        return session.execute(MAY_EXIST).isEmpty() ? Set.of() : Set.copyOf(StoredCode.rows(session, true));
+        List<Row> objects = session.execute(OBJECTS);
+        if (!objects.stream().allMatch(object -> object.flag(0))) {
+            return Set.copyOf(StoredCode.rows(session, true));
+        }
+        return objects.stream().anyMatch(object -> object.flag(1))
+                ? Set.copyOf(session.query(Scripts.read("stored-code.sql"), "true"))
+                : Set.of();
     }
 
     /** All code that the client can reach. It stays the same object until that changes. */

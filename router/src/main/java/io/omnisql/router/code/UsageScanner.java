@@ -276,7 +276,9 @@ final class UsageScanner {
                 mark(SHARED_OBJECTS.contains(next) ? Feature.ROLES : Feature.DEFINITION);
                 isInDefinition = !command.equals("drop") && !TEMPORARY.contains(next);
                 isBeforeIndexOrSequence = command.equals("alter") && (next.equals("index") || next.equals("sequence"));
-                mark(Feature.COMPUTED_DEFINITION, isInDefinition && isComputed);
+                mark(
+                        Feature.COMPUTED_DEFINITION,
+                        isInDefinition && isComputed && !(command.equals("create") && next.equals("index")));
             }
             case "reassign" -> mark(Feature.ROLES, next.equals("owned"));
             case "comment" -> mark(Feature.DEFINITION, next.equals("on"));

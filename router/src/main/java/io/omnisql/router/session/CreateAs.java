@@ -76,6 +76,18 @@ final class CreateAs {
         return QueryRelation.of(request.outline(), request.effective().sql());
     }
 
+    /** Refuses EXPLAIN ANALYZE EXECUTE of a SELECT INTO, which no event trigger would see. */
+    void checkExplained(Request explain) {
+        Tokens all = Tokens.of(explain.statement().sql());
+        Tokens run = all.from(QueryRelation.afterAnalyze(all));
+        if (run.has(0, "execute")
+                && relationOf(Request.simple(dispatcher.statement(Messages.raw(run.name(1)))))
+                        .filter(relation -> relation.form() != Form.TEMPORARY_TABLE)
+                        .isPresent()) {
+            throw Sql.unsupported("the new table would reach only one group", "Explain the SELECT INTO itself.");
+        }
+    }
+
     /** The relation must not be temporary, and the session must have no shard key. */
     void run(Request original, QueryRelation relation) throws IOException {
         Prepared executed = relation.query().has(0, "execute")

@@ -89,7 +89,8 @@ final class Dispatcher implements AutoCloseable {
         if (dump.isOfSession(request) && dump.run(request)) {
             return;
         }
-        if (action == Action.DATA || action == Action.DEFINITION) {
+        // After LOCK has begun the groups' transactions, this would take a snapshot in only one of them.
+        if (action == Action.DATA || action == Action.DEFINITION || action == Action.EVERYWHERE) {
             blocks.temporaryCode().refresh();
         }
         switch (actionOf(request)) {
@@ -223,6 +224,9 @@ final class Dispatcher implements AutoCloseable {
 
     /** Runs a statement that creates a permanent relation from a query. Returns false for any other. */
     private boolean createsFromQuery(Request request) throws IOException {
+        if (request.outline().has(0, "explain")) {
+            createAs.checkExplained(request);
+        }
         Optional<QueryRelation> relation =
                 CreateAs.relationOf(request).filter(each -> each.form() != QueryRelation.Form.TEMPORARY_TABLE);
         if (relation.isEmpty()) {

@@ -79,6 +79,8 @@ final class Everywhere {
     }
 
     private void createConcurrently(Request plain) throws IOException {
+        Evaluation.of(Tokens.of(plain.statement().sql()))
+                .ifPresent(index -> index.check(shared.engine().code()));
         Map<String, String> forGroups = Settings.with(unguarded(), Modes.GUARDS_CODE, "on");
         var index = new ConcurrentIndex(targets, forGroups, plain);
         long start = client.position();
@@ -118,7 +120,7 @@ final class Everywhere {
                 }
                 SortedMap<Integer, Target> all =
                         join(transaction, layout, Settings.with(unguarded(), Modes.GUARDS_CODE, "on"));
-                checkEvaluation(request.statement(), transaction);
+                checkEvaluation(request.statement(), all.firstEntry().getValue(), transaction);
                 if (isDefinition) {
                     define(all, request, transaction.change());
                 } else {
@@ -142,9 +144,9 @@ final class Everywhere {
         }
     }
 
-    private static void checkEvaluation(Prepared statement, Transaction transaction) throws IOException {
+    private static void checkEvaluation(Prepared statement, Target first, Transaction transaction) throws IOException {
         Optional<Evaluation> evaluation = Evaluation.of(Tokens.of(statement.sql()));
-        if (evaluation.isPresent()) {
+        if (evaluation.isPresent() && evaluation.get().needsCheck(first.backend())) {
             evaluation.get().check(transaction.code());
         }
     }
@@ -213,7 +215,7 @@ final class Everywhere {
                     List<Prepared> definitions = record(first, request, reach, change);
                     var _ = transaction.join(Layout.FIRST_GROUP, forDefinitions);
                     for (Prepared definition : definitions) {
-                        checkEvaluation(definition, transaction);
+                        checkEvaluation(definition, first, transaction);
                     }
                     return definitions;
                 });

@@ -5,6 +5,7 @@ import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Statement.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The parts of a statement that creates a relation from a query: CREATE TABLE AS, SELECT INTO or CREATE MATERIALIZED VIEW. They are
@@ -27,6 +28,8 @@ public record QueryRelation(
 
     private static final String[] MODIFIERS = {"global", "local", "temp", "temporary", "unlogged"};
     private static final String[] QUERIES = {"select", "values", "table", "with", "("};
+    private static final String[] ANALYZE = {"analyze", "analyse"};
+    private static final Pattern OFF = Pattern.compile("(?i)e?\\W*(false|off|0+)\\W*");
     private static final Tokens NONE = Tokens.of("");
 
     /** Empty for any other statement. It can be the body of a PREPARE. */
@@ -35,14 +38,25 @@ public record QueryRelation(
             return Optional.empty();
         }
         Tokens all = withoutPrepare(sql);
-        int start = 0;
-        if (all.has(0, "explain")) {
-            start = all.has(2, "verbose") && !all.has(1, "(") ? 3 : all.after(1);
-        }
+        int start = afterAnalyze(all);
         if (all.has(start, "create")) {
             return ofCreate(all.slice(0, start), all.from(start + 1));
         }
         return all.hasAny(start, QUERIES) ? ofSelect(all.slice(0, start), all.from(start)) : Optional.empty();
+    }
+
+    /** The position of the statement that an EXPLAIN ANALYZE runs; otherwise 0. */
+    public static int afterAnalyze(Tokens statement) {
+        if (!statement.has(0, "explain", "(")) {
+            boolean analyzes = statement.has(0, "explain") && statement.hasAny(1, ANALYZE);
+            return !analyzes ? 0 : statement.has(2, "verbose") ? 3 : 2;
+        }
+        return statement.inside(1).split(",").reversed().stream()
+                .filter(option -> option.hasAny(0, ANALYZE))
+                .findFirst()
+                .filter(last -> !OFF.matcher(last.from(1).toString()).matches())
+                .map(_ -> statement.after(1))
+                .orElse(0);
     }
 
     private static Tokens withoutPrepare(byte[] sql) {

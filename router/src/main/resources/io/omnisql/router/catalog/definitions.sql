@@ -7,6 +7,7 @@ CREATE OR REPLACE FUNCTION omnisql.check_definition() RETURNS event_trigger LANG
 DECLARE
   hint CONSTANT text := 'Send it to a router as a statement of its own, without omnisql.shard_key.';
   mode CONSTANT text := coalesce(current_setting('omnisql_shard.mode', true), '');
+  of_tables CONSTANT text[] := '{trigger,rule,policy}'; -- These have no schema of their own.
   is_everywhere boolean := mode = 'schema';
   is_temporary boolean[];
   stack text;
@@ -25,9 +26,13 @@ BEGIN
     END IF;
     RETURN;
   ELSIF tg_event = 'sql_drop' THEN
-    is_temporary := ARRAY(SELECT o.is_temporary FROM pg_event_trigger_dropped_objects() o WHERE original);
+    is_temporary := ARRAY(
+      SELECT o.is_temporary OR object_type = ANY (of_tables) AND address_names[1] = 'pg_temp' FROM pg_event_trigger_dropped_objects() o WHERE original);
   ELSE
-    is_temporary := ARRAY(SELECT schema_name IS NOT DISTINCT FROM 'pg_temp' FROM pg_event_trigger_ddl_commands() WHERE tg_tag <> 'REINDEX');
+    is_temporary := ARRAY(
+      SELECT CASE WHEN object_type = ANY (of_tables) THEN (pg_identify_object_as_address(classid, objid, 0)).object_names[1] ELSE schema_name END
+             IS NOT DISTINCT FROM 'pg_temp'
+      FROM pg_event_trigger_ddl_commands() WHERE tg_tag <> 'REINDEX');
     IF is_everywhere AND tg_tag = 'CREATE MATERIALIZED VIEW' THEN
       PERFORM omnisql.unsupported(tg_tag || ' would run its query in each group', hint)
       FROM pg_event_trigger_ddl_commands() JOIN pg_class ON oid = objid WHERE relispopulated;

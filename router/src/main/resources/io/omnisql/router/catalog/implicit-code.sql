@@ -55,6 +55,9 @@ WITH RECURSIVE scope AS (
   UNION ALL
   SELECT typnamespace, 'TYPE', '', kind, title, body, second_use, second_name FROM of_type JOIN pg_type ON oid = type WHERE uses IS NOT NULL
   UNION ALL
+  SELECT typnamespace, 'TYPE', typname, 'IMPLICIT', format('the default of type %I', typname), pg_get_expr(typdefaultbin, 0), 'ALTER', ''
+  FROM pg_type WHERE oid >= 16384 AND typdefaultbin IS NOT NULL
+  UNION ALL
   SELECT relnamespace, uses, relname, kind, title, body, second_use, second_name FROM of_type JOIN pg_class ON reltype = type WHERE type <> 0
   UNION ALL
   SELECT pronamespace, 'CALL', proname, 'IMPLICIT', title, body, second_use, second_name

@@ -1,6 +1,6 @@
 -- The texts that run when a statement uses a client's function or relation, for StoredCode. What has no text gets one with the same effect.
 -- Columns: the uses, the name of the used object, the kind, a title, the text, and whether it runs for each row of a sharded table.
--- The last is false for a trigger that cannot tell a range from its table.
+-- The last is false for a trigger that cannot tell a range from its table, and true for a default from a temporary sequence, which any group has.
 -- $1 is true for the session's temporary objects, and false for all permanent ones. Printing a text locks its tables, so it prints no others.
 WITH scope AS (
   SELECT oid FROM pg_namespace
@@ -37,7 +37,8 @@ WITH scope AS (
          tgrelid, CASE WHEN tgtype & 64 > 0 THEN 'EXPRESSION' WHEN tgtype & 2 > 0 OR tginitdeferred THEN 'TRIGGER' ELSE 'AFTER_TRIGGER' END,
          format('trigger %I of', tgname), concat(CASE WHEN tgdeferrable THEN 'DEFERRABLE;' END, body),
          tgtype & 1 > 0 AND omnisql.with_table_variables(proname, body) IS NULL
-  FROM pg_trigger JOIN routine ON routine.oid = tgfoid WHERE tgrelid IN (TABLE scoped_relation) AND tgenabled IN ('O', 'A') AND tgtype & (4 | 8 | 16) > 0
+  FROM pg_trigger JOIN routine ON routine.oid = tgfoid WHERE tgenabled IN ('O', 'A') AND tgtype & (4 | 8 | 16) > 0
+    AND (SELECT relnamespace FROM pg_class WHERE oid = tgrelid) IN (TABLE scope)
   UNION ALL
   SELECT event, confrelid, 'TRIGGER', 'a foreign key to',
          concat(CASE WHEN event = 'DELETE' AND action = 'c' THEN 'DELETE FROM ' ELSE 'UPDATE ' END, conrelid::regclass), false
@@ -50,4 +51,5 @@ SELECT 'CALL', proname, 'EXPRESSION', format('aggregate %I', proname), call, fal
 FROM called JOIN pg_proc ON (tableoid, oid) = (class, caller) WHERE prokind = 'a' AND pronamespace IN (TABLE scope)
 UNION ALL
 SELECT uses, relname, kind, format('%s %I', title, relname), body, is_for_rows AND c.oid IN (SELECT t.relation FROM omnisql.sharded_table t)
+       OR $1 AND replace(body, '::regclass', '') IN (SELECT format('nextval(%L)', oid::regclass) FROM scoped_relation)
 FROM of_relation JOIN pg_class c ON c.oid = relation WHERE relnamespace IN (TABLE scope) AND body IS NOT NULL
