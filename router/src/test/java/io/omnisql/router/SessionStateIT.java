@@ -181,6 +181,28 @@ class SessionStateIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "LOCK item; RESET app.tenant",
+                "LOCK item; SET LOCAL app.tenant = 3",
+                "SET app.tenant = 3; SET LOCAL app.tenant = 4"
+            })
+    void settingBeforeTheSnapshotReachesTheGroupAndTakesNone(String block) throws SQLException {
+        String begin =
+                "SET omnisql.shard_key = 150; SELECT put('tenant', 2); BEGIN ISOLATION LEVEL REPEATABLE READ; " + block;
+        assertSame(begin + "; SELECT tenant(); COMMIT; SELECT tenant()");
+        try (Connection connection = router.connect()) {
+            var _ = outcomes(connection, begin);
+            router.execute("INSERT INTO line VALUES (151, 0)");
+
+            assertThat(TestCluster.query(connection, "SELECT n FROM line WHERE key = 151"))
+                    .containsExactly("0");
+        } finally {
+            router.execute("DELETE FROM line WHERE key = 151");
+        }
+    }
+
     @Test
     void settingWithAShardKeyFollowsRandomChangesToFewValues() throws SQLException {
         List<String> steps = List.of(

@@ -14,6 +14,7 @@ import io.omnisql.router.wire.Row;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,17 @@ final class Blocks {
             transaction = new Transaction(shared, targets, mode());
         }
         return transaction;
+    }
+
+    /** The session in a group, with the client's settings. It is in the open block only if that has a part there. */
+    Target inGroup(int group) throws IOException {
+        Map<String, String> wanted = settings.forGroup(group, shared.catalog().layout());
+        if (begun().filter(open -> open.has(group)).isPresent()) {
+            return transaction().join(group, wanted);
+        }
+        Target target = targets.group(group);
+        target.settings().apply(wanted);
+        return target;
     }
 
     Subtransaction subtransaction() {

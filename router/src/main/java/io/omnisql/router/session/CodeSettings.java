@@ -218,11 +218,15 @@ final class CodeSettings {
      * The client's own SET, RESET or set_config has run in the control session, in a block.
      *
      * @param group the session that has run it too
+     * @param mayBeVolatile whether it may have computed another value there
      */
-    void changedByClient(SettingChanges changes, @Nullable Target group) throws IOException {
+    void changedByClient(SettingChanges changes, @Nullable Target group, boolean mayBeVolatile) throws IOException {
         noteLocal(changes);
         lasting.changed(settings.copiedAmong(changes.names()), group != null);
-        if (group != null && changes.canBeCopied() && !changes.lasting().isEmpty()) { // The value may be volatile.
+        if (group != null
+                && mayBeVolatile
+                && changes.canBeCopied()
+                && !changes.lasting().isEmpty()) {
             group.backend().execute(assignments(Settings.valuesIn(control.backend(), changes.lasting()), Set.of()));
         }
     }

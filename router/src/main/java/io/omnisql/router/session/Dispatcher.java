@@ -5,16 +5,13 @@ import static java.util.Objects.requireNonNull;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
-import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.pushdown.FilteredCopy;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.Outline;
-import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.statement.QueryRelation;
 import io.omnisql.router.statement.TableCopy;
 import io.omnisql.router.statement.Tokens;
@@ -27,8 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Executes the statements of one client, each in the way of its {@link Action}, and keeps its prepared statements and cursors. */
 final class Dispatcher implements AutoCloseable {
@@ -46,19 +41,18 @@ final class Dispatcher implements AutoCloseable {
     private final Everywhere everywhere;
     private final Commands commands;
     private final SetValue setValue;
+    private final SetCommands setCommands;
     private final Dump dump;
     private final CreateAs createAs;
     private final ReferenceWrites referenceWrites;
     private final Map<String, Prepared> statements = new HashMap<>();
     private final Cursors cursors;
-    private final Channel client;
     private long statementBytes;
 
     Dispatcher(Shared shared, Targets targets, Settings settings, Channel client) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
-        this.client = client;
         targets.setDefaults(settings.ofStartup());
         this.blocks = new Blocks(shared, targets, settings, client, this::storeCursor);
         this.cursors = new Cursors(targets, blocks);
@@ -68,6 +62,7 @@ final class Dispatcher implements AutoCloseable {
         this.setValue = new SetValue(shared, targets, blocks, client, direct, everywhere);
         this.referenceWrites = new ReferenceWrites(shared, settings, blocks, client);
         this.createAs = new CreateAs(this, settings, client, direct, everywhere, referenceWrites);
+        this.setCommands = new SetCommands(shared, targets, settings, blocks, client);
         this.dump = new Dump(shared, targets, settings, blocks, client);
         this.commands = new Commands(shared.services(), targets, settings, blocks, client, everywhere);
     }
@@ -96,10 +91,10 @@ final class Dispatcher implements AutoCloseable {
         switch (actionOf(request)) {
             case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, RELEASE, ROLLBACK_TO -> controlBlock(request);
             case TRANSACTION_MODE -> setTransaction(request);
-            case SETTING -> set(request);
+            case SETTING -> setCommands.run(request);
             case LOCAL -> holderOfSettings(request.outline()).run(request);
             case SHOW_IN_GROUP ->
-                inGroup(targets.last()
+                blocks.inGroup(targets.last()
                                 .map(last -> Math.max(1, last.site().group()))
                                 .orElse(1))
                         .run(request);
@@ -146,62 +141,6 @@ final class Dispatcher implements AutoCloseable {
             throw Sql.unsupported("a router cannot import a snapshot", "Read in one REPEATABLE READ transaction.");
         }
         blocks.run(request);
-    }
-
-    private void set(Request request) throws IOException {
-        Statement statement = request.statement().traits();
-        Parameters bound = request.parameters();
-        Settings.check(statement);
-        SettingChanges changes = blocks.changesOf(request);
-        blocks.codeSettings().count(changes);
-        Target group = blocks.confinement().isPresent()
-                ? setInGroup(
-                        request,
-                        settings.copiedAmong(changes.names()),
-                        blocks.confinement().getAsInt())
-                : null;
-        if (statement.has(Trait.SET_CONFIG)) { // A node needs no names of local settings, but a router copies them too.
-            statement = statement.boundTo(request.statement().text());
-        }
-        settings.changing(
-                bound == null ? statement : statement.boundTo(bound.bytes().toString(StandardCharsets.ISO_8859_1)));
-        targets.control().run(request);
-        if (blocks.isOpen()) {
-            blocks.codeSettings().changedByClient(changes, group);
-        } else {
-            settings.reverted(true);
-        }
-    }
-
-    /** The router sends a group only the values that change in the control session, which would not undo what code has set there. */
-    private @Nullable Target setInGroup(Request request, Set<String> names, int group) throws IOException {
-        boolean resetsAll =
-                request.outline().has(0, "reset") && request.outline().has(1, "all");
-        if (!resetsAll && (names.isEmpty() || !hasOwnValues(group, names))) {
-            return null;
-        }
-        Target target = blocks.isOpen()
-                ? blocks.transaction()
-                        .join(group, settings.forGroup(group, shared.catalog().layout()))
-                : inGroup(group);
-        long start = client.position();
-        try {
-            target.run(request);
-        } finally {
-            client.takeBack(start);
-        }
-        target.settings().changedByClient(names);
-        return target;
-    }
-
-    /** Asking a part of the block could take its snapshot. */
-    private boolean hasOwnValues(int group, Set<String> names) throws IOException {
-        Transaction open = blocks.begun().filter(each -> each.has(group)).orElse(null);
-        if (open != null) {
-            return !open.isBeforeSnapshot();
-        }
-        return !Settings.valuesIn(inGroup(group).backend(), names)
-                .equals(Settings.valuesIn(targets.control().backend(), names));
     }
 
     /** With a shard key, the group allows what concerns only temporary objects. */
@@ -319,7 +258,8 @@ final class Dispatcher implements AutoCloseable {
         int group = tenant == null
                 ? blocks.confinement().orElse(Layout.FIRST_GROUP)
                 : tenant.range().group();
-        return inGroup(group)
+        return blocks
+                .inGroup(group)
                 .backend()
                 .query(COLUMNS_FOR_QUERY, copy.get().table().toString())
                 .stream()
@@ -334,18 +274,8 @@ final class Dispatcher implements AutoCloseable {
         return group.isPresent()
                         && outline.has(0, "show")
                         && !outline.word(1).text().startsWith("omnisql")
-                ? inGroup(group.getAsInt())
+                ? blocks.inGroup(group.getAsInt())
                 : targets.control();
-    }
-
-    private Target inGroup(int group) throws IOException {
-        Map<String, String> wanted = settings.forGroup(group, shared.catalog().layout());
-        if (blocks.begun().filter(open -> open.has(group)).isPresent()) {
-            return blocks.transaction().join(group, wanted);
-        }
-        Target target = targets.group(group);
-        target.settings().apply(wanted);
-        return target;
     }
 
     /** The session that would answer this query of the catalogs. In a failed block it is one that refuses it. */
@@ -459,7 +389,7 @@ final class Dispatcher implements AutoCloseable {
     private void runInOpenSessions(Prepared statement) throws IOException {
         for (Target target : targets.others()) {
             if (target.site().group() > 0) {
-                inGroup(target.site().group()).runSilently(statement);
+                blocks.inGroup(target.site().group()).runSilently(statement);
             }
         }
     }
@@ -508,7 +438,7 @@ final class Dispatcher implements AutoCloseable {
         Across.Work followed =
                 () -> blocks.codeSettings().follow(target, cursors.changes(name), () -> work.run(target));
         if (target.site().group() > 0) {
-            var _ = inGroup(target.site().group());
+            var _ = blocks.inGroup(target.site().group());
             followed.run();
         } else if (blocks.isOpen()) {
             across.resume(target, cursors.isAfterWrite(name), cursors.snapshot(name), followed);
