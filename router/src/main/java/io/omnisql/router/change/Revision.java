@@ -7,8 +7,8 @@ import java.io.IOException;
 
 /** Corrects functions in the groups without a new format. A group's revision is the comment of {@code omnisql.identity}; 0 without one. */
 public final class Revision {
-    /** Raise it with each change of the scripts in {@link #install}. */
-    private static final int CURRENT = 12;
+    /** Raise it with each change of the {@link #scripts}. */
+    static final int CURRENT = 13;
 
     private Revision() {}
 
@@ -43,17 +43,20 @@ public final class Revision {
 
     /** Runs in the open transaction. */
     static void install(Backend system) throws IOException {
-        system.execute(Scripts.read(
-                        "common-revised.sql",
-                        "code-blocks.sql",
-                        "definitions.sql",
-                        "idempotency-keys.sql",
-                        "reference-rows.sql",
-                        "reference-tables.sql",
-                        "revised.sql",
-                        "sequences.sql",
-                        "snapshots.sql",
-                        "upserts.sql")
-                + "COMMENT ON TABLE omnisql.identity IS '" + CURRENT + "'");
+        system.execute(scripts() + "COMMENT ON TABLE omnisql.identity IS '" + CURRENT + "'");
+    }
+
+    static String scripts() throws IOException {
+        return Scripts.read(
+                "common-revised.sql",
+                "code-blocks.sql",
+                "definitions.sql",
+                "idempotency-keys.sql",
+                "reference-rows.sql",
+                "reference-tables.sql",
+                "revised.sql",
+                "sequences.sql",
+                "snapshots.sql",
+                "upserts.sql");
     }
 }
