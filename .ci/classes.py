@@ -14,12 +14,12 @@ ADDED_MAX = 2
 
 # The classes that are not named here are in every run. The number of turns must be no multiple of 3: see postgresql_of_turn in run.
 JAVA_TURNS = (
-    "DamageIT ReadersTest ClientMessagesFuzzTest",
+    "DamageIT FastPathIT ReadersTest ClientMessagesFuzzTest",
     "MachinesIT OperatorMemoryIT RecoveryTimeTest",
     "CrashPointsIT NameConflictTest HarmfulClientsIT",
-    "RejoinIT BackupAlertsIT IdleClusterTest",
+    "RejoinIT KeyedWritesIT BackupAlertsIT IdleClusterTest",
     "MembershipIT CertificatesTest UnauthenticatedClientsIT",
-    "ChangeFeedIT ParametersIT SettingsIT",
+    "ChangeFeedIT ParametersIT SettingsIT NotificationsIT",
     "ArchiveIT RewindWithShortLogIT ConsistencyRunTest",
     "RoutingIT RouterEncryptionIT ConvergenceTest",
     "ConsistencyIT UnreachableWalSourceIT ReadinessIT",
@@ -27,13 +27,13 @@ JAVA_TURNS = (
     "RangesIT MigrationIT BoundedStalenessIT",
     "LogicalReplicationIT DisasterIT EvaluationTest",
     "PartialFailureIT SingleNodeIT CommonSnapshotIT",
-    "SnapshotIT MonitoringIT OperatorLeaseIT",
+    "SnapshotIT MonitoringIT OperatorLeaseIT CreateAsIT",
     "AtomicCommitIT EncryptionIT ReadReplicaIT",
     "BackupIT BackupStoreIT PrivateStoreIT PartialPartitionIT",
     "StandbyIT StreamedSnapshotIT MoveInIT MajorVersionIT",
     "MajorUpgradeIT SidecarUpgradeIT AdoptionIT",
-    "FeedConsumersIT ReleasedDatabaseIT SchemaChangesIT",
-    "ReferenceTablesIT PushdownIT",
+    "FeedConsumersIT ReleasedDatabaseIT SchemaChangesIT SessionStateIT",
+    "ReferenceTablesIT PushdownIT HiddenCodeIT",
 )
 JAVA_BY_FOLDER = {
     "libs/admin/": "MembershipIT MigrationIT DisasterIT",
@@ -69,7 +69,9 @@ JAVA_BY_FOLDER = {
     "/router/adoption/": "AdoptionIT",
     "/router/catalog/": "ReleasedDatabaseIT ReferenceTablesIT",
     "/router/reference/": "ReferenceTablesIT",
-    "/router/change/": "RangesIT SchemaChangesIT",
+    "/router/change/": "RangesIT SchemaChangesIT KeyedWritesIT",
+    "/router/code/": "HiddenCodeIT SessionStateIT",
+    "/router/notify/": "NotificationsIT",
     "/router/commit/": "AtomicCommitIT CommonSnapshotIT",
     "images/postgres/import/": "MoveInIT",
     "e2e/debezium/": "FeedConsumersIT",
