@@ -131,7 +131,12 @@ class KeyedWritesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"DO 'BEGIN PERFORM sell(); END'", "SELECT sell(); SELECT sell()"})
+    @ValueSource(
+            strings = {
+                "DO 'BEGIN PERFORM sell(); END'",
+                "SELECT sell(); SELECT sell()",
+                "SET LOCAL lock_timeout = 900; SELECT sell()"
+            })
     void keyInAHintIsRefusedWhereItWouldBeIgnored(String sql) throws SQLException {
         try (Connection connection = router.connect(Map.of("ApplicationName", "70"))) {
             assertThat(TestDatabase.stateOf(connection, "/* omnisql: idempotency_key=hint */ " + sql))

@@ -16,7 +16,7 @@ final class GroupDumps {
     private static final SqlError REFUSAL = SqlError.withHint(
             SqlState.FEATURE_NOT_SUPPORTED,
             "pg_dump at a group would miss rows of sharded tables",
-            "Dump through a router. For a dump without those rows, set PGAPPNAME to " + WAIVER + ".");
+            "Dump through a router. For a dump without those rows, use the application name " + WAIVER + ".");
 
     private GroupDumps() {}
 

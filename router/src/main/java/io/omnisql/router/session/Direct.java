@@ -129,7 +129,7 @@ final class Direct {
     static SqlFailure keyNeedsOneGroup() {
         return Sql.unsupported(
                 "an idempotency key covers only one statement in one group",
-                "Reset the key, or set omnisql.shard_key.");
+                "Reset the key, or send one statement with omnisql.shard_key.");
     }
 
     private Target run(Request request, Layout first, Route firstRoute, @Nullable String key) throws IOException {

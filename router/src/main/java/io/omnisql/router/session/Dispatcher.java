@@ -81,6 +81,13 @@ final class Dispatcher implements AutoCloseable {
             controlBlock(request);
             return;
         }
+        // In a single cluster, the key of any hint covers the whole query string.
+        if (action != Action.BEGIN
+                && blocks.isOpen()
+                && !blocks.isExplicit()
+                && KeyedRetry.keyOf(request, null) != null) {
+            throw Direct.keyNeedsOneGroup();
+        }
         if (dump.isOfSession(request) && dump.run(request)) {
             return;
         }

@@ -86,7 +86,7 @@ final class Transaction {
 
     /** How the snapshots of the parts relate. */
     private sealed interface Snapshot {
-        /** No part has one. Only LOCK can have begun parts. */
+        /** No part has one. Only LOCK, or SET in a confined session, can have begun parts. */
         record Pending() implements Snapshot {}
 
         /** Each part takes its own. */
