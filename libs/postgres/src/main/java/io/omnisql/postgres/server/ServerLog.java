@@ -30,6 +30,7 @@ public final class ServerLog implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(ServerLog.class);
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration IDLE_POLL = Duration.ofMillis(500);
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
     private static final int READ_BYTES = 64 << 10;
     private static final int UNWRITTEN_CHARS_MAX = 1 << 20;
     private static final int LINE_CHARS_MAX = 64 << 10;
@@ -48,6 +49,8 @@ public final class ServerLog implements AutoCloseable {
     private final CrashReport crashes = new CrashReport();
     private final Idleness idleness = new Idleness();
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread reader =
+            Thread.ofPlatform().name("postgres-log").daemon().unstarted(this::run);
     private volatile boolean isReading;
     private volatile long waitsCutShort;
 
@@ -74,7 +77,7 @@ public final class ServerLog implements AutoCloseable {
     /** Creates the pipe if necessary and starts to read it. */
     static ServerLog start(Path pipe, Sink sink) throws IOException {
         var log = new ServerLog(pipe, sink);
-        Thread.ofPlatform().name("postgres-log").daemon().start(log::run);
+        log.reader.start();
         return log;
     }
 
@@ -188,6 +191,7 @@ public final class ServerLog implements AutoCloseable {
             while (!closed.await(pause().toNanos(), TimeUnit.NANOSECONDS)) {
                 passOn();
             }
+            passOn();
         } catch (IOException e) {
             if (closed.getCount() > 0) {
                 LOG.error("PostgreSQL's log cannot be read", e);
@@ -197,9 +201,16 @@ public final class ServerLog implements AutoCloseable {
         }
     }
 
+    /** Waits until the sink has the last lines, so that the caller can move or delete the log's folder. */
     @Override
     public void close() throws IOException {
         closed.countDown();
-        pipe.close();
+        try (pipe) {
+            if (!reader.join(CLOSE_MAX)) {
+                LOG.warn("The end of PostgreSQL's log was not written in time");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
