@@ -24,6 +24,7 @@ import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Sql;
+import io.omnisql.router.wire.Work;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,12 +46,8 @@ final class Across implements AutoCloseable {
     /** The error of {@code omnisql.check_not_rewritten}. */
     static final String REWRITTEN = "a table was rewritten during the statement";
 
-    /** Something for the session in the router's PostgreSQL. */
-    interface Work {
-        void run() throws IOException;
-    }
-
     private final Shared shared;
+    private final Gateway gateway;
     private final Targets targets;
     private final Settings settings;
     private final Blocks blocks;
@@ -62,8 +59,9 @@ final class Across implements AutoCloseable {
     /** The number of the client's savepoints outside its outermost cursor. That cursor must survive a rollback to any further one. */
     private int cursorDepth = NO_CURSOR;
 
-    Across(Shared shared, Targets targets, Settings settings, Blocks blocks, Channel client) {
+    Across(Shared shared, Gateway gateway, Targets targets, Settings settings, Blocks blocks, Channel client) {
         this.shared = shared;
+        this.gateway = gateway;
         this.targets = targets;
         this.settings = settings;
         this.blocks = blocks;
@@ -209,19 +207,19 @@ final class Across implements AutoCloseable {
     private void check(Outline outline) throws IOException {
         settings.checkExactText();
         if (HeldCursors.isDeclaredBy(outline)) {
-            targets.heldCursors().checkRoom();
+            targets.heldCursors().checkLimits();
         } else if (outline.traits().has(Trait.RESOURCES)) {
             throw Sql.unsupported(
                     "temporary objects cannot be used across groups", "Leave them out, or name one shard key.");
         }
         if (outline.traits().hints().containsKey(ClientSettings.IDEMPOTENCY_KEY)) {
-            throw Direct.keyNeedsOneGroup();
+            throw Refusal.keyNeedsOneGroup();
         }
     }
 
     private void runIn(Transaction transaction, Request request, Engine.Copy copy) throws IOException {
         if (token == null) {
-            token = shared.gateway().register(relay);
+            token = gateway.register(relay);
         }
         Target engine = targets.engine(copy, token);
         engine.settings().apply(settings.forServers());
@@ -389,7 +387,7 @@ final class Across implements AutoCloseable {
     @Override
     public void close() {
         if (token != null) {
-            shared.gateway().unregister(token);
+            gateway.unregister(token);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.omnisql.router.statement.Outline;
 import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Row;
+import io.omnisql.router.wire.Work;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +38,7 @@ final class Blocks {
             "01000", "the transaction is committed, but a group that has failed may not have sent its notifications"));
 
     /** Statements that are one transaction. */
-    interface Work {
+    interface Statements {
         void run(Transaction transaction) throws IOException;
     }
 
@@ -149,7 +150,7 @@ final class Blocks {
     }
 
     /** Runs in the open block, or else in a transaction of its own. Without {@code query} it is a statement for all groups. */
-    void atomically(@Nullable Outline query, Work work) throws IOException {
+    void atomically(@Nullable Outline query, Statements work) throws IOException {
         if (isOpen()) {
             work.run(transaction());
             return;
@@ -234,11 +235,7 @@ final class Blocks {
         }
     }
 
-    private interface Ending {
-        void run() throws IOException;
-    }
-
-    private void commit(Ending inControl) throws IOException {
+    private void commit(Work inControl) throws IOException {
         if (status() == 'T') {
             try {
                 targets.listening().beforeCommit();
@@ -276,7 +273,7 @@ final class Blocks {
         }
     }
 
-    private void end(Ending inControl) throws IOException {
+    private void end(Work inControl) throws IOException {
         if (transaction != null) {
             hadOwnTimeout = transaction.hasOwnTimeout();
             transaction.rollBack();

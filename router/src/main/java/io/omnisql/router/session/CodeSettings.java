@@ -5,6 +5,7 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Sql;
+import io.omnisql.router.wire.Work;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashSet;
@@ -59,7 +60,7 @@ final class CodeSettings {
     }
 
     /** Runs a statement with these changes in a session that has the client's settings. */
-    void follow(Target target, SettingChanges changes, Across.Work statement) throws IOException {
+    void follow(Target target, SettingChanges changes, Work statement) throws IOException {
         if (isInBlock() ? changes.isEmpty() : changes.lasting().isEmpty()) {
             statement.run();
             return;
@@ -99,7 +100,7 @@ final class CodeSettings {
         });
     }
 
-    private void afterStatement(long start, Across.Work work) throws IOException {
+    private void afterStatement(long start, Work work) throws IOException {
         try {
             work.run();
         } catch (IOException | SqlFailure | Rejected e) {

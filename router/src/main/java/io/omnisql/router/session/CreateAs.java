@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
-import io.omnisql.postgres.sql.Classifier;
-import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.statement.QueryRelation;
@@ -15,9 +13,9 @@ import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
+import io.omnisql.router.wire.Work;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -168,7 +166,7 @@ final class CreateAs {
         Prepared executed = null;
         if (request.executed() != null) {
             Prepared.Description described = dispatcher.describe(requireNonNull(request.executed()));
-            executed = prepared(
+            executed = Prepared.of(
                     DERIVED,
                     sql,
                     IntStream.rangeClosed(1, arguments.size())
@@ -178,20 +176,15 @@ final class CreateAs {
                     String.join(", ", arguments.stream().map(Tokens::toString).toList());
             text = "EXECUTE \"" + DERIVED + "\"" + (list.isEmpty() ? "" : "(" + list + ")");
         }
-        Prepared statement = prepared("", text, request.statement().types());
+        Prepared statement = Prepared.of("", text, request.statement().types());
         return new Request(statement, request.parameters(), "", request.describes(), 0, executed);
     }
 
     private static Request simple(String sql) {
-        return Request.simple(prepared("", sql, List.of()));
+        return Request.simple(Prepared.of("", sql, List.of()));
     }
 
-    private static Prepared prepared(String name, String sql, List<Integer> types) {
-        byte[] text = sql.getBytes(StandardCharsets.UTF_8);
-        return new Prepared(name, text, types, Classifier.classify(text, Dialect.STANDARD));
-    }
-
-    private Optional<String> tagOf(Channel.Output statement) throws IOException {
+    private Optional<String> tagOf(Work statement) throws IOException {
         return client.withoutCompletion(statement).map(complete -> Messages.text(complete, Frames.HEADER_BYTES));
     }
 

@@ -70,7 +70,7 @@ final class Direct {
         }
         String key = key(request);
         try {
-            String sought = route.isPinned || blocks.isOpen() ? null : KeyedRetry.keyOf(request, key);
+            String sought = route.isPinned || blocks.isOpen() ? null : request.idempotencyKey(key);
             if (sought == null || KeyedRetry.hasFixedGroup(request, blocks.reachOf(request), layout)) {
                 return run(request, layout, route, key);
             }
@@ -120,16 +120,10 @@ final class Direct {
             return null;
         }
         String key = settings.idempotencyKey();
-        if (blocks.isOpen() && KeyedRetry.keyOf(request, key) != null) {
-            throw keyNeedsOneGroup();
+        if (blocks.isOpen() && request.idempotencyKey(key) != null) {
+            throw Refusal.keyNeedsOneGroup();
         }
         return key;
-    }
-
-    static SqlFailure keyNeedsOneGroup() {
-        return Sql.unsupported(
-                "an idempotency key covers only one statement in one group",
-                "Reset the key, or send one statement with omnisql.shard_key.");
     }
 
     private Target run(Request request, Layout first, Route firstRoute, @Nullable String key) throws IOException {
@@ -157,7 +151,7 @@ final class Direct {
                         .formatted(refusal.owner(), route.group));
             } else if (refusal.owner() != route.group && ++refusals == 2) {
                 if (key != null) {
-                    throw keyNeedsOneGroup();
+                    throw Refusal.keyNeedsOneGroup();
                 }
                 return across.run(request, layout);
             } else {
@@ -363,7 +357,7 @@ final class Direct {
                 blocks.codeSettings().follow(target, changes, () -> target.run(request));
                 return target;
             } catch (IOException e) {
-                boolean isRepeatable = !isSent || KeyedRetry.keyOf(request, key) != null || blocks.onlyReads(request);
+                boolean isRepeatable = !isSent || request.idempotencyKey(key) != null || blocks.onlyReads(request);
                 if (!isRepeatable || attempt == 2 || !client.takeBack(start)) {
                     throw new SqlFailure(
                             blocks.onlyReads(request)

@@ -17,6 +17,7 @@ import io.omnisql.router.statement.TableCopy;
 import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Sql;
+import io.omnisql.router.wire.Work;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -49,14 +50,14 @@ final class Dispatcher implements AutoCloseable {
     private final Cursors cursors;
     private long statementBytes;
 
-    Dispatcher(Shared shared, Targets targets, Settings settings, Channel client) {
+    Dispatcher(Shared shared, Gateway gateway, Targets targets, Settings settings, Channel client) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
         targets.setDefaults(settings.ofStartup());
         this.blocks = new Blocks(shared, targets, settings, client, this::storeCursor);
         this.cursors = new Cursors(targets, blocks);
-        this.across = new Across(shared, targets, settings, blocks, client);
+        this.across = new Across(shared, gateway, targets, settings, blocks, client);
         this.direct = new Direct(shared, targets, settings, blocks, client, across);
         this.everywhere = new Everywhere(shared, targets, settings, blocks, client);
         this.setValue = new SetValue(shared, targets, blocks, client, direct, everywhere);
@@ -82,11 +83,8 @@ final class Dispatcher implements AutoCloseable {
             return;
         }
         // In a single cluster, the key of any hint covers the whole query string.
-        if (action != Action.BEGIN
-                && blocks.isOpen()
-                && !blocks.isExplicit()
-                && KeyedRetry.keyOf(request, null) != null) {
-            throw Direct.keyNeedsOneGroup();
+        if (action != Action.BEGIN && blocks.isOpen() && !blocks.isExplicit() && request.idempotencyKey(null) != null) {
+            throw Refusal.keyNeedsOneGroup();
         }
         if (dump.isOfSession(request) && dump.run(request)) {
             return;
@@ -442,8 +440,7 @@ final class Dispatcher implements AutoCloseable {
                     SqlState.IN_FAILED_SQL_TRANSACTION,
                     "current transaction is aborted, commands ignored until end of transaction block");
         }
-        Across.Work followed =
-                () -> blocks.codeSettings().follow(target, cursors.changes(name), () -> work.run(target));
+        Work followed = () -> blocks.codeSettings().follow(target, cursors.changes(name), () -> work.run(target));
         if (target.site().group() > 0) {
             var _ = blocks.inGroup(target.site().group());
             followed.run();

@@ -5,8 +5,6 @@ import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.Names;
-import io.omnisql.postgres.sql.Classifier;
-import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.PgDump;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
@@ -188,10 +186,9 @@ final class Dump implements AutoCloseable {
     }
 
     private void runInCatalogs(String sql) throws IOException {
-        byte[] text = sql.getBytes(StandardCharsets.UTF_8);
         Target catalogs = source().catalogs;
         catalogs.settings().apply(settings.forServers());
-        catalogs.run(Request.simple(new Prepared("", text, List.of(), Classifier.classify(text, Dialect.STANDARD))));
+        catalogs.run(Request.simple(Prepared.of("", sql, List.of())));
     }
 
     /** Without the guards each group gives its own rows. A policy could then miss rows of other tables, so none may apply. */

@@ -3,14 +3,11 @@ package io.omnisql.router.session;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
-import io.omnisql.postgres.sql.Classifier;
-import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Row;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +61,7 @@ final class FunctionCalls {
     }
 
     private Prepared find(long function) throws IOException {
-        Target holder = dispatcher.holderOfCatalogs(prepared(FIND, List.of()));
+        Target holder = dispatcher.holderOfCatalogs(Prepared.of("", FIND, List.of()));
         Row found = holder.backend().query(FIND, Long.toString(function)).stream()
                 .findAny()
                 .orElseThrow(() -> new SqlFailure("42883", "function with OID " + function + " does not exist"));
@@ -80,11 +77,6 @@ final class FunctionCalls {
         String arguments = IntStream.rangeClosed(1, declared.size())
                 .mapToObj(number -> (number == declared.size() && found.flag(2) ? "VARIADIC $" : "$") + number)
                 .collect(Collectors.joining(", "));
-        return prepared("SELECT " + found.text(0) + "(" + arguments + ")", declared);
-    }
-
-    private static Prepared prepared(String sql, List<Integer> types) {
-        byte[] text = sql.getBytes(StandardCharsets.UTF_8);
-        return new Prepared("", text, types, Classifier.classify(text, Dialect.STANDARD));
+        return Prepared.of("", "SELECT " + found.text(0) + "(" + arguments + ")", declared);
     }
 }

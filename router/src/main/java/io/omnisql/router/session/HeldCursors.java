@@ -67,7 +67,7 @@ final class HeldCursors {
     }
 
     /** Throws unless the client can declare another one. */
-    void checkRoom() {
+    void checkLimits() {
         if (holders.size() == CURSORS_MAX
                 || retired.size() >= SESSIONS_MAX
                 || retired.stream().map(Target::site).distinct().count() >= COPIES_MAX) {
@@ -82,7 +82,7 @@ final class HeldCursors {
                 "Close the oldest ones."));
     }
 
-    /** Keeps room for their sessions and this many more, or throws. The first is the client's own, and all clients share the others. */
+    /** Reserves their sessions and this many more, or throws. The first is the client's own, and all clients share the others. */
     void reserve(int more) {
         int change = Math.max(0, Set.copyOf(holders.values()).size() + more - 1) - borrowedSessions;
         if (change <= 0) {

@@ -1,7 +1,5 @@
 package io.omnisql.router.session;
 
-import io.omnisql.postgres.login.ClientSettings;
-import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.Layout;
@@ -17,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the group that has the result for an idempotency key. A statement that computes its shard key may write in another group at each
@@ -34,15 +31,6 @@ final class KeyedRetry implements AutoCloseable {
         this.settings = settings;
         this.key = Sql.literal(key);
         this.first = targets.group(Layout.FIRST_GROUP);
-    }
-
-    /** The key of the statement's hint, or else that of the session. */
-    static @Nullable String keyOf(Request request, @Nullable String ofSession) {
-        String hint = request.statement().traits().hints().get(ClientSettings.IDEMPOTENCY_KEY);
-        if (hint == null) {
-            return ofSession;
-        }
-        return hint.isEmpty() ? null : Messages.utf8(hint);
     }
 
     /** Whether each attempt writes to the same range. The guards refuse an UPDATE or DELETE whose range the planner does not know. */

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.Classifier;
+import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.code.Reach;
@@ -57,6 +59,16 @@ final class Prepared {
         // PostgreSQL refuses to prepare several statements.
         this.outline = Outline.of(sql, classified.size() == 1 ? classified.getFirst() : Statement.EMPTY);
         this.action = classified.size() == 1 ? outline.action() : Action.LOCAL;
+    }
+
+    /** Classifies a text. The types are those of its parameters, as the client knows them. */
+    static Prepared of(String name, byte[] sql, List<Integer> types) {
+        return new Prepared(name, sql, types, Classifier.classify(sql, Dialect.STANDARD));
+    }
+
+    /** The same for a text that the router has written. */
+    static Prepared of(String name, String sql, List<Integer> types) {
+        return of(name, sql.getBytes(StandardCharsets.UTF_8), types);
     }
 
     /** What this PREPARE defines. Its text is that of the whole command. */

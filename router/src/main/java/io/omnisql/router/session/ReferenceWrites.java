@@ -18,11 +18,6 @@ import java.util.Map;
 
 /** Runs a statement that may write to reference tables with a {@link Permit} in group 1, and then repeats its changes in the copies. */
 final class ReferenceWrites {
-    /** Runs the statement, and returns the session that has done so. */
-    interface Execution {
-        Target run() throws IOException;
-    }
-
     private final Shared shared;
     private final Settings settings;
     private final Blocks blocks;
@@ -35,7 +30,7 @@ final class ReferenceWrites {
         this.client = client;
     }
 
-    Target run(Request request, Execution execution) throws IOException {
+    Target run(Request request, Target.Execution execution) throws IOException {
         if (needsPermit(request)) {
             return runWithPermit(execution);
         }
@@ -73,7 +68,7 @@ final class ReferenceWrites {
         return tenant == null || tenant.range().group() == Layout.FIRST_GROUP;
     }
 
-    private Target runWithPermit(Execution execution) throws IOException {
+    private Target runWithPermit(Target.Execution execution) throws IOException {
         blocks.beginImplicit();
         Backend first = join(Layout.FIRST_GROUP);
         if (first.row("SELECT pg_catalog.current_setting('transaction_read_only')::boolean")

@@ -41,4 +41,10 @@ record Refusal(int owner, long version) {
         return new SqlFailure(SqlError.withHint(
                 SqlState.SERIALIZATION_FAILURE, "a range was moved during the transaction", "Repeat the transaction."));
     }
+
+    static SqlFailure keyNeedsOneGroup() {
+        return Sql.unsupported(
+                "an idempotency key covers only one statement in one group",
+                "Reset the key, or send one statement with omnisql.shard_key.");
+    }
 }

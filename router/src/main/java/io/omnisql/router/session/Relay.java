@@ -13,6 +13,7 @@ import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Sql;
+import io.omnisql.router.wire.Work;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +82,7 @@ final class Relay {
             Map<String, String> settings,
             OwnWrites writes,
             StatementSnapshot snapshot,
-            Across.Work work)
+            Work work)
             throws IOException {
         var current = new Activity(transaction, settings, writes, snapshot, new HashMap<>());
         rewrite = null;
@@ -104,7 +105,7 @@ final class Relay {
     }
 
     /** Runs in a savepoint of the router's PostgreSQL, whose cursors then survive an error. In the groups, a savepoint of the client does that. */
-    void inSavepoint(Backend engine, Across.Work work) throws IOException {
+    void inSavepoint(Backend engine, Work work) throws IOException {
         engine.execute("SAVEPOINT statement");
         isInOwnSavepoint = true;
         try {

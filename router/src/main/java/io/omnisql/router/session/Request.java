@@ -1,5 +1,7 @@
 package io.omnisql.router.session;
 
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.router.code.Reach;
 import io.omnisql.router.code.StoredCode;
 import io.omnisql.router.statement.Outline;
@@ -74,5 +76,15 @@ record Request(
 
     Outline outline() {
         return effective().outline();
+    }
+
+    /** The key of the statement's hint, or else that of the session. An empty hint stands for no key. */
+    @Nullable
+    String idempotencyKey(@Nullable String ofSession) {
+        String hint = statement.traits().hints().get(ClientSettings.IDEMPOTENCY_KEY);
+        if (hint == null) {
+            return ofSession;
+        }
+        return hint.isEmpty() ? null : Messages.utf8(hint);
     }
 }

@@ -72,13 +72,13 @@ final class Session implements AutoCloseable {
     private long boundBytes;
     private @Nullable Message ahead;
 
-    Session(Shared shared, Channel client, Targets targets, Settings settings) {
+    Session(Shared shared, Gateway gateway, RangeNames rangeNames, Channel client, Targets targets, Settings settings) {
         this.client = client;
         this.targets = targets;
-        this.dispatcher = new Dispatcher(shared, targets, settings, client);
+        this.dispatcher = new Dispatcher(shared, gateway, targets, settings, client);
         this.blocks = dispatcher.blocks();
         this.functionCalls = new FunctionCalls(dispatcher, shared.types(), client);
-        this.rangeNames = shared.rangeNames();
+        this.rangeNames = rangeNames;
         this.memory = shared.memory().new Account();
     }
 
@@ -124,7 +124,7 @@ final class Session implements AutoCloseable {
         if (dispatcher.isLost()) {
             throw new SqlFailure(Errors.STATE_LOST);
         }
-        client.write(rangeNames.translated(Errors.forClient(error, blocks.fail())));
+        client.write(rangeNames.translated(ClientErrors.explained(error, blocks.fail())));
         client.flush();
         return false;
     }
@@ -170,7 +170,7 @@ final class Session implements AutoCloseable {
             for (int i = 0; i < spans.size(); i++) {
                 byte[] one = Arrays.copyOfRange(
                         sql, spans.get(i).commentsStart(), spans.get(i).end());
-                var statement = new Prepared("", one, List.of(), Classifier.classify(one, Dialect.STANDARD));
+                var statement = Prepared.of("", one, List.of());
                 dispatcher.run(Request.simple(statement), i == spans.size() - 1);
             }
         }
@@ -187,7 +187,7 @@ final class Session implements AutoCloseable {
         }
         dispatcher.checkFree(name);
         byte[] text = sql.getBytes(StandardCharsets.ISO_8859_1);
-        var statement = new Prepared(name, text, types, Classifier.classify(text, Dialect.STANDARD));
+        var statement = Prepared.of(name, text, types);
         if (!memory.add(statement.bytes())) {
             throw new SqlFailure(Errors.TOO_LARGE);
         }

@@ -1,6 +1,5 @@
 package io.omnisql.router.session;
 
-import io.omnisql.postgres.sql.Classifier;
 import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Lexer;
 import io.omnisql.postgres.sql.Lexer.Token;
@@ -50,7 +49,7 @@ final class SetValue {
     /** Returns the session that has run it. */
     Target run(Request request) throws IOException {
         byte[] sql = rewritten(request.statement().sql());
-        var statement = new Prepared("", sql, request.statement().types(), Classifier.classify(sql, Dialect.STANDARD));
+        var statement = Prepared.of("", sql, request.statement().types());
         blocks.beginImplicit();
         long start = client.position();
         Target target = direct.run(new Request(

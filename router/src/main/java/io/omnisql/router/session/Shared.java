@@ -9,15 +9,8 @@ import io.omnisql.router.pushdown.Analyzer;
 import io.omnisql.router.snapshot.CommitBarrier;
 
 /** The services, and what the sessions of one port share. Thread-safe. */
-record Shared(
-        Services services,
-        Gateway gateway,
-        Types types,
-        RangeNames rangeNames,
-        Memory memory,
-        CommitBarrier barrier,
-        Analyzer analyzer,
-        Counts counts) {
+record Shared(Services services, Types types, Memory memory, CommitBarrier barrier, Analyzer analyzer, Counts counts) {
+
     /** Statements by the place where they ran, split queries, statements that a group refused, and commits in several groups. */
     record Counts(Counter direct, Counter across, Counter split, Counter refused, Counter twoPhase) {
         static Counts in(MeterRegistry metrics) {

@@ -57,6 +57,8 @@ public final class SqlPort implements AutoCloseable {
     }
 
     private final Shared shared;
+    private final Gateway gateway;
+    private final RangeNames rangeNames;
     private final Access access;
     private final ThreadFactory threads =
             Thread.ofPlatform().name("client").daemon().factory();
@@ -70,13 +72,13 @@ public final class SqlPort implements AutoCloseable {
     public SqlPort(Services services, Access access) throws IOException {
         this.shared = new Shared(
                 services,
-                new Gateway(services.engine().listen()),
                 new Types(services),
-                new RangeNames(services.catalog()),
                 new Memory(),
                 new CommitBarrier(services.catalog()),
                 new Analyzer(services.engine()),
                 Shared.Counts.in(services.metrics()));
+        this.gateway = new Gateway(services.engine().listen());
+        this.rangeNames = new RangeNames(services.catalog());
         this.access = access;
         this.unauthenticated = new UnauthenticatedConnections(Math.max(UNAUTHENTICATED_MIN, access.clientsMax));
         this.places = new Semaphore(access.clientsMax);
@@ -149,6 +151,8 @@ public final class SqlPort implements AutoCloseable {
         try (Backend control = shared.engine().open(parameters);
                 var session = new Session(
                         shared,
+                        gateway,
+                        rangeNames,
                         client,
                         new Targets(shared, account, client, control),
                         new Settings(control, parameters))) {

@@ -28,6 +28,12 @@ final class Target {
     private static final Duration TRUSTED_IDLE = Duration.ofSeconds(1);
     static final Buffer NO_DATA = Messages.end(Messages.begin('n'));
 
+    /** A statement that finds its session when it runs. */
+    interface Execution {
+        /** Returns the session that has run it. */
+        Target run() throws IOException;
+    }
+
     private final Types.Site site;
     private final Backend backend;
     private final Channel client;

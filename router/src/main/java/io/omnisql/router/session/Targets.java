@@ -9,6 +9,7 @@ import io.omnisql.router.change.Revision;
 import io.omnisql.router.engine.Engine;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
+import io.omnisql.router.wire.Work;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -116,7 +117,7 @@ final class Targets implements AutoCloseable {
     }
 
     /** Runs a statement across groups in a new session, which stays open only for its cursor WITH HOLD. */
-    Target inOwnEngine(ReferenceWrites.Execution statement) throws IOException {
+    Target inOwnEngine(Target.Execution statement) throws IOException {
         Target usual = open.remove(ENGINE);
         Target lastBefore = last;
         try {
@@ -174,7 +175,7 @@ final class Targets implements AutoCloseable {
     }
 
     /** Runs statements of the router in these sessions, which the client can cancel. */
-    void during(Collection<Target> sessions, Across.Work work) throws IOException {
+    void during(Collection<Target> sessions, Work work) throws IOException {
         for (Target session : sessions) {
             session.closePending();
         }

@@ -277,14 +277,8 @@ public final class Channel implements Closeable {
         held += count;
     }
 
-    /** Passes the answer of one statement to a channel. */
-    public interface Output {
-        /** Throws if the statement fails. */
-        void run() throws IOException;
-    }
-
     /** Takes an answer but its CommandComplete, which it returns. That lets several statements answer as one. */
-    public Optional<Buffer> withoutCompletion(Output answer) throws IOException {
+    public Optional<Buffer> withoutCompletion(Work answer) throws IOException {
         List<Buffer> withheld = new ArrayList<>();
         completions = withheld;
         try {
