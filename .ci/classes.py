@@ -71,6 +71,8 @@ JAVA_BY_FOLDER = {
     "/router/reference/": "ReferenceTablesIT",
     "/router/change/": "RangesIT SchemaChangesIT KeyedWritesIT",
     "/router/code/": "HiddenCodeIT SessionStateIT",
+    "/router/state/": "SessionStateIT",
+    "/router/transaction/": "SessionStateIT CommonSnapshotIT",
     "/router/notify/": "NotificationsIT",
     "/router/commit/": "AtomicCommitIT CommonSnapshotIT",
     "images/postgres/import/": "MoveInIT",

@@ -84,6 +84,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit-junit5</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>io.smallrye.certs</groupId>
           <artifactId>smallrye-certificate-generator</artifactId>
           <scope>test</scope>

@@ -7,7 +7,7 @@ import io.omnisql.router.catalog.Member;
 import io.omnisql.router.change.Revision;
 import io.omnisql.router.change.Sizes;
 import io.omnisql.router.commit.Resolver;
-import io.omnisql.router.session.Services;
+import io.omnisql.router.state.Services;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,9 @@ package io.omnisql.router.session;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.router.catalog.Refusal;
 import io.omnisql.router.reference.Permit;
+import io.omnisql.router.transaction.Transaction;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 

@@ -16,6 +16,8 @@ import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.scram.ScramVerifier;
 import io.omnisql.postgres.server.Names;
+import io.omnisql.router.state.Account;
+import io.omnisql.router.state.Services;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Row;

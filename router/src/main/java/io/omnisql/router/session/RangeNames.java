@@ -6,6 +6,7 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Range;
+import io.omnisql.router.wire.Errors;
 import io.omnisql.router.wire.Row;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;

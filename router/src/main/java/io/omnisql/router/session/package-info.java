@@ -1,3 +1,3 @@
-/** The router's server for PostgreSQL clients: login, routing, and transactions across groups. */
+/** The router's server for PostgreSQL clients: the port, the login and the protocol's messages. */
 @org.jspecify.annotations.NullMarked
 package io.omnisql.router.session;

@@ -1,0 +1,108 @@
+package io.omnisql.router.execution;
+
+import io.omnisql.router.code.SettingChanges;
+import io.omnisql.router.state.Target;
+import io.omnisql.router.state.Targets;
+import io.omnisql.router.transaction.Blocks;
+import io.omnisql.router.transaction.StatementSnapshot;
+import io.omnisql.router.transaction.Subtransaction;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Where and since when the cursors and portals of one client are open. */
+final class Cursors {
+    private static final int CURSORS_MAX = 10_000;
+
+    private record Cursor(
+            Target holder,
+            long writesBefore,
+            StatementSnapshot snapshot,
+            SettingChanges changes,
+            Subtransaction openedIn) {}
+
+    private final Targets targets;
+    private final Blocks blocks;
+    private final LinkedHashMap<String, Cursor> open = new LinkedHashMap<>();
+    private long writes;
+    private long writesAtDefinition;
+
+    Cursors(Targets targets, Blocks blocks) {
+        this.targets = targets;
+        this.blocks = blocks;
+    }
+
+    /** A statement that may write is about to run. */
+    void beforeWrite() {
+        writes++;
+    }
+
+    /** The same for a statement in all groups. No snapshot hides the effects of DDL or TRUNCATE. */
+    void beforeDefinition() {
+        writesAtDefinition = ++writes;
+    }
+
+    void opened(String name, Target holder, StatementSnapshot snapshot, SettingChanges changes) {
+        snapshot(name).close();
+        open.putLast(name, new Cursor(holder, writes, snapshot, changes, blocks.subtransaction()));
+        if (open.size() > CURSORS_MAX) {
+            open.pollFirstEntry();
+        }
+    }
+
+    /** The session that has it. One that a function has opened is in the session of the last statement. */
+    Target holder(String name) {
+        return Optional.ofNullable(open.get(name))
+                .map(Cursor::holder)
+                .filter(target -> !target.backend().isClosed())
+                .or(targets::last)
+                .orElse(targets.control());
+    }
+
+    /** Whether further ranges may show what a statement has written since it was opened. */
+    boolean isAfterWrite(String name) {
+        Cursor cursor = open.get(name);
+        return cursor == null
+                || cursor.writesBefore < (cursor.snapshot.hidesLaterWrites() ? writesAtDefinition : writes);
+    }
+
+    /** The snapshot with which it reads further ranges. */
+    StatementSnapshot snapshot(String name) {
+        Cursor cursor = open.get(name);
+        return cursor == null ? StatementSnapshot.none() : cursor.snapshot;
+    }
+
+    /** The settings that its further rows may change. */
+    SettingChanges changes(String name) {
+        Cursor cursor = open.get(name);
+        return cursor == null ? SettingChanges.NONE : cursor.changes;
+    }
+
+    void closePortal(String name) {
+        Optional.ofNullable(open.get(name)).ifPresent(cursor -> cursor.holder.closeLater('P', name));
+        closed(name);
+    }
+
+    /** Its session has closed it. */
+    void closed(String name) {
+        snapshot(name).close();
+        open.remove(name);
+        targets.heldCursors().remove(name);
+    }
+
+    /** The router's PostgreSQL lacks the client's savepoints. So after a ROLLBACK TO this ends the cursors there that are undone or have failed. */
+    void rolledBack() {
+        Map.copyOf(open).forEach((name, cursor) -> {
+            if (cursor.holder.site().group() == 0
+                    && (cursor.openedIn.isRolledBack()
+                            || cursor.holder.backend().status() == 'E')) {
+                closePortal(name);
+            }
+        });
+    }
+
+    /** The servers have closed them all. */
+    void clear() {
+        open.clear();
+    }
+}

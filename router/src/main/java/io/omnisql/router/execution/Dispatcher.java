@@ -1,0 +1,500 @@
+package io.omnisql.router.execution;
+
+import static java.util.Objects.requireNonNull;
+
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.router.across.Across;
+import io.omnisql.router.across.Gateway;
+import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.catalog.Refusal;
+import io.omnisql.router.code.Feature;
+import io.omnisql.router.code.SettingChanges;
+import io.omnisql.router.pushdown.FilteredCopy;
+import io.omnisql.router.state.Prepared;
+import io.omnisql.router.state.RangePlans;
+import io.omnisql.router.state.Request;
+import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.Shared;
+import io.omnisql.router.state.Target;
+import io.omnisql.router.state.Targets;
+import io.omnisql.router.statement.Action;
+import io.omnisql.router.statement.Outline;
+import io.omnisql.router.statement.QueryRelation;
+import io.omnisql.router.statement.TableCopy;
+import io.omnisql.router.statement.Tokens;
+import io.omnisql.router.transaction.Blocks;
+import io.omnisql.router.transaction.StatementSnapshot;
+import io.omnisql.router.wire.Channel;
+import io.omnisql.router.wire.Sql;
+import io.omnisql.router.wire.Work;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Executes the statements of one client, each in the way of its {@link Action}, and keeps its prepared statements and cursors. */
+public final class Dispatcher implements AutoCloseable {
+    /** COPY of a table runs in group 1, so a table that can have rows elsewhere needs a query. */
+    private static final String COLUMNS_FOR_QUERY = """
+            SELECT coalesce(omnisql.columns(oid), '') FROM pg_catalog.pg_class WHERE oid = pg_catalog.to_regclass($1)
+              AND (oid IN (SELECT relation FROM omnisql.sharded_table) OR relpersistence = 't' AND relkind = 'r' AND NOT relhassubclass)""";
+
+    private final Shared shared;
+    private final Targets targets;
+    private final Settings settings;
+    private final Blocks blocks;
+    private final Across across;
+    private final Direct direct;
+    private final Everywhere everywhere;
+    private final Commands commands;
+    private final SetValue setValue;
+    private final SetCommands setCommands;
+    private final Dump dump;
+    private final CreateAs createAs;
+    private final ReferenceWrites referenceWrites;
+    private final Map<String, Prepared> statements = new HashMap<>();
+    private final Cursors cursors;
+    private long statementBytes;
+
+    /** For a client that has just logged in. */
+    public Dispatcher(Shared shared, Gateway gateway, Targets targets, Settings settings, Channel client) {
+        this.shared = shared;
+        this.targets = targets;
+        this.settings = settings;
+        targets.setDefaults(settings.ofStartup());
+        this.blocks = new Blocks(shared, targets, settings, client, this::storeCursor);
+        this.cursors = new Cursors(targets, blocks);
+        this.across = new Across(shared, gateway, targets, settings, blocks, client);
+        this.direct = new Direct(shared, targets, settings, blocks, client, across);
+        this.everywhere = new Everywhere(shared, targets, settings, blocks, client);
+        this.setValue = new SetValue(shared, targets, blocks, client, direct, everywhere);
+        this.referenceWrites = new ReferenceWrites(shared, settings, blocks, client);
+        this.createAs = new CreateAs(this, settings, client, direct, everywhere, referenceWrites);
+        this.setCommands = new SetCommands(shared, targets, settings, blocks, client);
+        this.dump = new Dump(shared, targets, settings, blocks, client);
+        this.commands = new Commands(shared.services(), targets, settings, blocks, client, everywhere);
+    }
+
+    /** The client's transaction blocks. */
+    public Blocks blocks() {
+        return blocks;
+    }
+
+    /** Runs a request, and writes its answer. {@code isLast} says whether the query string or the pipeline ends with it. */
+    public void run(Request request, boolean isLast) throws IOException {
+        Action action = request.statement().action();
+        if (!isLast && action != Action.BEGIN && action != Action.COMMIT && action != Action.ROLLBACK) {
+            blocks.beginImplicit();
+        }
+        if (blocks.status() == 'E') {
+            controlBlock(request);
+            return;
+        }
+        // In a single cluster, the key of any hint covers the whole query string.
+        if (action != Action.BEGIN && blocks.isOpen() && !blocks.isExplicit() && request.idempotencyKey(null) != null) {
+            throw Refusal.keyNeedsOneGroup();
+        }
+        if (dump.isOfSession(request) && dump.run(request)) {
+            return;
+        }
+        // After LOCK has begun the groups' transactions, this would take a snapshot in only one of them.
+        if (action == Action.DATA || action == Action.DEFINITION || action == Action.EVERYWHERE) {
+            blocks.temporaryCode().refresh();
+        }
+        switch (actionOf(request)) {
+            case BEGIN, COMMIT, ROLLBACK, SAVEPOINT, RELEASE, ROLLBACK_TO -> controlBlock(request);
+            case TRANSACTION_MODE -> setTransaction(request);
+            case SETTING -> setCommands.run(request);
+            case LOCAL -> holderOfSettings(request.outline()).run(request);
+            case SHOW_IN_GROUP ->
+                blocks.inGroup(targets.last()
+                                .map(last -> Math.max(1, last.site().group()))
+                                .orElse(1))
+                        .run(request);
+            case PREPARE -> prepareBySql(request);
+            case DEALLOCATE -> deallocate(request);
+            case DISCARD -> discard(request);
+            case LISTEN -> listen(request);
+            case UNLISTEN -> targets.listening().release(request);
+            case CURSOR -> useCursor(request);
+            case COMMAND -> commands.run(request);
+            case DEFINITION, EVERYWHERE -> runEverywhere(request);
+            case MAINTENANCE -> everywhere.maintain(request);
+            case UNSUPPORTED ->
+                throw Sql.unsupported(
+                        "prepared transactions are not supported through a router", "Connect to a group for them.");
+            case DATA -> runData(withQueryForCopy(resolved(request)));
+        }
+    }
+
+    private void controlBlock(Request request) throws IOException {
+        blocks.run(request);
+        if (request.statement().action() == Action.ROLLBACK_TO) {
+            cursors.rolledBack();
+        }
+    }
+
+    /** The control session lacks the client's functions, which the arguments of set_config can call. */
+    private Action actionOf(Request request) throws IOException {
+        Action action = request.statement().action();
+        boolean needsSchema = action == Action.SETTING
+                && !request.statement().traits().routines().isEmpty()
+                && blocks.reachOf(request).callsStoredCode();
+        return needsSchema ? Action.DATA : action;
+    }
+
+    private void listen(Request request) throws IOException {
+        var _ = settings.forServers(); // It refuses other encodings than that of the notifications.
+        blocks.beginImplicit();
+        targets.listening().listen(request);
+    }
+
+    private void setTransaction(Request request) throws IOException {
+        if (request.outline().has(2, "snapshot")) {
+            throw Sql.unsupported("a router cannot import a snapshot", "Read in one REPEATABLE READ transaction.");
+        }
+        blocks.run(request);
+    }
+
+    /** With a shard key, the group allows what concerns only temporary objects. */
+    private void runEverywhere(Request request) throws IOException {
+        if (request.outline().isAboutLargeObject()) {
+            everywhere.runInFirstGroup(request);
+            return;
+        }
+        if (createsFromQuery(request)) {
+            return;
+        }
+        cursors.beforeDefinition();
+        if (settings.tenant(shared.catalog().layout()) == null
+                || request.outline().isAboutRoles()) {
+            everywhere.run(request);
+        } else {
+            direct.run(request);
+        }
+    }
+
+    /** Runs a statement that creates a permanent relation from a query. Returns false for any other. */
+    private boolean createsFromQuery(Request request) throws IOException {
+        if (request.outline().has(0, "explain")) {
+            createAs.checkExplained(request);
+        }
+        Optional<QueryRelation> relation =
+                CreateAs.relationOf(request).filter(each -> each.form() != QueryRelation.Form.TEMPORARY_TABLE);
+        if (relation.isEmpty()) {
+            return false;
+        }
+        if (settings.tenant(shared.catalog().layout()) != null) {
+            if (!relation.get().explain().isEmpty()) { // The group's event triggers would not see it.
+                throw Sql.unsupported(
+                        "the new relation would reach only one group",
+                        "Make it temporary, or reset omnisql.shard_key.");
+            }
+            return false;
+        }
+        cursors.beforeWrite();
+        cursors.beforeDefinition();
+        createAs.run(request, relation.get());
+        return true;
+    }
+
+    void runData(Request request) throws IOException {
+        if (createsFromQuery(request)) {
+            return;
+        }
+        if (targets.listening().needsControl(request.outline(), blocks.reachOf(request))) {
+            targets.control().run(request);
+            if (!request.portal().isEmpty()) {
+                cursors.opened(request.portal(), targets.control(), StatementSnapshot.none(), SettingChanges.NONE);
+            }
+            return;
+        }
+        if (request.outline().has(0, "declare")) {
+            targets.heldCursors().checkName(request.outline().word(1).text());
+        }
+        if (!blocks.onlyReads(request)) {
+            cursors.beforeWrite();
+        }
+        if (everywhere.isDefiningBlock(request)) {
+            cursors.beforeDefinition();
+            everywhere.runCodeBlock(request);
+            return;
+        }
+        targets.setWriting(blocks.reachOf(request).mayWrite());
+        try {
+            Target target = referenceWrites.run(
+                    request, () -> SetValue.handles(request) ? setValue.run(request) : direct.run(request));
+            noteNotifications(request, target);
+            if (request.outline().has(0, "declare")) {
+                cursors.opened(
+                        request.outline().word(1).text(), target, across.handOverSnapshot(), SettingChanges.NONE);
+            }
+            if (!request.portal().isEmpty()) {
+                cursors.opened(request.portal(), target, across.handOverSnapshot(), blocks.changesOf(request));
+            }
+        } finally {
+            targets.setWriting(false);
+            across.handOverSnapshot().close();
+        }
+    }
+
+    private void noteNotifications(Request request, Target target) throws IOException {
+        if (request.outline().has(0, "notify") || blocks.reachOf(request).has(Feature.NOTIFY)) {
+            targets.listening().noteNotifications();
+            blocks.begun().ifPresent(open -> open.noteNotifications(target));
+        }
+    }
+
+    private Request resolved(Request request) {
+        Outline outline = request.outline();
+        if (outline.traits().kind() == Kind.COPY_IN) {
+            byte[] sql = request.statement().sql();
+            String hints = new String(sql, 0, outline.word(0).start(), StandardCharsets.UTF_8);
+            return FilteredCopy.withoutFreeze(Tokens.of(sql))
+                    .map(copy -> request.withText(hints + copy))
+                    .orElse(request);
+        }
+        if (outline.traits().kind() != Kind.EXECUTE) {
+            return request;
+        }
+        return request.executing(statement(outline.traits().name()));
+    }
+
+    private Request withQueryForCopy(Request request) throws IOException {
+        byte[] sql = request.statement().sql();
+        Optional<TableCopy> copy = request.outline().has(0, "copy") ? TableCopy.of(Tokens.of(sql)) : Optional.empty();
+        if (copy.isEmpty()) {
+            return request;
+        }
+        String hints = new String(sql, 0, request.outline().word(0).start(), StandardCharsets.UTF_8);
+        Settings.Tenant tenant = settings.tenant(shared.catalog().layout());
+        int group = tenant == null
+                ? blocks.confinement().orElse(Layout.FIRST_GROUP)
+                : tenant.range().group();
+        return blocks
+                .inGroup(group)
+                .backend()
+                .query(COLUMNS_FOR_QUERY, copy.get().table().toString())
+                .stream()
+                .map(columns -> request.withText(hints + copy.get().asQuery(columns.text(0))))
+                .findAny()
+                .orElse(request);
+    }
+
+    /** The control session lacks the settings of code that could not be copied. */
+    private Target holderOfSettings(Outline outline) throws IOException {
+        OptionalInt group = blocks.confinement();
+        return group.isPresent()
+                        && outline.has(0, "show")
+                        && !outline.word(1).text().startsWith("omnisql")
+                ? blocks.inGroup(group.getAsInt())
+                : targets.control();
+    }
+
+    /** The session that would answer this query of the catalogs. In a failed block it is one that refuses it. */
+    Target holderOfCatalogs(Prepared query) throws IOException {
+        return blocks.status() == 'E' ? targets.control() : direct.describer(Request.simple(query));
+    }
+
+    /** Prepares a statement in some session, which checks and describes it. */
+    public Prepared.Description describe(Prepared statement) throws IOException {
+        if (statement.description() == null) {
+            Request request = resolved(Request.simple(statement));
+            Target target = switch (blocks.status() == 'E' ? Action.LOCAL : actionOf(request)) {
+                case DATA, SHOW_IN_GROUP -> direct.describer(request);
+                case DEFINITION ->
+                    CreateAs.relationOf(request).isPresent() ? direct.describer(request) : targets.control();
+                case CURSOR -> cursors.holder(statement.outline().lastName());
+                default -> targets.control();
+            };
+            if (request.executed() != null) {
+                target.prepare(request.executed());
+            }
+            if (statement.isOfSql()) {
+                target.prepare(statement);
+                return target.describe('S', statement.name());
+            }
+            target.prepare(statement);
+        }
+        return requireNonNull(statement.description());
+    }
+
+    /** The prepared statement with this name. Throws 26000 if there is none. */
+    public Prepared statement(String name) {
+        Prepared statement = statements.get(name);
+        if (statement == null) {
+            throw new SqlFailure(
+                    SqlState.INVALID_SQL_STATEMENT_NAME,
+                    "prepared statement \"" + Messages.utf8(name) + "\" does not exist");
+        }
+        return statement;
+    }
+
+    /** Throws if a statement has this name, or may get it. */
+    public void checkFree(String name) {
+        if (name.startsWith(RangePlans.PREFIX)) {
+            throw new SqlFailure(
+                    "42939", "names that begin with \"" + RangePlans.PREFIX + "\" are reserved for the router");
+        }
+        if (!name.isEmpty() && statements.containsKey(name)) {
+            throw new SqlFailure("42P05", "prepared statement \"" + Messages.utf8(name) + "\" already exists");
+        }
+    }
+
+    /** Keeps a prepared statement, in place of any with its name. */
+    public void add(Prepared statement) {
+        forget(statement.name());
+        statements.put(statement.name(), statement);
+        statementBytes += statement.bytes();
+    }
+
+    /** Closes the prepared statement with this name, if there is one. */
+    public void forget(String name) {
+        Prepared statement = statements.remove(name);
+        if (statement != null) {
+            statementBytes -= statement.bytes();
+            if (!name.isEmpty()) {
+                targets.control().forget(name);
+                targets.others().forEach(target -> target.forget(name));
+            }
+        }
+    }
+
+    /** An estimate of the memory for all prepared statements. */
+    public long statementBytes() {
+        return statementBytes;
+    }
+
+    private void prepareBySql(Request request) throws IOException {
+        Prepared defined = request.statement().defined();
+        checkFree(defined.name());
+        Target target = direct.describer(Request.simple(defined));
+        target.run(request);
+        add(defined);
+        target.remember(defined);
+    }
+
+    private void deallocate(Request request) throws IOException {
+        Outline outline = request.outline();
+        Target control = targets.control();
+        boolean isAll = outline.has(outline.words().size() - 1, "all");
+        String name = outline.lastName();
+        if (!isAll) { // A stand-in, so that the control session has something to deallocate.
+            var _ = statement(name);
+            control.prepare(new Prepared(name, new byte[0], List.of(), List.of()));
+        }
+        control.run(request);
+        (isAll ? List.copyOf(statements.keySet()) : List.of(name))
+                .stream().filter(each -> !each.isEmpty()).forEach(this::forget);
+    }
+
+    private void discard(Request request) throws IOException {
+        targets.listening().release(request);
+        if (request.outline().has(1, "all")) {
+            targets.closeOthers();
+            blocks.codeSettings().discard();
+            cursors.clear();
+            List.copyOf(statements.keySet()).stream()
+                    .filter(name -> !name.isEmpty())
+                    .forEach(this::forget);
+            settings.changing(request.statement().traits());
+        } else {
+            runInOpenSessions(request.statement());
+        }
+    }
+
+    private void runInOpenSessions(Prepared statement) throws IOException {
+        for (Target target : targets.others()) {
+            if (target.site().group() > 0) {
+                blocks.inGroup(target.site().group()).runSilently(statement);
+            }
+        }
+    }
+
+    private void useCursor(Request request) throws IOException {
+        Outline outline = request.outline();
+        if (outline.has(0, "close") && outline.has(1, "all")) {
+            targets.control().run(request);
+            targets.engine().ifPresent(engine -> engine.backend().rollBack());
+            targets.heldCursors().closeAll();
+            runInOpenSessions(request.statement());
+            cursors.clear();
+            return;
+        }
+        if (outline.has(0, "close")) {
+            runInHolder(outline.lastName(), holder -> holder.run(request));
+            cursors.closed(outline.lastName());
+            return;
+        }
+        continueWith(outline.lastName(), holder -> {
+            holder.run(request);
+            if (!request.portal().isEmpty()) {
+                cursors.opened(request.portal(), holder, StatementSnapshot.none(), SettingChanges.NONE);
+            }
+        });
+    }
+
+    /** Something for the session that has a cursor or a portal. */
+    public interface CursorWork {
+        void run(Target holder) throws IOException;
+    }
+
+    /** Works on the cursor or the portal with this name. */
+    public void continueWith(String name, CursorWork work) throws IOException {
+        blocks.begun().ifPresent(open -> open.scans().checkLocks(cursors.snapshot(name)));
+        runInHolder(name, work);
+    }
+
+    private void runInHolder(String name, CursorWork work) throws IOException {
+        Target target = cursors.holder(name);
+        if (blocks.status() == 'E') {
+            throw new SqlFailure(
+                    SqlState.IN_FAILED_SQL_TRANSACTION,
+                    "current transaction is aborted, commands ignored until end of transaction block");
+        }
+        Work followed = () -> blocks.codeSettings().follow(target, cursors.changes(name), () -> work.run(target));
+        if (target.site().group() > 0) {
+            var _ = blocks.inGroup(target.site().group());
+            followed.run();
+        } else if (blocks.isOpen()) {
+            across.resume(target, cursors.isAfterWrite(name), cursors.snapshot(name), followed);
+        } else {
+            across.applySettings(target);
+            work.run(target);
+        }
+    }
+
+    private void storeCursor(String name, Target holder) throws IOException {
+        across.resume(holder, cursors.isAfterWrite(name), cursors.snapshot(name), () -> across.store(holder));
+    }
+
+    /** Closes a portal in the session that has it. */
+    public void closePortal(String name) {
+        cursors.closePortal(name);
+    }
+
+    /** Cancels the running statement. Any thread may call it. */
+    public void cancel() {
+        targets.cancel();
+        across.cancel();
+    }
+
+    /** See {@link Targets#isLost}. */
+    public boolean isLost() {
+        return targets.isLost();
+    }
+
+    @Override
+    public void close() {
+        targets.close();
+        blocks.close();
+        across.close();
+        dump.close();
+    }
+}

@@ -1,0 +1,3 @@
+/** One client's sessions in the groups and in the router's PostgreSQL, with their statements and settings. */
+@org.jspecify.annotations.NullMarked
+package io.omnisql.router.state;
