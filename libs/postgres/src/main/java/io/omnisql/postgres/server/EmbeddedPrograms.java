@@ -130,7 +130,7 @@ final class EmbeddedPrograms implements Programs {
 
     private void signal(int signal) {
         if (postgres != null) {
-            Posix.signal(postgres, signal);
+            Posix.signal(postgres.toHandle(), signal);
         }
     }
 
@@ -237,7 +237,7 @@ final class EmbeddedPrograms implements Programs {
             Thread.currentThread().interrupt();
             throw new IOException("Interrupted while " + name + " ran", e);
         } finally {
-            process.destroyForcibly();
+            ProcessTree.kill(process);
         }
         if (process.exitValue() != 0) {
             String text = Files.readString(output, StandardCharsets.ISO_8859_1).strip();

@@ -16,6 +16,7 @@ public final class Posix {
     static final int SIGINT = 2;
     static final int SIGQUIT = 3;
     static final int SIGUSR1 = 10;
+    static final int SIGSTOP = 19;
 
     private static final int READ_ONLY = 0;
     private static final int POSIX_FADV_DONTNEED = 4;
@@ -60,7 +61,7 @@ public final class Posix {
     }
 
     /** Sends a signal. Does nothing if the process has ended. */
-    static void signal(Process process, int signal) {
+    static void signal(ProcessHandle process, int signal) {
         try {
             if (process.isAlive()) {
                 int _ = (int) KILL.invokeExact((int) process.pid(), signal);

@@ -126,16 +126,13 @@ public final class TestSidecar implements AutoCloseable {
     /** Kills all processes of the container and restarts it in the same pod. */
     void crashAndRestart() throws IOException {
         List<ProcessHandle> all = process.descendants().toList();
-        process.destroyForcibly().onExit().join();
-        all.forEach(ProcessHandle::destroyForcibly);
+        ProcessTree.kill(process);
         all.forEach(handle -> handle.onExit().join());
         process = begin();
     }
 
     @Override
     public void close() {
-        List<ProcessHandle> all = process.descendants().toList();
-        process.destroyForcibly().onExit().join();
-        all.forEach(ProcessHandle::destroyForcibly);
+        ProcessTree.kill(process);
     }
 }
