@@ -190,7 +190,9 @@ final class NodeRuntime implements AutoCloseable {
         Replicator replicator = closing(new Replicator(replication, stored));
         Components built = assemble(replication, replicator, configuration);
         run(built, log, transport, core);
-        new LogTrimmer(loop, log, built::storeApplied, settings.trimPolicy()).start(closing(new Periodic()));
+        var trimming = new Periodic();
+        started.push(() -> trimming.closeAndWait(STOP_GRACE));
+        new LogTrimmer(loop, log, built::storeApplied, settings.trimPolicy()).start(trimming);
         started.push(() -> built.sqlServer.stop(upgrade.isPaused() ? Duration.ZERO : STOP_GRACE));
         clientPorts.listen(built.sqlServer, loops);
         var figures = new NodeWatch(postgres, replicator, log);

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jboss.logging.Logger;
 
 /** Repeats tasks until it is closed, each on a thread of its own. A failure is logged, and the next run follows. Thread-safe. */
@@ -11,6 +13,9 @@ public final class Periodic implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Periodic.class);
 
     private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Each run holds its read lock. */
+    private final ReadWriteLock runs = new ReentrantReadWriteLock();
 
     /** One run. It may block. */
     @FunctionalInterface
@@ -42,7 +47,7 @@ public final class Periodic implements AutoCloseable {
         boolean await() throws InterruptedException;
     }
 
-    private static void repeat(String name, Pause pause, Task task) {
+    private void repeat(String name, Pause pause, Task task) {
         Thread.ofPlatform().name(name).daemon().start(() -> {
             try {
                 while (!pause.await()) {
@@ -54,11 +59,16 @@ public final class Periodic implements AutoCloseable {
         });
     }
 
-    private static void run(String name, Task task) {
+    private void run(String name, Task task) {
+        runs.readLock().lock();
         try {
-            task.run();
+            if (closed.getCount() > 0) {
+                task.run();
+            }
         } catch (IOException | RuntimeException e) {
             LOG.errorf(e, "A periodic task failed, the next run follows: task=%s", name);
+        } finally {
+            runs.readLock().unlock();
         }
     }
 
@@ -70,5 +80,15 @@ public final class Periodic implements AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
+    }
+
+    /** Also waits for the current runs, at most this long. That is for tasks which write files that the caller may then move. */
+    public void closeAndWait(Duration timeout) throws InterruptedException {
+        close();
+        if (runs.writeLock().tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            runs.writeLock().unlock();
+        } else {
+            LOG.infof("A periodic task still runs after the stop: waitedMs=%d", timeout.toMillis());
+        }
     }
 }

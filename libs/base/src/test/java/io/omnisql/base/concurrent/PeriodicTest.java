@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,28 @@ class PeriodicTest {
         assertThat(thread.get(30, TimeUnit.SECONDS).join(Duration.ofSeconds(30)))
                 .isTrue();
         assertThat(runs).hasValue(2);
+    }
+
+    @Test
+    void closeAndWaitReturnsAfterTheCurrentRun() throws Exception {
+        var disk = new Semaphore(0);
+        var writes = new AtomicInteger();
+        var periodic = new Periodic();
+        periodic.start("test", Duration.ofMillis(1), () -> {
+            disk.acquireUninterruptibly();
+            writes.incrementAndGet();
+        });
+        var writesAtClose = new FutureTask<>(() -> {
+            periodic.closeAndWait(Duration.ofMinutes(1));
+            return writes.get();
+        });
+        await().until(disk::hasQueuedThreads);
+
+        Thread closer = Thread.ofPlatform().start(writesAtClose);
+        await().until(() -> closer.getState() == Thread.State.TIMED_WAITING || writesAtClose.isDone());
+        disk.release();
+
+        assertThat(writesAtClose.get(1, TimeUnit.MINUTES)).isEqualTo(1);
     }
 
     @Test

@@ -6,12 +6,15 @@ import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.damage.DamageChecks;
 import io.omnisql.node.replication.role.RoleMachine;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and runs the checks of this node's PostgreSQL: its health, its files, and what clients do to it. */
 final class BackgroundChecks implements AutoCloseable {
+    private static final Duration END_MAX = Duration.ofSeconds(2);
+
     private final Periodic periodic = new Periodic();
     private final HealthCheck health;
     private final LogicalReplicationGuards guards;
@@ -69,5 +72,10 @@ final class BackgroundChecks implements AutoCloseable {
     @Override
     public void close() {
         periodic.close();
+    }
+
+    /** Waits for the running checks. A late one could mark damage after the node has set this copy aside. */
+    void awaitEnd() throws InterruptedException {
+        periodic.closeAndWait(END_MAX);
     }
 }

@@ -568,6 +568,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             if (thread.isAlive() && !thread.join(STOP_MAX)) {
                 LOG.warn("The node stops before its PostgreSQL has");
             }
+            checks.awaitEnd();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
