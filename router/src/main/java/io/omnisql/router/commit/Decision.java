@@ -7,9 +7,13 @@ import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The row that says whether a transaction across groups is committed. It is in the group that is the transaction's home. */
 public record Decision(int home, String id) {
@@ -17,6 +21,9 @@ public record Decision(int home, String id) {
     static final Duration KEPT = Duration.ofMinutes(10);
 
     private static final Pattern NAME = Pattern.compile("omnisql:(\\d{1,9}):([0-9a-f]{64}):\\d+");
+    private static final String COMMITTED = """
+            SELECT encode(id, 'hex') FROM omnisql.decision
+            WHERE is_committed AND id = ANY (ARRAY(SELECT decode(unnest($1::text[]), 'hex')))""";
 
     /** The decision for a prepared transaction, if a router has named it. */
     public static Optional<Decision> of(String preparedName) {
@@ -24,6 +31,27 @@ public record Decision(int home, String id) {
         return parts.matches()
                 ? Optional.of(new Decision(Integer.parseInt(parts.group(1)), parts.group(2)))
                 : Optional.empty();
+    }
+
+    /** The decisions for the prepared transactions in the groups of these sessions. */
+    public static Set<Decision> preparedIn(Collection<Backend> sessions) throws IOException {
+        return Backend.executeAll(sessions, "SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")
+                .stream()
+                .flatMap(row -> of(row.text(0)).stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Those of the decisions that this home has committed. The session must be one there. */
+    public static List<Decision> committedAmong(Set<Decision> decisions, int home, Backend session) throws IOException {
+        List<String> ids = decisions.stream()
+                .filter(decision -> decision.home == home)
+                .map(Decision::id)
+                .toList();
+        return ids.isEmpty()
+                ? List.of()
+                : session.query(COMMITTED, Sql.array(ids)).stream()
+                        .map(row -> new Decision(home, row.text(0)))
+                        .toList();
     }
 
     /** The name under which a participant is prepared. */

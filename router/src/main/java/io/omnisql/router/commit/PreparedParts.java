@@ -4,19 +4,15 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.Groups;
 import io.omnisql.router.wire.Deadline;
-import io.omnisql.router.wire.Sql;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Waits for the second phase of commits. */
 public final class PreparedParts {
     /** If the coordinator has failed, a resolver needs a few seconds. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
-
-    private static final String PREPARED = "SELECT gid FROM pg_prepared_xacts WHERE database = current_database()";
-    private static final String ANY_COMMITTED = """
-            SELECT FROM omnisql.decision WHERE is_committed AND id = ANY (ARRAY(SELECT decode(unnest($1::text[]), 'hex'))) LIMIT 1""";
 
     private PreparedParts() {}
 
@@ -34,22 +30,19 @@ public final class PreparedParts {
 
     private static void awaitCommitted(Groups groups, int home, int group) {
         Deadline deadline = Deadline.after(WAIT_MAX);
-        List<String> ids = new ArrayList<>(prepared(groups, home, group));
-        while (!ids.isEmpty()
-                && !groups.ask(home, system -> system.query(ANY_COMMITTED, Sql.array(ids)))
+        Set<Decision> open = new HashSet<>(prepared(groups, group));
+        open.removeIf(decision -> decision.home() != home);
+        while (!open.isEmpty()
+                && !groups.ask(home, system -> Decision.committedAmong(open, home, system))
                         .isEmpty()) {
-            boolean hasProgress = ids.retainAll(prepared(groups, home, group));
+            boolean hasProgress = open.retainAll(prepared(groups, group));
             if (!hasProgress && !deadline.pause()) {
                 throw Groups.unavailable(group, "a committed transaction is still prepared there");
             }
         }
     }
 
-    private static List<String> prepared(Groups groups, int home, int group) {
-        return groups.ask(group, system -> system.execute(PREPARED)).stream()
-                .flatMap(row -> Decision.of(row.text(0)).stream())
-                .filter(decision -> decision.home() == home)
-                .map(Decision::id)
-                .toList();
+    private static Set<Decision> prepared(Groups groups, int group) {
+        return groups.ask(group, system -> Decision.preparedIn(List.of(system)));
     }
 }

@@ -6,7 +6,6 @@ import io.omnisql.router.change.Revision;
 import io.omnisql.router.commit.Decision;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Deadline;
-import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -17,7 +16,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions that hold the {@link CommitBarrier} for one reader at a time. */
@@ -34,10 +32,6 @@ final class BarrierHolder {
     private static final String LOCK = """
             BEGIN; LOCK omnisql.commit_barrier IN SHARE MODE;
             SELECT number FROM omnisql.member WHERE state <> 'REMOVED' ORDER BY 1""";
-
-    private static final String COMMITTED = """
-            SELECT encode(id, 'hex') FROM omnisql.decision
-            WHERE is_committed AND id = ANY (ARRAY(SELECT decode(unnest($1::text[]), 'hex')))""";
 
     /** The barrier was not reached, or was lost. Another attempt may succeed. */
     static final class NotHeld extends Exception {
@@ -103,26 +97,14 @@ final class BarrierHolder {
     }
 
     private Set<Decision> prepared() throws IOException {
-        return Backend.executeAll(
-                        sessions.values(), "SELECT gid FROM pg_prepared_xacts WHERE database = current_database()")
-                .stream()
-                .flatMap(row -> Decision.of(row.text(0)).stream())
-                .collect(Collectors.toSet());
+        return Decision.preparedIn(sessions.values());
     }
 
     /** The others cannot commit before the barrier ends, so no group shows them. */
     private Set<Decision> committed(Set<Decision> prepared) throws IOException {
         Set<Decision> committed = new HashSet<>();
         for (Map.Entry<Integer, Backend> home : sessions.entrySet()) {
-            List<String> ids = prepared.stream()
-                    .filter(decision -> decision.home() == home.getKey())
-                    .map(Decision::id)
-                    .toList();
-            if (!ids.isEmpty()) {
-                home.getValue()
-                        .query(COMMITTED, Sql.array(ids))
-                        .forEach(row -> committed.add(new Decision(home.getKey(), row.text(0))));
-            }
+            committed.addAll(Decision.committedAmong(prepared, home.getKey(), home.getValue()));
         }
         return committed;
     }
