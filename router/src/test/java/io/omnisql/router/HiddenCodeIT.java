@@ -66,6 +66,14 @@ class HiddenCodeIT {
             CREATE TABLE watched (n int); CREATE TABLE rival ();
             CREATE TRIGGER passes BEFORE INSERT ON watched FOR EACH ROW WHEN (missed(0) = 0) EXECUTE FUNCTION passes();
             CREATE TRIGGER counts BEFORE TRUNCATE ON watched EXECUTE FUNCTION counts();
+            CREATE TABLE task (title text); CREATE TABLE task_log (title text); CREATE TABLE job (command text);
+            CREATE FUNCTION audit() RETURNS trigger LANGUAGE plpgsql
+              AS $$ BEGIN EXECUTE format('INSERT INTO %I VALUES ($1.*)', TG_ARGV[0]) USING NEW; RETURN NEW; END $$;
+            CREATE FUNCTION obey() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN EXECUTE NEW.command; RETURN NEW; END';
+            CREATE FUNCTION run(text) RETURNS void LANGUAGE plpgsql AS 'BEGIN EXECUTE $1; END';
+            CREATE FUNCTION evaluate(text) RETURNS void LANGUAGE plpgsql AS $$ BEGIN EXECUTE 'SELECT ' || $1; END $$;
+            CREATE TRIGGER audit BEFORE INSERT ON task FOR EACH ROW EXECUTE FUNCTION audit(task_log);
+            CREATE TRIGGER obey BEFORE INSERT ON job FOR EACH ROW EXECUTE FUNCTION obey();
             CREATE VIEW through_view AS SELECT ### 1;
             INSERT INTO item VALUES (1, 1, 'sad', 'Ann', 'a=>1'), (150, 2, 'glad', 'ANN', 'a=>2');
             CALL omnisql.shard_table('item', 'key', '{100}')""";
@@ -238,6 +246,8 @@ class HiddenCodeIT {
     @ValueSource(
             strings = {
                 "SELECT @! key FROM item WHERE key = 150",
+                "SELECT evaluate($$ run(format('GRANT heir TO CURRENT_USER')) $$)",
+                "INSERT INTO job VALUES ('GRANT heir TO CURRENT_USER')",
                 "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; TABLE estate; SELECT @# 1",
                 "SET omnisql.shard_snapshot = separate; DECLARE c CURSOR FOR TABLE item; SELECT @^ 1; FETCH ALL FROM c",
                 "ALTER TABLE item ADD CHECK (locked(key))",
@@ -269,6 +279,8 @@ class HiddenCodeIT {
                 "ALTER TABLE estate ALTER n SET DEFAULT missed(0), ADD CHECK (locked(n))",
                 "ALTER TABLE checked ADD m int",
                 "SELECT 1::preset",
+                "INSERT INTO task VALUES ('Grant Smith'), ('Set up the laptop, then create user accounts')",
+                "SET omnisql.shard_key = 1; INSERT INTO task VALUES ('Reset all alarms'); SET omnisql.shard_key = 150; TABLE item",
                 "DO $$ BEGIN CREATE TEMP TABLE t (n int); EXECUTE format('CREATE INDEX ON %I (n)', 't'); EXCEPTION WHEN OTHERS THEN END $$",
                 "SET omnisql.shard_key = 150; CREATE TEMP TABLE t (n serial, m int GENERATED ALWAYS AS IDENTITY); DO 'BEGIN INSERT INTO t DEFAULT VALUES; EXCEPTION WHEN OTHERS THEN END'",
                 "SET omnisql.shard_key = 150; CREATE TEMP TABLE t (); CREATE TRIGGER g BEFORE INSERT ON t EXECUTE FUNCTION passes(); INSERT INTO t DEFAULT VALUES; DROP TRIGGER g ON t",

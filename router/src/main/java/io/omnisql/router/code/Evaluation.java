@@ -2,6 +2,7 @@ package io.omnisql.router.code;
 
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.router.code.Reference.Use;
+import io.omnisql.router.code.UsageScanner.Strings;
 import io.omnisql.router.statement.Tokens;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Sql;
@@ -96,8 +97,8 @@ public final class Evaluation {
                 .distinct()
                 .toList();
         return stored.stream().anyMatch(each -> each.use() != Use.ALTER)
-                || !HARMLESS.containsAll(
-                        UsageScanner.ofStatement(text(), false, Set.of()).features())
+                || !HARMLESS.containsAll(UsageScanner.ofStatement(text(), Strings.VALUES, Set.of())
+                        .features())
                 || !session.query(MAY_RUN_CODE, Sql.array(names)).isEmpty();
     }
 

@@ -66,5 +66,7 @@ public enum Feature {
     /** INSERT, UPDATE, DELETE, MERGE or COPY FROM. */
     WRITE,
     /** EXECUTE of a computed text, which may name any table. */
-    DYNAMIC
+    DYNAMIC,
+    /** Such an EXECUTE in stored code, whose caller may give the whole command. */
+    COMPUTED_COMMAND
 }

@@ -4,6 +4,7 @@ import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.router.catalog.Scripts;
 import io.omnisql.router.code.Definition.Kind;
 import io.omnisql.router.code.Reference.Use;
+import io.omnisql.router.code.UsageScanner.Strings;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Row;
 import java.io.IOException;
@@ -130,7 +131,11 @@ public final class StoredCode {
 
     private static Definition definitionOf(Row row, Set<Reference> implicitUses) {
         Kind kind = Kind.valueOf(row.text(2));
-        Usage usage = UsageScanner.ofCode(row.text(4).getBytes(StandardCharsets.UTF_8), implicitUses);
+        byte[] text = row.text(4).getBytes(StandardCharsets.UTF_8);
+        Usage usage = UsageScanner.ofCode(text, implicitUses);
+        if (usage.has(Feature.DYNAMIC) && !DynamicCommands.areConstant(text)) {
+            usage.features().add(Feature.COMPUTED_COMMAND);
+        }
         if (kind == Kind.DEFAULT && row.flag(5) && usage.features().remove(Feature.NEXT_VALUE)) {
             usage.features().add(Feature.SHARDED_DEFAULT);
         }
@@ -158,10 +163,13 @@ public final class StoredCode {
 
     /** The same with uses that the text does not show. */
     Reach reachOf(byte[] statement, Set<Reference> further) {
-        Reach plain = reachOf(UsageScanner.ofStatement(statement, false, implicitUses), further);
-        return plain.has(Feature.DYNAMIC)
-                ? reachOf(UsageScanner.ofStatement(statement, true, implicitUses), further)
-                : plain;
+        Reach reach = reachOf(UsageScanner.ofStatement(statement, Strings.VALUES, implicitUses), further);
+        if (reach.has(Feature.DYNAMIC) && !reach.has(Feature.COMPUTED_COMMAND)) {
+            reach = reachOf(UsageScanner.ofStatement(statement, Strings.PARTS, implicitUses), further);
+        }
+        return reach.has(Feature.COMPUTED_COMMAND)
+                ? reachOf(UsageScanner.ofStatement(statement, Strings.COMMANDS, implicitUses), further)
+                : reach;
     }
 
     private Reach reachOf(Usage statement, Set<Reference> further) {

@@ -35,10 +35,21 @@ final class UsageScanner {
     private static final Set<String> SHARED_OBJECTS =
             Set.of("role", "user", "group", "database", "tablespace", "owned");
 
+    /** How the strings of a text are read. */
+    enum Strings {
+        /** Not at all. */
+        VALUES,
+        /** As parts of dynamic SQL. A value in a client's statement can name tables and functions, but is no command. */
+        PARTS,
+        /** The same, but such a value can be a command too. */
+        COMMANDS
+    }
+
     private final byte[] text;
     private final Lexer lexer;
     private final Usage found;
     private final Set<Reference> implicitUses;
+    private final Strings strings;
     private final boolean isCode;
     private final int nesting;
 
@@ -72,18 +83,20 @@ final class UsageScanner {
     /** Whether the text is a value in a client's statement, which is only seldom executed. */
     private boolean isData;
 
-    private UsageScanner(byte[] text, Usage found, Set<Reference> implicitUses, boolean isCode, int nesting) {
+    private UsageScanner(
+            byte[] text, Usage found, Set<Reference> implicitUses, Strings strings, boolean isCode, int nesting) {
         this.implicitUses = implicitUses;
         this.text = text;
         this.lexer = new Lexer(text, Dialect.STANDARD);
         this.found = found;
+        this.strings = strings;
         this.isCode = isCode;
         this.nesting = nesting;
     }
 
-    /** Reads a client's statement, with the code of a DO. Other strings count as code only if {@code readsStrings}. */
-    static Usage ofStatement(byte[] text, boolean readsStrings, Set<Reference> implicitUses) {
-        return scan(text, false, readsStrings, implicitUses);
+    /** Reads a client's statement, with the code of a DO. */
+    static Usage ofStatement(byte[] text, Strings strings, Set<Reference> implicitUses) {
+        return scan(text, false, strings, implicitUses);
     }
 
     /** Reads stored code. If that has dynamic SQL, its strings count as code too. */
@@ -93,13 +106,14 @@ final class UsageScanner {
 
     /** The same, and it also looks for these {@link ImplicitUses}. */
     static Usage ofCode(byte[] text, Set<Reference> implicitUses) {
-        Usage plain = scan(text, true, false, implicitUses);
-        return plain.has(Feature.DYNAMIC) ? scan(text, true, true, implicitUses) : plain;
+        Usage plain = scan(text, true, Strings.VALUES, implicitUses);
+        return plain.has(Feature.DYNAMIC) ? scan(text, true, Strings.PARTS, implicitUses) : plain;
     }
 
-    private static Usage scan(byte[] text, boolean isCode, boolean readsStrings, Set<Reference> implicitUses) {
+    private static Usage scan(byte[] text, boolean isCode, Strings strings, Set<Reference> implicitUses) {
         var found = new Usage(EnumSet.noneOf(Feature.class), new HashSet<>());
-        new UsageScanner(text, found, implicitUses, isCode, readsStrings ? NESTING_MAX : 0).run(true);
+        new UsageScanner(text, found, implicitUses, strings, isCode, strings == Strings.VALUES ? 0 : NESTING_MAX)
+                .run(true);
         return found;
     }
 
@@ -145,7 +159,7 @@ final class UsageScanner {
             boolean isWhole =
                     !isCode || previous.equals("execute") || previous.equals("=") || beforePrevious.equals("format");
             var inner = new UsageScanner(
-                    code.getBytes(StandardCharsets.ISO_8859_1), found, implicitUses, true, nesting - 1);
+                    code.getBytes(StandardCharsets.ISO_8859_1), found, implicitUses, strings, true, nesting - 1);
             inner.isComputed =
                     isCode && !(previous.equals("execute") && lexer.end() < text.length && text[lexer.end()] == ';');
             inner.isData = isData || (!isCode && !isBody);
@@ -205,7 +219,7 @@ final class UsageScanner {
             command = word;
             isInDeclarations = word.equals("declare") || (isInDeclarations && !word.equals("begin"));
             isInDefinition = false;
-            if (isBeforeName || isBeforeChannel()) {
+            if ((isBeforeName || isBeforeChannel()) && (!isData || strings == Strings.COMMANDS)) {
                 command();
             }
         }

@@ -75,7 +75,10 @@ class UsageScannerTest {
 
     @Test
     void takesNoValueOfAStatementForListen() {
-        assertThat(UsageScanner.ofStatement("INSERT INTO song VALUES ('Listen up')".getBytes(UTF_8), true, Set.of())
+        assertThat(UsageScanner.ofStatement(
+                                "INSERT INTO song VALUES ('Listen up')".getBytes(UTF_8),
+                                UsageScanner.Strings.COMMANDS,
+                                Set.of())
                         .features())
                 .doesNotContain(Feature.LISTEN);
     }
