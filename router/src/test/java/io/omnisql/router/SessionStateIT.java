@@ -19,8 +19,11 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,11 +31,12 @@ import org.postgresql.PGConnection;
 
 /** What statements leave in a session is the same as with one PostgreSQL. In scripts, @1 and @2 stand for a row of that group. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SessionStateIT {
     private static final String SCHEMA = """
             CREATE TABLE item (key int PRIMARY KEY, n int);
             CREATE TABLE event (key int, tenant text);
-            CREATE TABLE late (key int);
+            CREATE SEQUENCE ticket; CREATE TABLE late (key int);
             INSERT INTO item SELECT generate_series(1, 600), 0;
             CREATE TABLE line (key int, n int);
             INSERT INTO line SELECT key, n FROM unnest('{1,150,450}'::int[]) AS key, generate_series(1, 3500) AS n;
@@ -144,6 +148,8 @@ class SessionStateIT {
                 "SET omnisql.shard_key = 150; SELECT put('tenant', 2); SET LOCAL app.tenant = 1; SELECT tenant()",
                 "SET omnisql.shard_key = 150; SELECT put('tenant', 2); BEGIN; SELECT visit(1); SELECT enter(3); ROLLBACK; SELECT tenant()",
                 "PREPARE p (int) AS SELECT enter($1); EXECUTE p (4); ?",
+                "SET app.other = 1; BEGIN; SELECT lend('other', 2); SELECT set_config('app.tenant', current_setting('app.other'), false); COMMIT; ?",
+                "SELECT set_config('app.tenant', nextval('ticket')::text, false); SELECT set_config('app.tenant', lastval() || 'a', false); ?",
                 "SET omnisql.shard_key = 1; SELECT enter(5); SET omnisql.shard_key = 150; SELECT tenant(); CALL enter_and_fail(); RESET omnisql.shard_key; ?",
                 "BEGIN; SET app.tenant = 1; SELECT lend('tenant', 2); SHOW app.tenant; SET app.tenant = 1; SELECT tenant(); COMMIT; ?",
                 "SET omnisql.shard_key = 150; SELECT put('tenant', 2); BEGIN; SET LOCAL app.tenant = 3; SELECT tenant(); COMMIT; SELECT tenant();"
@@ -297,6 +303,22 @@ class SessionStateIT {
     }
 
     @Test
+    @Order(Order.DEFAULT + 1)
+    void heldCursorOutlastsAFailover() throws Exception {
+        try (Connection connection = router.connect()) {
+            TestCluster.execute(connection, "BEGIN", "DECLARE c CURSOR WITH HOLD FOR TABLE line", "FETCH c", "COMMIT");
+
+            database.group(2).leader().kill();
+            database.group(2).recover();
+            Awaitility.await()
+                    .atMost(TestCluster.TIMEOUT)
+                    .until(() -> TestDatabase.stateOf(connection, "TABLE item").isEmpty());
+
+            assertThat(TestCluster.query(connection, "FETCH ALL c")).hasSize(10_499);
+        }
+    }
+
+    @Test
     void heldCursorWhoseCommitIsCancelledRollsItsBlockBack() throws SQLException {
         try (Connection connection = router.connect()) {
             TestCluster.execute(
@@ -403,6 +425,18 @@ class SessionStateIT {
     }
 
     @Test
+    void advisoryLockBesideSetConfigExcludesOtherClients() throws SQLException {
+        try (Connection connection = router.connect()) {
+            TestCluster.execute(
+                    connection, "BEGIN", "SELECT set_config('lock_timeout', '2s', true), pg_advisory_xact_lock(7)");
+
+            assertThat(router.query("SELECT pg_try_advisory_xact_lock(7)::text"))
+                    .containsExactly("false");
+            assertThat(TestCluster.query(connection, "SHOW lock_timeout")).containsExactly("2s");
+        }
+    }
+
+    @Test
     void settingOfTheRoleAppliesInEveryGroup() throws SQLException {
         router.execute("CREATE ROLE guest; GRANT guest TO CURRENT_USER");
         try (Connection connection = router.connect()) {
@@ -452,6 +486,8 @@ class SessionStateIT {
     @ValueSource(
             strings = {
                 "SELECT put('tenant', 1)",
+                "SET omnisql.shard_key = 1; SELECT set_config('omnisql.shard_key', same(150)::text, false)",
+                "SET omnisql.shard_key = 1; BEGIN; DO 'BEGIN SET LOCAL omnisql.shard_key = 150;END'",
                 "BEGIN; SELECT lend('tenant', 1); SELECT tenant() @2",
                 "SELECT set_config('app.tenant', '1', n = 0) @1",
                 "SELECT set_config('omnisql.shard_key', '1', false) @1",

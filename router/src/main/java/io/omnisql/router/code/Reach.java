@@ -46,6 +46,11 @@ public final class Reach {
                 && all.getFirst().usage().references().stream().allMatch(each -> each.use() == Reference.Use.CALL);
     }
 
+    /** Whether the statement's own text calls a function of this name. */
+    public boolean callsInStatement(String function) {
+        return all.getFirst().usage().usesAny(Reference.Use.CALL, Set.of(function));
+    }
+
     /** Whether the statement or its defaults may call a client's function. */
     public boolean callsStoredCode() {
         return called().stream().anyMatch(each -> each.kind() == Definition.Kind.EXPRESSION);

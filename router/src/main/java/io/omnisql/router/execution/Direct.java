@@ -66,7 +66,9 @@ final class Direct {
         Route route = route(request, layout);
         Outline outline = request.outline();
         boolean hasShardKey = settings.tenant(layout) != null;
-        if (!hasShardKey) {
+        if (hasShardKey) {
+            Settings.checkKeepsShardKey(blocks.changesOf(request));
+        } else {
             Limits.checkSettings(blocks.reachOf(request), blocks.changesOf(request));
         }
         Limits.check(blocks.reachOf(request), hasShardKey);

@@ -140,13 +140,17 @@ public final class Dispatcher implements AutoCloseable {
         }
     }
 
-    /** The control session lacks the client's functions, which the arguments of set_config can call. */
+    /** The arguments of set_config can need what the control session lacks: the client's functions, and the settings that confine it. */
     private Action actionOf(Request request) throws IOException {
         Action action = request.statement().action();
-        boolean needsSchema = action == Action.SETTING
-                && !request.statement().traits().routines().isEmpty()
+        if (action != Action.SETTING) {
+            return action;
+        }
+        boolean needsSchema = !request.statement().traits().routines().isEmpty()
                 && blocks.reachOf(request).callsStoredCode();
-        return needsSchema ? Action.DATA : action;
+        boolean needsSettings =
+                blocks.confinement().isPresent() && blocks.reachOf(request).callsInStatement("current_setting");
+        return needsSchema || needsSettings ? Action.DATA : action;
     }
 
     private void listen(Request request) throws IOException {

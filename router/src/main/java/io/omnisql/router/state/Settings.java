@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -122,6 +123,15 @@ public final class Settings {
             var _ = SnapshotMode.parse(value);
         } else if (name.startsWith(ClientSettings.PREFIX) && !name.equals(SHARD_KEY) && !name.equals(SHARD_TABLE)) {
             var _ = DEFAULTS.with(name.substring(ClientSettings.PREFIX.length()), value, DEFAULTS);
+        }
+    }
+
+    /** Throws 0A000 if a statement in a group may change the shard key. The session would go on with the rows of its former key. */
+    public static void checkKeepsShardKey(SettingChanges changes) {
+        if (!changes.isEmpty() && !Collections.disjoint(changes.names(), Set.of(SHARD_KEY, SHARD_TABLE))) {
+            throw Sql.unsupported(
+                    "a statement that runs in a group cannot change the shard key",
+                    "Send SET as a statement of its own.");
         }
     }
 

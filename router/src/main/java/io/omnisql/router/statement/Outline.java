@@ -179,11 +179,16 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
             case PREPARE -> Action.PREPARE;
             case CURSOR -> Action.CURSOR;
             case SESSION -> session();
-            case READ -> traits.has(Trait.SET_CONFIG) && !has(Mark.FROM) ? Action.SETTING : Action.DATA;
+            case READ -> onlySetsSettings() ? Action.SETTING : Action.DATA;
             case WRITE -> has(0, "truncate") ? Action.EVERYWHERE : Action.DATA;
             case COPY_IN, EXECUTE -> Action.DATA;
             case OTHER -> other();
         };
+    }
+
+    /** Each mark stands for something that only the groups have. */
+    private boolean onlySetsSettings() {
+        return traits.has(Trait.SET_CONFIG) && marks.isEmpty() && !traits.has(Trait.SEQUENCE);
     }
 
     private Action session() {
