@@ -143,4 +143,30 @@ class KeyedWritesIT {
                     .isEqualTo("0A000");
         }
     }
+
+    /** The lost connection has freed the lock, so another attempt can commit before the router is connected again. */
+    @Test
+    void attemptThatLosesGroupOneSearchesAgain() throws SQLException {
+        String sql = "SELECT sell() AS interrupted";
+        var retry = new FutureTask<>(() -> write(sql, 165));
+        Wire wire = router.wires().getFirst();
+        wire.set(new Wire.Trap(List.of("SET  omnisql.idempotency_key", sql), false, () -> {
+            wire.set(new Wire.Trap(List.of("user\0till"), false, retry));
+            throw new IllegalStateException("This ends the connection");
+        }));
+
+        List<String> first = write(sql, 65);
+
+        assertThat(retry).succeedsWithin(TestCluster.TIMEOUT).isEqualTo(first);
+    }
+
+    @Test
+    void emptyHintStandsForNoKeyAcrossGroups() throws SQLException {
+        router.execute(
+                "SET omnisql.idempotency_key = 'unused'",
+                "/* omnisql: idempotency_key= */ INSERT INTO ticket VALUES (80), (180)");
+
+        assertThat(router.query("SELECT key FROM ticket WHERE key % 100 = 80 ORDER BY key"))
+                .containsExactly("80", "180");
+    }
 }

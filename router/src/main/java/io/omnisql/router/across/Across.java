@@ -116,7 +116,7 @@ public final class Across implements AutoCloseable {
     }
 
     private Target runInEngine(Request request, Layout first) throws IOException {
-        check(request.outline());
+        check(request);
         shared.engine().follow(first); // The stored code must be current.
         Limits.checkAcross(blocks.reachOf(request));
         SettingChanges changes = blocks.changesOf(request);
@@ -218,7 +218,8 @@ public final class Across implements AutoCloseable {
         return !blocks.isOpen() && request.outline().traits().kind() == Kind.READ;
     }
 
-    private void check(Outline outline) throws IOException {
+    private void check(Request request) throws IOException {
+        Outline outline = request.outline();
         settings.checkExactText();
         if (HeldCursors.isDeclaredBy(outline)) {
             targets.heldCursors().checkLimits();
@@ -226,7 +227,7 @@ public final class Across implements AutoCloseable {
             throw Sql.unsupported(
                     "temporary objects cannot be used across groups", "Leave them out, or name one shard key.");
         }
-        if (outline.traits().hints().containsKey(ClientSettings.IDEMPOTENCY_KEY)) {
+        if (request.idempotencyKey(null) != null) {
             throw Refusal.keyNeedsOneGroup();
         }
     }

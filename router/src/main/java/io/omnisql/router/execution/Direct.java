@@ -50,6 +50,9 @@ final class Direct {
     private final Channel client;
     private final Across across;
 
+    /** The search that has preceded the running statement, if any. */
+    private @Nullable KeyedRetry search;
+
     Direct(Shared shared, Targets targets, Settings settings, Blocks blocks, Channel client, Across across) {
         this.shared = shared;
         this.targets = targets;
@@ -107,23 +110,37 @@ final class Direct {
         return targets.group(Layout.FIRST_GROUP);
     }
 
-    /** A failover of group 1 ends the session that has the lock, so that is tried once more. */
+    /** A failover of group 1 ends the session that has the lock. So after a lost connection, the lock and the search are repeated too. */
     private Target runAfterSearch(Request request, Route route, String sought, @Nullable String key)
             throws IOException {
         long start = client.position();
-        for (int attempt = 1; ; attempt++) {
-            try (var retry = new KeyedRetry(targets, route.settings, sought)) {
-                Layout layout = shared.catalog().refresh();
-                return run(
-                        request,
-                        layout,
-                        new Route(retry.holder(layout).orElse(route.group), route.settings, false),
-                        key);
-            } catch (IOException e) {
-                if (attempt == 2 || !client.takeBack(start)) {
-                    throw e;
-                }
+        try {
+            return searchAndRun(request, route, sought, key);
+        } catch (IOException lost) {
+            if (!client.takeBack(start)) {
+                throw lost;
             }
+            return searchAndRun(request, route, sought, key);
+        } catch (SqlFailure first) {
+            if (!first.error().sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN) || !client.takeBack(start)) {
+                throw first;
+            }
+            try {
+                return searchAndRun(request, route, sought, key);
+            } catch (IOException | SqlFailure second) {
+                throw first; // The first attempt may have committed.
+            }
+        }
+    }
+
+    private Target searchAndRun(Request request, Route route, String sought, @Nullable String key) throws IOException {
+        try (var retry = new KeyedRetry(targets, route.settings, sought)) {
+            Layout layout = shared.catalog().refresh();
+            int group = retry.holder(layout).orElse(route.group);
+            search = retry;
+            return run(request, layout, new Route(group, route.settings, false), key);
+        } finally {
+            search = null;
         }
     }
 
@@ -163,7 +180,7 @@ final class Direct {
                 throw Refusal.unsupported("the statement needs rows of group %d, but runs in group %d"
                         .formatted(refusal.owner(), route.group));
             } else if (refusal.owner() != route.group && ++refusals == 2) {
-                if (key != null) {
+                if (key != null && request.idempotencyKey(key) != null) {
                     throw Refusal.keyNeedsOneGroup();
                 }
                 return across.run(request, layout);
@@ -354,6 +371,9 @@ final class Direct {
             targets.reviseIfWriting(route.group);
             boolean isSent = false;
             try {
+                if (search != null) {
+                    search.checkLock();
+                }
                 before(request, target);
                 RangePlans plans = target.rangePlans();
                 RangePlans.Attempt planned = key == null && changes.lasting().isEmpty()
@@ -371,7 +391,7 @@ final class Direct {
                 return target;
             } catch (IOException e) {
                 boolean isRepeatable = !isSent || request.idempotencyKey(key) != null || blocks.onlyReads(request);
-                if (!isRepeatable || attempt == 2 || !client.takeBack(start)) {
+                if (!isRepeatable || search != null || attempt == 2 || !client.takeBack(start)) {
                     throw new SqlFailure(
                             blocks.onlyReads(request)
                                     ? SqlState.SERIALIZATION_FAILURE

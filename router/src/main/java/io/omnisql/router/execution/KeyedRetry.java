@@ -57,6 +57,13 @@ final class KeyedRetry implements AutoCloseable {
         return OptionalInt.empty();
     }
 
+    /** Throws if the session with the lock is known to be lost. */
+    void checkLock() throws IOException {
+        if (!first.isAlive()) {
+            throw new IOException("the lock of the idempotency key in group 1 has ended");
+        }
+    }
+
     /** At the leader, it also waits for an attempt whose router is gone. */
     private boolean hasResult(Target group) throws IOException {
         try {

@@ -95,7 +95,7 @@ public final class Target {
     }
 
     /** Whether an idle session is still there. A write that finds out only by failing would have an unknown outcome. */
-    boolean isAlive() {
+    public boolean isAlive() {
         if (!backend.isClosed()
                 && backend.status() == 'I'
                 && trusted.isOver()
