@@ -32,8 +32,11 @@ import org.jboss.logging.Logger;
 /** Publishes Kubernetes events about changes and failures. {@code kubectl describe} shows them. */
 public final class ClusterEvents {
     private static final Logger LOG = Logger.getLogger(ClusterEvents.class);
-    private static final DateTimeFormatter MICROS =
+
+    /** Kubernetes requires all six digits. */
+    static final DateTimeFormatter MICROS =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'").withZone(ZoneOffset.UTC);
+
     private static final int NOTE_LENGTH_MAX = 1000;
 
     private final KubernetesClient client;

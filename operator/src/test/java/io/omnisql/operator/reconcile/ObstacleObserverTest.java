@@ -17,7 +17,6 @@ import io.omnisql.operator.apiserver.WithApiServer;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +52,7 @@ class ObstacleObserverTest {
     }
 
     private void warn(HasMetadata about, String reason, String note) {
-        String now = Instant.now().truncatedTo(ChronoUnit.MICROS).toString();
+        String now = ClusterEvents.MICROS.format(Instant.now());
         create(GenericKubernetesResource.class, """
                 {apiVersion: events.k8s.io/v1, kind: Event, metadata: {generateName: test-}, type: Warning, reason: %s, action: Test,
                   eventTime: '%s', reportingController: test, reportingInstance: test, note: '%s',
