@@ -226,6 +226,11 @@ components:
           format: int64
         replication:
           $ref: "#/components/schemas/Replication"
+        warnings:
+          type: array
+          items:
+            $ref: "#/components/schemas/Warning"
+          description: "Conditions that need a person, although the node serves."
     Notice:
       type: object
       properties:
@@ -506,6 +511,15 @@ components:
           format: int64
           description: Protocol inputs refused since the start because the queue was
             full.
+    Warning:
+      type: object
+      properties:
+        kind:
+          type: string
+          description: The label of the metric omnisql_warnings.
+        message:
+          type: string
+          description: What is wrong and what to do.
 # BEGIN admin API. Edit this part here; the rest is generated from the code.
     MembershipView:
       type: object

@@ -38,6 +38,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer"
           runbook: docs/monitoring.md#omnisqlnodedown
+      - alert: OmniSqlNodeWarning
+        expr: omnisql_warnings > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has the warning {{ $labels.kind }}"
+          runbook: docs/monitoring.md#omnisqlnodewarning
       - alert: OmniSqlNodeWithoutQuorum
         expr: omnisql_happy == 0
         for: 30s

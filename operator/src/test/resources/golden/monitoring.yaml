@@ -147,6 +147,17 @@ spec:
       annotations:
         summary: "{{ $labels.instance }} does not answer"
         runbook: "docs/monitoring.md#omnisqlnodedown"
+    - alert: "OmniSqlNodeWarning"
+      expr: "omnisql_warnings{namespace=\"demo\",app_kubernetes_io_instance=\"orders\"\
+        } > 0"
+      for: "15m"
+      labels:
+        severity: "warning"
+        namespace: "demo"
+        app_kubernetes_io_instance: "orders"
+      annotations:
+        summary: "{{ $labels.instance }} has the warning {{ $labels.kind }}"
+        runbook: "docs/monitoring.md#omnisqlnodewarning"
     - alert: "OmniSqlNodeWithoutQuorum"
       expr: "omnisql_happy{namespace=\"demo\",app_kubernetes_io_instance=\"orders\"\
         } == 0"

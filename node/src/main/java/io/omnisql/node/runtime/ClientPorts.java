@@ -27,7 +27,10 @@ record ClientPorts(NodeParts parts, ComponentSettings settings) {
         int clientsMax =
                 PostgresParameters.connectionsMax(settings.postgresParameters()).orElse(Limits.CLIENTS_MAX);
         Optional<HbaFile> rules = ComponentSettings.hbaFile(config, parts.certificates());
-        rules.ifPresent(file -> file.watch(periodic));
+        rules.ifPresent(file -> {
+            file.watch(periodic);
+            parts.view().warnings().add("login rules", file::warnings);
+        });
         var port = new PgServer.Settings(
                 sql.host(),
                 sql.port(),

@@ -1,5 +1,6 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.file.DurableFile;
 import io.omnisql.node.cluster.membership.ClusterBootstrap;
 import io.omnisql.node.cluster.membership.FirstData;
@@ -46,6 +47,7 @@ public final class NodeLifecycle implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
     private static final Duration ASK_MAX = Duration.ofSeconds(2);
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(10);
+    private static final Duration WARNINGS_PERIOD = Duration.ofSeconds(2);
     private static final int FAILED = 1;
 
     private final NodeParts parts;
@@ -54,6 +56,7 @@ public final class NodeLifecycle implements AutoCloseable {
     private final IdentityFile file;
     private final NodeUpgrade upgrade;
     private final CountDownLatch closing = new CountDownLatch(1);
+    private final Periodic periodic = new Periodic();
     private @Nullable ReaderWatch readerWatch;
     private volatile @Nullable NodeRuntime runtime;
 
@@ -105,6 +108,7 @@ public final class NodeLifecycle implements AutoCloseable {
                         new NodeLogAdmin(node),
                         parts.config().admin().tokenFile(),
                         parts.folder());
+        periodic.start("warnings", WARNINGS_PERIOD, parts.view().warnings()::publish);
         upgrade.steps().start();
     }
 
@@ -324,6 +328,7 @@ public final class NodeLifecycle implements AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
+        periodic.close();
         upgrade.close();
         parts.view().drain(true);
 

@@ -3,6 +3,7 @@ package io.omnisql.node.runtime;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.file.TextFile;
 import io.omnisql.node.api.admin.NodeFacts;
+import io.omnisql.node.api.admin.NodeWarnings;
 import io.omnisql.node.api.admin.NodeWatch;
 import io.omnisql.node.api.http.SqlService;
 import io.omnisql.node.backup.BackupParts;
@@ -197,6 +198,7 @@ final class NodeRuntime implements AutoCloseable {
         clientPorts.listen(built.sqlServer, loops);
         var figures = new NodeWatch(postgres, replicator, log);
         figures.start(closing(new Periodic()));
+        collectWarnings(built);
         openHttp(built, log, transport, figures);
         return built;
     }
@@ -302,6 +304,12 @@ final class NodeRuntime implements AutoCloseable {
         if (!isInitialLeader(log.recovered())) {
             built.loop.setPriority(built.configuration.priority());
         }
+    }
+
+    /** Names each part that can have warnings. */
+    private void collectWarnings(Components built) {
+        NodeWarnings warnings = parts.view().warnings();
+        started.push(warnings.add("replication", built.replicator.report()::warnings));
     }
 
     /** Connects status, health, metrics, SQL over HTTP and the console with the components. */

@@ -40,15 +40,19 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MonitoringIT {
+    private static final String LOGIN_RULES = "host all,replication all all scram-sha-256";
+
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final SmallDisks disks = new SmallDisks();
     private TestCluster cluster;
     private Prometheus prometheus;
+    private Path loginRules;
 
     @BeforeAll
     void start(@TempDir Path folder) throws IOException, SQLException {
         requirePrometheus();
-        cluster = TestCluster.configure(folder, 3, Map.of());
+        loginRules = Files.writeString(folder.resolve("pg_hba.conf"), LOGIN_RULES);
+        cluster = TestCluster.configure(folder, 3, Map.of("OMNISQL_SQL_HBA_FILE", loginRules.toString()));
         started.push(disks);
         disks.mount(cluster);
         started.push(cluster.startAll());
@@ -110,6 +114,18 @@ class MonitoringIT {
         awaitFiring("OmniSqlNodeDown", followers.getFirst());
         awaitFiring("OmniSqlPeerDisconnected", leader, followers.getLast());
         awaitWritesReportedAsPossible();
+    }
+
+    @Test
+    void refusedLoginRulesAreAWarning() throws IOException {
+        Files.writeString(loginRules, "no rule");
+        try {
+            awaitFiring("OmniSqlNodeWarning", cluster.running().toArray(TestNode[]::new));
+            assertThat(cluster.leader().get("/v1/status")).contains("login_rules_refused");
+            assertThat(cluster.leader().isReady()).isTrue();
+        } finally {
+            Files.writeString(loginRules, LOGIN_RULES);
+        }
     }
 
     @Test

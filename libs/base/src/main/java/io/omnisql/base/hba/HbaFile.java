@@ -2,10 +2,12 @@ package io.omnisql.base.hba;
 
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.file.TextFile;
+import io.omnisql.base.health.Warning;
 import io.omnisql.base.settings.SettingException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
@@ -19,6 +21,7 @@ public final class HbaFile implements Supplier<HbaRules> {
     private final boolean hasAuthorities;
     private String text; // Guarded by this.
     private volatile HbaRules rules;
+    private volatile boolean isRefused;
 
     /**
      * Reads the file. Throws {@link SettingException} if it is unreadable, or has a rule that cannot be enforced.
@@ -40,6 +43,14 @@ public final class HbaFile implements Supplier<HbaRules> {
         return rules;
     }
 
+    /** One warning while the file is not in force. It leaves the cause to the log, because that can name roles and addresses. */
+    public List<Warning> warnings() {
+        String message = "The file of " + key
+                + " was refused. The previous rules stay in force, and the node would not start again."
+                + " Correct the file; the log has the cause";
+        return isRefused ? List.of(new Warning("login_rules_refused", message)) : List.of();
+    }
+
     /** Reads the file every second. An invalid one is logged, and changes nothing. */
     public void watch(Periodic periodic) {
         periodic.startWithBackoff("hba-file", PERIOD, PERIOD, this::reload);
@@ -53,7 +64,9 @@ public final class HbaFile implements Supplier<HbaRules> {
                 text = current;
                 LOG.infof("Login rules reloaded: file=%s", file);
             }
+            isRefused = false;
         } catch (SettingException e) {
+            isRefused = true;
             throw new IOException(e.getMessage() + ". The previous rules stay in force", e);
         }
     }

@@ -60,7 +60,19 @@ record NodeStatus(
         WaitingStatus waiting,
         VersionStatus versions,
         long uptimeSeconds,
-        ReplicationStatus replication) {
+        ReplicationStatus replication,
+
+        @Schema(description = "Conditions that need a person, although the node serves.")
+        List<WarningStatus> warnings) {
+
+    /** A condition that needs a person. */
+    @Schema(name = "Warning")
+    record WarningStatus(
+            @Schema(description = "The label of the metric omnisql_warnings.")
+            String kind,
+
+            @Schema(description = "What is wrong and what to do.")
+            String message) {}
 
     /** The node's PostgreSQL and the decided WAL. */
     @Schema(

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public class NodeView {
     private final MeterRegistry registry;
     private final String version;
+    private final NodeWarnings warnings;
     private volatile @Nullable Watched watched;
     private volatile @Nullable StandbyState standby;
     private volatile boolean draining;
@@ -24,6 +25,7 @@ public class NodeView {
     NodeView(MeterRegistry registry, @ConfigProperty(name = "quarkus.application.version") String version) {
         this.registry = registry;
         this.version = version;
+        this.warnings = new NodeWarnings(registry);
     }
 
     /** A node, and what its readiness depends on from earlier checks. */
@@ -101,6 +103,11 @@ public class NodeView {
 
     Optional<String> startProblem() {
         return Optional.ofNullable(startProblem);
+    }
+
+    /** The warnings of this process, also while it is a standby cluster. */
+    public NodeWarnings warnings() {
+        return warnings;
     }
 
     /** The version of OmniSQL. */

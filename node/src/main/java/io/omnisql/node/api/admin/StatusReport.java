@@ -10,6 +10,7 @@ import io.omnisql.node.api.admin.NodeStatus.ReplicationStatus;
 import io.omnisql.node.api.admin.NodeStatus.SnapshotStatus;
 import io.omnisql.node.api.admin.NodeStatus.VersionStatus;
 import io.omnisql.node.api.admin.NodeStatus.WaitingStatus;
+import io.omnisql.node.api.admin.NodeStatus.WarningStatus;
 import io.omnisql.node.replication.engine.ReplicationReport;
 import io.omnisql.node.replication.snapshot.Snapshots;
 import io.omnisql.omnipaxos.Configuration;
@@ -24,7 +25,7 @@ import java.util.Locale;
 final class StatusReport {
     private StatusReport() {}
 
-    static NodeStatus of(NodeFacts facts, String version) {
+    static NodeStatus of(NodeFacts facts, NodeView view) {
         Status status = facts.status();
         // Read after the status, so the applied index may briefly exceed the reported decided index.
         long appliedIndex = facts.replicator().appliedIndex();
@@ -53,12 +54,15 @@ final class StatusReport {
                 snapshot(facts.replicator().snapshots().progress()),
                 waiting(facts),
                 new VersionStatus(
-                        version,
+                        view.version(),
                         Runtime.version().toString(),
                         facts.watch().answer().version()),
                 Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime())
                         .toSeconds(),
-                replication(facts.replicator().report()));
+                replication(facts.replicator().report()),
+                view.warnings().current().stream()
+                        .map(warning -> new WarningStatus(warning.kind(), warning.message()))
+                        .toList());
     }
 
     /** The name of a state in status, readiness and metrics. */

@@ -40,7 +40,7 @@ public class StatusResource {
     @APIResponse(responseCode = "503", description = "The replication protocol of this node does not run yet.")
     public Response status() {
         return view.get()
-                .map(watched -> Response.ok(StatusReport.of(watched.facts(), view.version())))
+                .map(watched -> Response.ok(StatusReport.of(watched.facts(), view)))
                 .orElseGet(() -> Response.status(Response.Status.SERVICE_UNAVAILABLE))
                 .build();
     }

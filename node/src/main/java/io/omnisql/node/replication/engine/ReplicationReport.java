@@ -1,8 +1,11 @@
 package io.omnisql.node.replication.engine;
 
+import io.omnisql.base.health.Warning;
 import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.role.RoleMachine;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** What status, readiness and metrics report about replication. Each call returns the current value. Thread-safe. */
@@ -39,6 +42,12 @@ public final class ReplicationReport {
     /** Why this node cannot do its job, for example a full disk or a standby that has stopped replaying; empty if it can. */
     public Optional<String> problem() {
         return checks.problem(database.isForwarding() ? null : machine.failure());
+    }
+
+    /** The conditions of replication that need a person, although the node serves. Never blocks. */
+    public List<Warning> warnings() {
+        List<Warning> all = new ArrayList<>();
+        return all;
     }
 
     /** Whether this node's data allow it to run the primary. */
