@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerPort {
     /** Maximum number of connections that are not verified yet. */
-    static final int UNVERIFIED_MAX = 64;
+    static final int UNVERIFIED_MAX = 256;
 
     private final Vertx vertx;
 

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
     private volatile @Nullable PeerServer server;
 
     /** The connections that this node has opened to one peer. */
-    private record Lines(PeerDirectory.Peer where, PeerConnection bulk, PeerConnection urgent) {
+    private record Lines(PeerDirectory.Peer where, PeerConnection bulk, PeerConnection urgent, DialQueue dials) {
         void close(String reason) {
             bulk.close(reason);
             urgent.close(reason);
@@ -177,7 +178,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
         }
         var bulk = new PeerConnection(common, loops.messages(), peer, where, Channel.BULK);
         var urgent = new PeerConnection(common, loops.heartbeats(), peer, where, Channel.URGENT);
-        lines.put(peer, new Lines(where, bulk, urgent));
+        lines.put(peer, new Lines(where, bulk, urgent, new DialQueue()));
         bulk.open();
         urgent.open();
     }
@@ -253,10 +254,11 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
             return Future.failedFuture(new IOException("Node " + peer + " is not connected to node " + self.node()));
         }
         var addressee = new Handshake.Addressee(peer, known.where.incarnation());
-        return common.client()
+        Supplier<Future<NetSocket>> dial = () -> common.client()
                 .connect(known.where.address())
                 .compose(socket -> common.greet(socket, addressee, channel).map(PeerSocket::detach))
                 .onSuccess(socket -> common.sessions().add(peer, socket));
+        return known.dials.run(vertx.getOrCreateContext(), dial);
     }
 
     /** The traffic since the start. */
