@@ -35,6 +35,11 @@ public final class ClientLog {
         return () -> byProcess.remove(processId, client);
     }
 
+    /** The number of clients' backends that have completed their login. */
+    public long registrations() {
+        return registrations.get();
+    }
+
     Optional<String> addressOf(int processId) {
         return Optional.ofNullable(byProcess.get(processId)).map(Client::address);
     }

@@ -1,12 +1,13 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.postgres.client.PostgresError;
-import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Proves that a new session can log in to this node's PostgreSQL. For one thread, which calls it once a second. */
 final class LoginCheck {
@@ -23,14 +24,33 @@ final class LoginCheck {
     /** Clients have used up the connections or the lock table. They would do the same to the next leader. */
     private static final Set<String> EXHAUSTED = Set.of("53300", "53200");
 
-    private final PostgresServer server;
-    private final LocalDatabase database;
+    private final Login login;
+    private final LongSupplier clientLogins;
+    private final BooleanSupplier mustAnswer;
+    private final Runnable restart;
+    private long clientLoginsSeen;
     private int callsUntilLogin;
     private int failures;
 
+    /** One login of the node itself. */
+    interface Login {
+        void attempt() throws IOException;
+    }
+
     LoginCheck(PostgresServer server, LocalDatabase database) {
-        this.server = server;
-        this.database = database;
+        this(
+                () -> server.session(ANSWER_MAX).close(),
+                () -> server.log().clients().registrations(),
+                database::hasAcceptedSessions,
+                database::reportHung);
+    }
+
+    /** @param clientLogins counts the logins of clients that PostgreSQL has completed */
+    LoginCheck(Login login, LongSupplier clientLogins, BooleanSupplier mustAnswer, Runnable restart) {
+        this.login = login;
+        this.clientLogins = clientLogins;
+        this.mustAnswer = mustAnswer;
+        this.restart = restart;
     }
 
     /** Returns the problem if logins fail repeatedly. If they keep failing, it has PostgreSQL restarted. */
@@ -39,27 +59,34 @@ final class LoginCheck {
             callsUntilLogin--;
             return Optional.empty();
         }
-        Optional<String> failure = database.hasAcceptedSessions() ? logIn() : Optional.empty();
-        if (failure.isEmpty() || !database.hasAcceptedSessions()) {
+        Optional<String> failure = mustAnswer.getAsBoolean() ? logIn() : Optional.empty();
+        if (failure.isEmpty() || !mustAnswer.getAsBoolean()) {
             failures = 0;
             callsUntilLogin = CALLS_WITHOUT_LOGIN;
             return Optional.empty();
         }
         if (++failures % FAILURES_BEFORE_RESTART == 0) {
-            database.reportHung();
+            restart.run();
         }
         return failures >= FAILURES_MAX ? failure : Optional.empty();
     }
 
     private Optional<String> logIn() {
-        try (PostgresSession _ = server.session(ANSWER_MAX)) {
+        if (failures == 0) {
+            clientLoginsSeen = clientLogins.getAsLong();
+        }
+        try {
+            login.attempt();
             return Optional.empty();
         } catch (PostgresError refusal) {
             return EXHAUSTED.contains(refusal.sqlState())
                     ? Optional.empty()
                     : Optional.of("PostgreSQL refuses new sessions with SQLSTATE " + refusal.sqlState());
         } catch (IOException silence) {
-            return Optional.of("PostgreSQL does not answer");
+            // The login may only have waited behind those of clients, which would queue at the next leader too.
+            return clientLogins.getAsLong() == clientLoginsSeen
+                    ? Optional.of("PostgreSQL does not answer")
+                    : Optional.empty();
         }
     }
 }
