@@ -55,6 +55,8 @@ export interface Report {
   readonly uptimeSeconds: number;
   readonly postgres: "starting" | "standby" | "promoting" | "primary" | "rejoining";
   readonly problem: string | null;
+  /** Conditions that need a person, although the node serves. Earlier releases report none. */
+  readonly warnings?: readonly { readonly kind: string; readonly message: string }[];
   readonly draining: boolean;
   readonly caughtUp: boolean;
   readonly links: readonly number[];

@@ -2,8 +2,8 @@ import { useMemo } from "preact/hooks";
 import type { Cluster, ClusterNode } from "../api/types";
 import { formatBytes, formatClock, formatCount, formatDuration, formatRate, formatUtc } from "../format";
 import { Chart, type ChartKind } from "../ui/Chart";
-import { Badge, Card, DataTable, Empty, Figure } from "../ui/layout";
-import { conditionOf, lagOf, nameOf, roleOf } from "./nodes";
+import { Badge, Card, DataTable, Empty, Figure, Notice } from "../ui/layout";
+import { conditionOf, lagOf, nameOf, roleOf, warningsOf } from "./nodes";
 import { Topology } from "./Topology";
 import { trafficOf, type Traffic } from "./traffic";
 
@@ -112,6 +112,11 @@ export function ClusterPage({ cluster }: { cluster: Cluster }) {
   const { seconds } = traffic;
   return (
     <>
+      {warningsOf(cluster).map((text, i) => (
+        <Notice key={i} tone="warning">
+          {text}
+        </Notice>
+      ))}
       <Figures cluster={cluster} traffic={traffic} />
       <div class="overview">
         <Card title="Topology">

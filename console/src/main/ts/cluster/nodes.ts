@@ -44,7 +44,15 @@ export function conditionOf({ reachable, report }: ClusterNode): Verdict {
   if (report.draining) return { text: "Draining", tone: "warning" };
   const transitions = { starting: "Starting", promoting: "Promoting", rejoining: "Rejoining", primary: undefined, standby: undefined };
   const transition = transitions[report.postgres] ?? (report.caughtUp ? undefined : "Catching up");
-  return transition ? { text: transition, tone: "warning" } : { text: "Ready", tone: "good" };
+  if (transition) return { text: transition, tone: "warning" };
+  return report.warnings?.length ? { text: "Warning", tone: "warning" } : { text: "Ready", tone: "good" };
+}
+
+/** The warnings of the nodes that answer, each with the name of its node. */
+export function warningsOf({ nodes }: Cluster): string[] {
+  return nodes.flatMap(({ id, reachable, report }) =>
+    reachable ? (report?.warnings ?? []).map(({ message }) => `${nameOf(id)}: ${message}`) : [],
+  );
 }
 
 /** The decided WAL that a node has not replayed. */
@@ -59,13 +67,15 @@ export function isLinked(a: ClusterNode, b: ClusterNode): boolean | undefined {
   return opinions.length === 0 ? undefined : opinions.every(Boolean);
 }
 
-/** Whether the cluster has a leader, and all its members are ready and connected. */
-export function healthOf({ leader, nodes }: Cluster): Verdict {
+/** Whether the cluster has a leader, all its members are ready and connected, and no node has a warning. */
+export function healthOf(cluster: Cluster): Verdict {
+  const { leader, nodes } = cluster;
   if (leader === null) return { text: "No leader", tone: "bad" };
   const members = nodes.filter((node) => node.member);
   const impaired = (a: ClusterNode) =>
     ["bad", "warning"].includes(conditionOf(a).tone) || members.some((b) => a !== b && isLinked(a, b) === false);
-  return members.some(impaired) ? { text: "Degraded", tone: "warning" } : { text: "Healthy", tone: "good" };
+  const degraded = members.some(impaired) || warningsOf(cluster).length > 0;
+  return degraded ? { text: "Degraded", tone: "warning" } : { text: "Healthy", tone: "good" };
 }
 
 /** The address of a page at another node: the host at which its peers reach it, and its HTTP port. */

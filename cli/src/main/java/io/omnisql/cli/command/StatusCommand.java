@@ -3,6 +3,7 @@ package io.omnisql.cli.command;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.output.Progress;
 import io.omnisql.cli.report.ClusterReport;
+import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -18,7 +19,9 @@ final class StatusCommand implements Callable<Integer> {
 
     private final Invocation invocation;
 
-    @Option(names = "--wait", description = "Wait until the cluster is healthy, by default for 10 minutes.")
+    @Option(
+            names = "--wait",
+            description = "Wait until the cluster is healthy apart from warnings, by default for 10 minutes.")
     boolean waits;
 
     StatusCommand(Invocation invocation) {
@@ -27,19 +30,19 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ClusterReport report = waits ? awaitHealthy() : ClusterReport.of(invocation.survey());
+        ClusterReport report = waits ? awaitServing() : ClusterReport.of(invocation.survey());
         invocation.print(report, report.text(invocation.cluster().description()));
-        return report.exitCode().number();
+        return (waits ? ExitCode.OK : report.exitCode()).number();
     }
 
-    private ClusterReport awaitHealthy() {
+    private ClusterReport awaitServing() {
         try (Progress progress = invocation.progress(WAIT_MAX)) {
             while (true) {
                 Survey survey = invocation.survey();
                 String state;
                 try {
                     ClusterReport report = ClusterReport.of(survey);
-                    if (report.health() == ClusterReport.Health.healthy) {
+                    if (report.isServing()) {
                         return report;
                     }
                     state = report.problems().stream().findFirst().orElseGet(report::summary);

@@ -1,5 +1,6 @@
 package io.omnisql.cli.report;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.omnisql.admin.Member;
 import io.omnisql.admin.MembershipView;
 import io.omnisql.admin.Metrics;
@@ -31,9 +32,9 @@ public record ClusterReport(
 
     /** Whether the cluster needs attention. */
     public enum Health {
-        /** There is a leader, all members are connected, and all nodes that were asked are ready. */
+        /** There is a leader, all members are connected, and all nodes that were asked are ready and have no warning. */
         healthy,
-        /** There is a leader, but a node is not ready or not connected. */
+        /** There is a leader, but a node is not ready, is not connected, or has a warning. */
         degraded,
         /** No leader admits clients. */
         unavailable
@@ -57,6 +58,12 @@ public record ClusterReport(
                 health, known.clusterUid(), leader, members, disconnected, nodes, SlotReport.allOf(metrics));
     }
 
+    /** Whether the cluster is healthy apart from warnings. The remedy for a warning can be to restart the next node. */
+    @JsonIgnore
+    public boolean isServing() {
+        return health == Health.healthy || (health == Health.degraded && allServe(nodes, disconnected));
+    }
+
     /** One sentence for each node that has a problem and each member that is not connected. */
     public List<String> problems() {
         return Stream.concat(
@@ -78,8 +85,21 @@ public record ClusterReport(
 
     /** One line for people. */
     public String summary() {
-        return "%s, %d of %d nodes ready, %s"
-                .formatted(health, nodes.stream().filter(NodeReport::ready).count(), nodes.size(), leadership());
+        int warnings = warnings().size();
+        return "%s, %d of %d nodes ready, %s%s"
+                .formatted(
+                        health,
+                        nodes.stream().filter(NodeReport::ready).count(),
+                        nodes.size(),
+                        leadership(),
+                        warnings == 0 ? "" : ", " + warnings + (warnings == 1 ? " warning" : " warnings"));
+    }
+
+    private List<String> warnings() {
+        return nodes.stream()
+                .flatMap(node -> node.warnings().stream()
+                        .map(warning -> "%s warns (%s): %s".formatted(node.name(), warning.kind(), warning.message())))
+                .toList();
     }
 
     private String leadership() {
@@ -90,7 +110,7 @@ public record ClusterReport(
         return leader == null ? "no leader is known" : "member " + leader + " leads";
     }
 
-    /** The table for people, with the problems below it. */
+    /** The table for people, with the problems and warnings below it. */
     public String text(String description) {
         var table = new Table(
                 "NODE", "MEMBER", "ROLE", "READY", "POSTGRES", "CAN LEAD", "ACCEPTED", "LAG", "SESSIONS", "VERSION");
@@ -107,6 +127,8 @@ public record ClusterReport(
                     node.sessions(),
                     node.version());
         }
+        List<String> notes =
+                Stream.concat(problems().stream(), warnings().stream()).toList();
         return "Status of %s: %s\nCluster uid %s, members %s\n\n%s%s%s"
                 .formatted(
                         description,
@@ -115,21 +137,29 @@ public record ClusterReport(
                         members,
                         table,
                         slots.isEmpty() ? "" : "\n\n" + SlotReport.table(slots),
-                        problems().isEmpty() ? "" : "\n\n" + String.join("\n", problems()));
+                        notes.isEmpty() ? "" : "\n\n" + String.join("\n", notes));
     }
 
     /** A read replica does not know the leader, so only its readiness counts when no member was asked. */
-    private static Health health(
+    static Health health(
             @Nullable Long leader, boolean hasOnlyReaders, List<NodeReport> nodes, List<Long> disconnected) {
-        if (nodes.stream().allMatch(node -> node.standby() != null && node.ready())) {
-            return nodes.stream().allMatch(node -> node.problem() == null) ? Health.healthy : Health.degraded;
-        }
         boolean leaderHasNoPrimary = nodes.stream()
                 .anyMatch(node -> Objects.equals(node.memberId(), leader) && !"primary".equals(node.postgres()));
-        if (!hasOnlyReaders && (leader == null || leaderHasNoPrimary)) {
+        if (!isReadyStandby(nodes) && !hasOnlyReaders && (leader == null || leaderHasNoPrimary)) {
             return Health.unavailable;
         }
-        return disconnected.isEmpty() && nodes.stream().allMatch(NodeReport::ready) ? Health.healthy : Health.degraded;
+        boolean hasWarning = nodes.stream().anyMatch(node -> !node.warnings().isEmpty());
+        return allServe(nodes, disconnected) && !hasWarning ? Health.healthy : Health.degraded;
+    }
+
+    private static boolean allServe(List<NodeReport> nodes, List<Long> disconnected) {
+        return isReadyStandby(nodes)
+                ? nodes.stream().allMatch(node -> node.problem() == null)
+                : disconnected.isEmpty() && nodes.stream().allMatch(NodeReport::ready);
+    }
+
+    private static boolean isReadyStandby(List<NodeReport> nodes) {
+        return nodes.stream().allMatch(node -> node.standby() != null && node.ready());
     }
 
     private static @Nullable String yesOrNo(@Nullable Boolean value) {

@@ -8,6 +8,7 @@ import io.omnisql.admin.StandbyProgress;
 import io.omnisql.cli.cluster.Node;
 import io.omnisql.cli.cluster.Survey;
 import io.omnisql.cli.system.Failure;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param role leader, follower, reader, learner, joining, retired, standby or unreachable
  * @param postgres what its PostgreSQL does
  * @param problem why it is not ready, or why a standby cluster does not follow its archive
+ * @param warnings conditions that need a person, also if the node is ready
  * @param standby only for a standby cluster
  */
 public record NodeReport(
@@ -32,6 +34,7 @@ public record NodeReport(
         @Nullable Long sessions,
         @Nullable String version,
         @Nullable String problem,
+        List<Readiness.Warning> warnings,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StandbyProgress standby) {
 
     static NodeReport of(Survey.Answer answer) {
@@ -62,6 +65,7 @@ public record NodeReport(
                 metrics.gauge("omnisql_sql_connections"),
                 membership.version(),
                 readiness.ready() ? readiness.problem() : problem(readiness),
+                readiness.warnings(),
                 readiness.standby());
     }
 
@@ -79,6 +83,7 @@ public record NodeReport(
                 null,
                 null,
                 failure.getMessage(),
+                List.of(),
                 null);
     }
 

@@ -2,6 +2,7 @@ package io.omnisql.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,9 @@ public record Readiness(
     /** The file system of the node's data. Its size is positive. */
     public record Disk(long sizeBytes, long freeBytes) {}
 
+    /** A condition that needs a person, although the node serves. */
+    public record Warning(String kind, String message) {}
+
     /** Reads the answer of any release. Other JSON counts as a node that is not ready. */
     public static Readiness of(JsonNode answer) {
         JsonNode data = nodeCheck(answer).path("data");
@@ -60,6 +64,18 @@ public record Readiness(
     /** Whether the node reports that PostgreSQL is ready. */
     public boolean isPostgresReady() {
         return postgres != null && postgres;
+    }
+
+    /** The node's warnings. Earlier releases report none. */
+    public List<Warning> warnings() {
+        return nodeCheck(json)
+                .path("data")
+                .path("warnings")
+                .asText()
+                .lines()
+                .map(line -> line.split(": ", 2))
+                .map(parts -> new Warning(parts[0], parts[parts.length - 1]))
+                .toList();
     }
 
     private static JsonNode nodeCheck(JsonNode answer) {

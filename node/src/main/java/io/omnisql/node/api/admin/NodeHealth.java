@@ -11,8 +11,10 @@ import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
+import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Liveness;
 import org.eclipse.microprofile.health.Readiness;
 
@@ -47,8 +49,17 @@ public class NodeHealth {
         return () -> view.get().map(this::report).orElseGet(this::notStarted);
     }
 
+    /** The data of a check cannot be a list, so each warning is a line. A warning leaves the node ready. */
+    private HealthCheckResponseBuilder withWarnings() {
+        var response = HealthCheckResponse.named("node");
+        String lines = view.warnings().current().stream()
+                .map(warning -> warning.kind() + ": " + warning.message())
+                .collect(Collectors.joining("\n"));
+        return lines.isEmpty() ? response : response.withData("warnings", lines);
+    }
+
     private HealthCheckResponse notStarted() {
-        var response = HealthCheckResponse.named("node").down().withData("started", false);
+        var response = withWarnings().down().withData("started", false);
         view.startProblem().ifPresent(reason -> response.withData("problem", reason));
         view.standby().ifPresent(standby -> {
             StandbyProgress progress = standby.progress();
@@ -62,7 +73,7 @@ public class NodeHealth {
     }
 
     private HealthCheckResponse report(NodeView.Watched watched) {
-        var response = HealthCheckResponse.named("node");
+        var response = withWarnings();
         boolean draining = view.isDraining();
         NodeFacts facts = watched.facts();
         Status status = facts.status();

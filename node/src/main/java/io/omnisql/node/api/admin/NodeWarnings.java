@@ -29,11 +29,11 @@ public final class NodeWarnings {
         return () -> sources.remove(part, source);
     }
 
-    /** The warnings that hold now. Never blocks. */
+    /** The warnings that hold now, each in one line. Never blocks. */
     public List<Warning> current() {
         return sources.values().stream()
                 .flatMap(source -> source.get().stream().limit(WARNINGS_PER_SOURCE_MAX))
-                .map(NodeWarnings::shortened)
+                .map(NodeWarnings::inOneLine)
                 .distinct()
                 .toList();
     }
@@ -54,9 +54,10 @@ public final class NodeWarnings {
         return current().stream().filter(warning -> warning.kind().equals(kind)).count();
     }
 
-    private static Warning shortened(Warning warning) {
-        return warning.message().length() <= MESSAGE_CHARS_MAX
-                ? warning
-                : new Warning(warning.kind(), warning.message().substring(0, MESSAGE_CHARS_MAX) + "...");
+    private static Warning inOneLine(Warning warning) {
+        String line = warning.message().replaceAll("\\p{Cntrl}+", " ");
+        return new Warning(
+                warning.kind(),
+                line.length() <= MESSAGE_CHARS_MAX ? line : line.substring(0, MESSAGE_CHARS_MAX) + "...");
     }
 }

@@ -1,6 +1,7 @@
 package io.omnisql.node.api.console;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
+import io.omnisql.base.health.Warning;
 import io.omnisql.node.replication.slots.SlotStatus;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +29,7 @@ record NodeReport(
         long uptimeSeconds,
         String postgres,
         @Nullable String problem,
+        List<Warning> warnings,
         boolean draining,
         boolean caughtUp,
         List<Long> links,

@@ -70,6 +70,7 @@ record OwnNode(
                         .toSeconds(),
                 NodeReport.text(replicator.report().activity()),
                 replicator.report().problem().orElse(null),
+                view.warnings().current(),
                 view.isDraining(),
                 facts.progress().isCaughtUp(),
                 links(),
