@@ -75,6 +75,29 @@ class RejoinIT {
                 .doesNotContain("snapshot-fetched");
     }
 
+    /** pg_rewind cannot copy the first segment of the new timeline then, so PostgreSQL reads that of the former one. */
+    @Test
+    void formerPrimaryReplaysNoUndecidedWalAfterItsSuccessorHasRemovedSegments() throws SQLException {
+        PostgresPrograms.assumeAvailable();
+        TestNode former = killLeaderWithUndecidedRow();
+        TestNode successor = cluster.awaitLeaderOtherThan(former.id());
+        cluster.execute("INSERT INTO item VALUES (2)");
+        String first = successor
+                .queryPostgres("SELECT pg_walfile_name(pg_current_wal_lsn())")
+                .getFirst();
+        Awaitility.await("the first segment is removed").atMost(TIMEOUT).until(() -> {
+            successor.executeInPostgres("SELECT pg_switch_wal()");
+            successor.executeInPostgres("CHECKPOINT");
+            return !Files.exists(successor.postgresData().resolve("pg_wal").resolve(first));
+        });
+        var steps = new ReplicationSteps(former);
+
+        cluster.recover();
+
+        assertThat(former.queryPostgres("TABLE item")).containsExactly("2");
+        assertThat(steps.names()).contains("rewound").doesNotContain("snapshot-fetched");
+    }
+
     /** Returns the former leader, which stays isolated. */
     private static TestNode killLeaderWithUndecidedRow() throws SQLException {
         TestNode leader = cluster.leader();

@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -212,6 +213,12 @@ public final class DataFolder {
                 "pg_wal",
                 name -> WAL_FILE.matcher(name).matches()
                         && HexFormat.fromHexDigits(name, 0, TIMELINE_DIGITS) > timeline);
+        DurableFile.force(data().resolve("pg_wal"));
+    }
+
+    /** Durably deletes these files of {@code pg_wal}. PostgreSQL must not run. */
+    public void deleteWal(Set<String> names) throws IOException {
+        Folders.deleteIn(data(), "pg_wal", names::contains);
         DurableFile.force(data().resolve("pg_wal"));
     }
 

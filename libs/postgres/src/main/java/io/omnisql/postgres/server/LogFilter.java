@@ -38,6 +38,7 @@ final class LogFilter {
     private volatile Consumer<String> corruptionListener = message -> {};
     private volatile String lastFailure = "";
     private volatile String endCause = "";
+    private volatile WalRetries walRetries = WalRetries.NONE;
     private boolean isDropping;
 
     LogFilter(ClientLog clients) {
@@ -59,6 +60,7 @@ final class LogFilter {
                     && OF_CLIENTS.contains(origin.group(1))
                     && !SERVER_STATE.matcher(state).matches()
                     && !SERVER_MESSAGE.matcher(message).find();
+            walRetries = walRetries.after(hasOrigin ? origin.group(1) : "", state, message);
             if (isFailure) {
                 lastFailure = message;
             }
@@ -108,6 +110,10 @@ final class LogFilter {
 
     String endCause() {
         return endCause;
+    }
+
+    WalRetries walRetries() {
+        return walRetries;
     }
 
     void forgetFailures() {

@@ -154,6 +154,11 @@ public final class ServerLog implements AutoCloseable {
         return crashes;
     }
 
+    /** A standby's attempts to get WAL, as far as the log has been read. Does not block. */
+    public WalRetries walRetries() {
+        return filter.walRetries();
+    }
+
     /** The listener gets each message that points to damaged files. It must not block, and a client can fake the message. */
     public void onCorruption(Consumer<String> listener) {
         filter.onCorruption(listener);

@@ -6,6 +6,7 @@ import io.omnisql.node.replication.wal.WalEnd;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,14 @@ public record LogPoint(
     /** The timeline that follows this one; empty for the last one. */
     public Optional<Timeline> after(int timeline) {
         return timelines.stream().filter(later -> later.id() > timeline).findFirst();
+    }
+
+    /** Where each timeline but the last one ends, the oldest first. */
+    public List<WalEnd> timelineEnds() {
+        return IntStream.range(1, timelines.size())
+                .mapToObj(i ->
+                        new WalEnd(timelines.get(i - 1).id(), timelines.get(i).start()))
+                .toList();
     }
 
     /** Whether a timeline of this promotion or initdb counts. */

@@ -14,6 +14,7 @@ import io.omnisql.node.replication.role.Database;
 import io.omnisql.node.replication.slots.LogicalSlots;
 import io.omnisql.node.replication.snapshot.SnapshotContents;
 import io.omnisql.node.replication.snapshot.Snapshots;
+import io.omnisql.node.replication.standby.RejectedWal;
 import io.omnisql.node.replication.standby.WalSource;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.node.replication.wal.WalEnd;
@@ -69,6 +70,7 @@ final class LocalDatabase implements Database {
     /** False until PostgreSQL is known to be stopped: an earlier run of the node, or a failed stop, may have left processes. */
     private boolean isKnown;
 
+    private RejectedWal rejectedWal = new RejectedWal();
     private @Nullable ClosedStandby closed;
     private @Nullable WalEnd walEnd;
     private @Nullable Identity identity;
@@ -206,6 +208,11 @@ final class LocalDatabase implements Database {
     }
 
     @Override
+    public void eraseBeyond(List<WalEnd> timelineEnds) throws IOException {
+        new WalFiles(server.version(), server.files()).eraseBeyond(timelineEnds);
+    }
+
+    @Override
     public void undoPromotion(int timeline) throws IOException {
         server.files().deleteTimelinesAfter(timeline);
     }
@@ -276,6 +283,7 @@ final class LocalDatabase implements Database {
     @Override
     public void startStandby() throws IOException {
         deleteIncompleteTimeline();
+        rejectedWal = new RejectedWal();
         source = WalSource.start(server, log.progress(), parts.log()::read, listener::replayed);
         server.startStandby();
     }
@@ -301,6 +309,11 @@ final class LocalDatabase implements Database {
     public boolean lacksWal() {
         WalSource current = source;
         return current != null && current.lacksWal();
+    }
+
+    @Override
+    public boolean rejectsWal() {
+        return rejectedWal.isProven(replayed(), server.log().walRetries(), System.nanoTime());
     }
 
     @Override

@@ -35,6 +35,9 @@ public interface Database {
     /** Erases records of the stopped primary that a power cut may have left behind a hole in its WAL. They may be undecided. */
     void eraseAfterWalEnd() throws IOException;
 
+    /** Erases all WAL that the files of the stopped PostgreSQL have beyond these ends of timelines. It is undecided. */
+    void eraseBeyond(List<WalEnd> timelineEnds) throws IOException;
+
     /** Deletes the files that an unfinished promotion from this timeline has created. */
     void undoPromotion(int timeline) throws IOException;
 
@@ -55,6 +58,9 @@ public interface Database {
 
     /** Whether the standby has asked for WAL that this node's log no longer has. */
     boolean lacksWal();
+
+    /** Whether the standby gets the decided WAL and keeps rejecting it. A standby that is slow, or waits for a query, does not. */
+    boolean rejectsWal();
 
     /** Lets clients read at the standby. Returns false if it accepts no sessions yet. */
     boolean offerStandby() throws IOException;

@@ -59,7 +59,7 @@ final class Rejoin {
             }
             case FOREIGN -> {
                 switch (point.covers(database.walEnd())) {
-                    case DECIDED -> database.record(Copy.STANDBY);
+                    case DECIDED -> becomeStandby(point);
                     case DIVERGED -> giveUp("its source was deposed before its end was decided");
                     case PENDING -> {}
                 }
@@ -96,11 +96,20 @@ final class Rejoin {
         boolean hasLostWal = own.position() < next.map(Timeline::start).orElse(point.end());
         if (hasLostWal || !database.lacksCheckpointSincePromotion()) {
             database.eraseAfterWalEnd();
-            database.record(Copy.STANDBY);
+            becomeStandby(point);
             steps.accept(Step.REJOINED_DIRECTLY);
         } else if (next.isPresent()) {
             rewind(status);
         }
+    }
+
+    /**
+     * A rewind keeps the files of the former timeline, and a snapshot may bring such files from its source. They are erased first: from
+     * then on only decided WAL arrives, and after a restart the log may not know yet where their timeline ends.
+     */
+    private void becomeStandby(LogPoint point) throws IOException {
+        database.eraseBeyond(point.timelineEnds());
+        database.record(Copy.STANDBY);
     }
 
     /** Only the primary is a safe source. A rewind that ends halfway leaves useless data, so they count as missing meanwhile. */

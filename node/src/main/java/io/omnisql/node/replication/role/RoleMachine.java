@@ -230,7 +230,8 @@ public final class RoleMachine {
         if (database.lacksWal()) {
             stop(clock);
             rejoin.giveUp("it needs WAL that this node's log no longer has");
-        } else if (rejoin.logNeedsSnapshot(status)) {
+        } else if (rejoin.logNeedsSnapshot(status) || database.rejectsWal()) {
+            // A restart is no remedy for rejected WAL: it could pass the position, and keep the changes of other WAL.
             if (rejoin.replaceBySnapshot()) {
                 stop(clock);
             }

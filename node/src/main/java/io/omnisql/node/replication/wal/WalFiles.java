@@ -7,11 +7,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Finds the end of the WAL in the data folder of a stopped PostgreSQL. */
+/** Finds the end of the WAL in the data folder of a stopped PostgreSQL, and erases what must not be replayed. */
 public final class WalFiles {
     private static final int READ_BYTES = 256 << 10;
     private static final int TIMELINE_DIGITS = 8;
@@ -43,14 +46,32 @@ public final class WalFiles {
     }
 
     /**
-     * Erases what follows the {@link #end} in its segment. A power cut can lose one page and keep later ones. When a standby has filled
-     * the hole, their records would be valid again.
+     * Erases what follows the {@link #end}. A power cut can lose one page and keep later ones. When a standby has filled the hole,
+     * their records would be valid again.
      */
     public void eraseAfter(WalEnd end) throws IOException {
-        String name = Lsn.fileName(end.timeline(), end.position());
-        if (!files.control().isShutDown() && segments().contains(name)) {
-            files.eraseWal(name, (int) (end.position() % Lsn.SEGMENT_BYTES));
+        if (!files.control().isShutDown()) {
+            eraseBeyond(List.of(end));
         }
+    }
+
+    /**
+     * Durably erases all that these timelines have beyond these ends. PostgreSQL reads a timeline's files to their last record if it
+     * lacks the first segment of the next timeline, whatever the history says.
+     */
+    public void eraseBeyond(List<WalEnd> ends) throws IOException {
+        Map<Integer, Long> positions = ends.stream().collect(Collectors.toMap(WalEnd::timeline, WalEnd::position));
+        Set<String> later = new HashSet<>();
+        for (String name : segments()) {
+            Long end = positions.get(timeline(name));
+            int order = end == null ? -1 : name.compareTo(Lsn.fileName(timeline(name), end));
+            if (order > 0) {
+                later.add(name);
+            } else if (end != null && order == 0) {
+                files.eraseWal(name, (int) (end % Lsn.SEGMENT_BYTES));
+            }
+        }
+        files.deleteWal(later);
     }
 
     /** The highest timeline that has a segment; 0 if there is none. */

@@ -140,6 +140,7 @@ final class Faults {
         if (folder != null && victim.copy.equals(Copy.STANDBY) && damages(victim)) {
             cluster.scheduler.trace(victim, "gets damaged data");
             folder.isDamaged = true;
+            folder.rejectsWal = cluster.random.nextBoolean();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.simulation;
 
+import io.omnisql.node.replication.wal.WalEnd;
 import org.jspecify.annotations.Nullable;
 
 /** PostgreSQL's data folder: what survives a crash. */
@@ -28,11 +29,18 @@ final class Folder {
     /** A power cut has lost the record after {@link #last}, and kept later ones. */
     boolean hasRecordsAfterHole;
 
+    /** The end of a former timeline whose files have further, undecided records. */
+    @Nullable
+    WalEnd undecidedFrom;
+
     /** A rewind has begun and not ended. */
     boolean isHalfRewound;
 
     /** PostgreSQL fails whenever it replays these data. */
     boolean isDamaged;
+
+    /** The damage does not end PostgreSQL, but makes it reject all further WAL. */
+    boolean rejectsWal;
 
     Folder(WalRecord last) {
         this.last = last;

@@ -206,6 +206,11 @@ class MutantsTest {
                         "!database.lacksCheckpointSincePromotion()",
                         "true"),
                 new Mutant(
+                        "a rewound copy keeps the undecided WAL of its former timeline",
+                        "role/Rejoin",
+                        "database.eraseBeyond(point.timelineEnds());",
+                        ""),
+                new Mutant(
                         "a rewind is not recorded before it begins",
                         "role/Rejoin",
                         "database.record(Copy.MISSING); steps.accept(Step.REWIND_RECORDED);",
@@ -238,6 +243,11 @@ class MutantsTest {
                         "role/Rejoin",
                         "database.record(Copy.FOREIGN); database.skipToSnapshot();",
                         "database.record(Copy.STANDBY); database.skipToSnapshot();"),
+                new Mutant(
+                        "a standby that rejects the decided WAL is never replaced",
+                        "role/RoleMachine",
+                        "|| database.rejectsWal()",
+                        ""),
                 new Mutant(
                         "a damaged standby is never replaced",
                         "role/RoleMachine",

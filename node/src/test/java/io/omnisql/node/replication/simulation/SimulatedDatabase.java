@@ -76,7 +76,7 @@ final class SimulatedDatabase implements Database {
 
     /** Lets PostgreSQL work for a moment. */
     void advance() {
-        if (run instanceof StandbyRun && folder().isDamaged) {
+        if (run instanceof StandbyRun && folder().isDamaged && !folder().rejectsWal) {
             crash();
         } else if (run instanceof StandbyRun && folder().unfinished != null) {
             run = new PrimaryRun(cluster, process, folder(), Objects.requireNonNull(folder().unfinished));
@@ -160,6 +160,22 @@ final class SimulatedDatabase implements Database {
     }
 
     @Override
+    public void eraseBeyond(List<WalEnd> timelineEnds) throws IOException {
+        change(() -> {
+            Folder folder = stoppedFolder();
+            WalEnd own = folder.last.walEnd();
+            check(
+                    timelineEnds.stream()
+                            .noneMatch(end -> end.timeline() == own.timeline() && end.position() < own.position()),
+                    "%s erases WAL that has changed its data",
+                    node);
+            if (timelineEnds.stream().anyMatch(end -> end.equals(folder.undecidedFrom))) {
+                folder.undecidedFrom = null;
+            }
+        });
+    }
+
+    @Override
     public void undoPromotion(int timeline) throws IOException {
         change(() -> {
             Folder folder = stoppedFolder();
@@ -203,6 +219,11 @@ final class SimulatedDatabase implements Database {
     @Override
     public boolean lacksWal() {
         return run instanceof StandbyRun standby && standby.lacksWal();
+    }
+
+    @Override
+    public boolean rejectsWal() {
+        return run instanceof StandbyRun && folder().rejectsWal;
     }
 
     @Override
@@ -334,6 +355,7 @@ final class SimulatedDatabase implements Database {
                 throw new IOException("pg_rewind has lost its connection");
             }
             folder().isHalfRewound = false;
+            folder().undecidedFrom = new WalEnd(own.branch().timeline(), common.end());
             folder().endWith(source.database.folder().last);
             folder().present = cluster.random.nextBoolean() ? common : folder().last;
         });

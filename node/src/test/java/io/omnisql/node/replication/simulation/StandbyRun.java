@@ -37,6 +37,7 @@ final class StandbyRun implements PostgresRun {
                 "The standby of %s counts as consistent too early",
                 process.node);
         check(!folder.hasRecordsAfterHole, "The standby of %s will replay records that follow a hole", process.node);
+        check(folder.undecidedFrom == null, "The standby of %s will replay beyond the end of a timeline", process.node);
         folder.lacksCheckpoint = false;
         folder.torn = new byte[0];
         folder.isShutDown = false;
