@@ -1,5 +1,6 @@
 package io.omnisql.postgres.server;
 
+import io.omnisql.base.settings.ParameterCatalog;
 import io.omnisql.base.settings.PostgresVersion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ record ServerSettings(
     private static final int PREPARED_TRANSACTIONS_MAX = 200;
     private static final String SLOTS = "max_replication_slots";
     private static final String SLOTS_DEFAULT = "10";
+    private static final String ORIGINS = "max_active_replication_origins";
     private static final String TUNING_FILE = "commit-delay.conf";
 
     /** Checkpoints remove no WAL, and subscriptions confirm no rows unless their publisher demands an answer. */
@@ -60,6 +62,11 @@ record ServerSettings(
         values.putAll(chosen);
         if (hasLogicalWal()) { // The anchor takes no slot away from clients.
             values.put(SLOTS, Integer.toString(Integer.parseInt(chosen.getOrDefault(SLOTS, SLOTS_DEFAULT)) + 1));
+        }
+        if (!ParameterCatalog.missingIn(version)
+                .contains(ORIGINS)) { // Before 18, the limit of slots was also this one.
+            int slots = Integer.parseInt(values.getOrDefault(SLOTS, SLOTS_DEFAULT));
+            values.putIfAbsent(ORIGINS, Integer.toString(Math.max(slots, Integer.parseInt(SLOTS_DEFAULT))));
         }
         int clients = PostgresParameters.connectionsMax(chosen).orElse(clientConnectionsMax);
         values.put(PostgresParameters.CONNECTIONS, Integer.toString(clients + INTERNAL_SESSIONS));
