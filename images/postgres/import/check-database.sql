@@ -1,4 +1,4 @@
--- Target, after load.sql: prints what would not work in one database. If the database is missing, this runs in another one.
+-- Target, after load.sql: prints what the trial needs or cannot notice. If the database is missing, this runs in another one.
 WITH importer AS (SELECT * FROM pg_roles WHERE rolname = current_user),
 installed AS (SELECT * FROM pg_extension WHERE :'state' <> 'missing' OR extname = 'plpgsql'),
 error (rank, message) AS (
@@ -25,15 +25,15 @@ error (rank, message) AS (
   SELECT 4, format('role "%s" owns objects, but the importing role does not administer it in the cluster. Change their owner at the source', name)
     FROM fact WHERE kind = 'owner' AND name <> 'pg_database_owner' AND name NOT IN (TABLE managed_role)
   UNION ALL
-  SELECT 5, format('only a superuser can create %s. Drop it at the source', name) FROM importer, fact WHERE kind = 'needs superuser' AND NOT rolsuper
-  UNION ALL
-  SELECT 5, format('server %I needs USAGE on the foreign-data wrapper %I, which only a superuser can grant', name, data ->> 'wrapper')
-    FROM importer, fact
-   WHERE kind = 'server' AND NOT rolsuper AND NOT EXISTS (SELECT FROM pg_foreign_data_wrapper w
-           WHERE :'state' <> 'missing' AND fdwname = data ->> 'wrapper' AND has_foreign_data_wrapper_privilege(w.oid, 'USAGE'))
-  UNION ALL
-  SELECT 5, format('a column has the collation "%s", which the cluster lacks. Change it at the source', name)
-    FROM fact WHERE kind = 'collation' AND name NOT IN (SELECT collname FROM pg_collation)
+  -- COMMENT locks a large object until the commit, and from PostgreSQL 18 on GRANT does so too.
+  SELECT 5, format('the comments and privileges of its large objects need %s locks, but the cluster has %s. '
+                   'Raise the parameter max_locks_per_transaction', needed, available)
+    FROM fact, LATERAL (SELECT
+           greatest((data ->> 'comments')::bigint,
+                    CASE WHEN current_setting('server_version_num')::int >= 180000 THEN (data ->> 'privileges')::bigint END),
+           current_setting('max_locks_per_transaction')::bigint
+             * (current_setting('max_connections')::int + current_setting('max_prepared_transactions')::int)) AS locks (needed, available)
+   WHERE kind = 'large objects' AND needed > available
 ),
 warning (rank, message) AS (
   SELECT 1, format('extension "%s" is in schema %s at the source, but in %s here', name, data ->> 'schema', extnamespace::regnamespace)

@@ -55,8 +55,11 @@ check_database() {
   describe_source
   target_sql --set=state="$state" < <(sql begin load check-database check-roles)
   cat "$work/result" >>"$work/findings"
-  if ! $keeps_roles || grep -q '^unreadable' "$work/facts"; then return; fi
-  dump --schema-only >"$work/schema" || source_failed
+  if grep -q '^unreadable' "$work/facts"; then return; fi
+  # Unlike --schema-only, this includes the refreshes of materialized views.
+  dump --section=pre-data --section=post-data --no-blobs >"$work/schema" || source_failed
+  [ "$state" = imported ] || grep -q '^error: ' "$work/result" || try_schema
+  $keeps_roles || return 0
   system_privileges "$work/schema" | sort -n | while read -r _ _ _ _ _ entry; do
     echo "warning: database $target_database: privileges on ${entry% *} are not copied, because it belongs to PostgreSQL or to an extension"
   done >>"$work/findings"

@@ -21,14 +21,23 @@ system_privileges() {
     END { for (entry in object) if (!(object[entry] in created)) print entry }'
 }
 
-# Divides the entries to restore between the files "objects" and "privileges". The owner of a materialized view needs its privileges to refresh it.
+# Writes the file "existing", with patterns for the entries that the connected database needs no more.
+find_existing() {
+  source_sql --file="$library/identify.sql" >"$work/identities" || source_failed
+  target_sql < <(sql begin existing)
+  mv "$work/result" "$work/existing"
+}
+
+# Divides the entries to restore between the files "large-objects", "objects" and "privileges". A large object is created by its owner, because a
+# change of the owner would lock it until the commit. The owner of a materialized view needs its privileges to refresh it.
 select_entries() {
-  local late='^[0-9; ]+(ACL|DEFAULT ACL|MATERIALIZED VIEW DATA) '
+  local early='^[0-9; ]+BLOB ' late='^[0-9; ]+(ACL|DEFAULT ACL|MATERIALIZED VIEW DATA) '
   grep -avEf "$work/existing" "$work/contents" >"$work/objects" || return
   $keeps_roles || return 0
   system_privileges "$work/beginning" >"$work/skipped" &&
     grep -avxFf "$work/skipped" "$work/objects" | sed -nE "/$late/p" >"$work/privileges" &&
-    sed -i -E "/$late/d" "$work/objects"
+    sed -nE "/$early/p" "$work/objects" >"$work/large-objects" &&
+    sed -i -E "/$early|$late/d" "$work/objects"
 }
 
 # Prints SQL for the objects and rows of the archive, without COMMIT. Without --single-transaction pg_restore would commit after the large objects.
@@ -45,11 +54,21 @@ restore_objects() {
   printf '%s\n' "${end%COMMIT;*}${end##*COMMIT;}"
 } 3>&1
 
-# Prints SQL that grants each privilege as its grantor. SET SESSION AUTHORIZATION needs a superuser, so it becomes SET ROLE. The owner, whose name is
-# in single quotes, continues after the grants of another role.
-restore_privileges() {
-  pg_restore --file=- --use-list="$work/privileges" --use-set-session-authorization --no-tablespaces "$work/beginning" |
-    sed -e 's/^SET SESSION AUTHORIZATION /SET LOCAL role = /' -e "/^SET LOCAL role = '/h" -e '/^RESET SESSION AUTHORIZATION;$/g'
+# restore_as_owners LIST: prints SQL that restores each entry as its owner, and grants each privilege as its grantor. SET SESSION AUTHORIZATION needs a
+# superuser, so it becomes SET ROLE. The owner, whose name is in single quotes, continues after the grants of another role.
+restore_as_owners() {
+  pg_restore --file=- --use-list="$work/$1" --use-set-session-authorization --no-tablespaces "$work/beginning" |
+    sed -e 's/^SET SESSION AUTHORIZATION /SET LOCAL role = /' -e "/^SET LOCAL role = '/h" -e '/^RESET SESSION AUTHORIZATION;$/g' &&
+    echo 'RESET ROLE;'
+}
+
+# Prints SQL for all selected entries. The standard input has the rest of the archive.
+restore() {
+  if $keeps_roles; then
+    restore_as_owners large-objects && restore_objects && restore_as_owners privileges
+  else
+    restore_objects
+  fi
 }
 
 # Prints SQL that compares the row counts. The source is counted after the dump, so that inserts and deletes since its snapshot show.
@@ -66,9 +85,9 @@ compare_counts() {
 translate() {
   read_contents && select_entries && sql begin inspect || return
   if $keeps_roles; then
-    sql load before-owners mark && restore_objects && restore_privileges && echo 'RESET ROLE;' && compare_counts && sql settings after-owners
+    sql load before-owners mark && restore && compare_counts && sql settings after-owners
   else
-    sql mark && restore_objects && compare_counts
+    sql mark && restore && compare_counts
   fi && echo 'COMMIT;'
 }
 
@@ -94,9 +113,7 @@ run_pipeline() {
 copy_database() {
   say "importing $source_address/$source_database"
   connect_to "$target_database"
-  source_sql --file="$library/identify.sql" >"$work/identities" || source_failed
-  target_sql < <(sql begin existing)
-  mv "$work/result" "$work/existing"
+  find_existing
   rm -f "$work"/*.failed
   : >"$work/comparison"
   run_pipeline

@@ -20,25 +20,9 @@ COPY (
   SELECT DISTINCT 'policy role', jsonb_build_object('name', rolname)
     FROM pg_policy JOIN relation ON id = polrelid JOIN pg_roles r ON r.oid = ANY (polroles)
   UNION ALL
-  SELECT DISTINCT 'collation', jsonb_build_object('name', collname)
-    FROM relation JOIN pg_attribute ON attrelid = id JOIN pg_collation c ON c.oid = attcollation
-   WHERE NOT attisdropped AND collnamespace = 'pg_catalog'::regnamespace
-  UNION ALL
-  SELECT 'server', jsonb_build_object('name', srvname, 'wrapper', fdwname)
-    FROM pg_foreign_server s JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw WHERE (s.tableoid, s.oid) NOT IN (TABLE implicit)
-  UNION ALL
-  SELECT 'needs superuser', jsonb_build_object('name', pg_describe_object(catalog, id, 0))
-    FROM (SELECT tableoid, oid FROM pg_event_trigger
-          UNION ALL SELECT tableoid, oid FROM pg_foreign_data_wrapper
-          UNION ALL SELECT tableoid, oid FROM pg_language
-          UNION ALL SELECT tableoid, oid FROM pg_am
-          UNION ALL SELECT tableoid, oid FROM pg_opclass
-          UNION ALL SELECT tableoid, oid FROM pg_ts_parser
-          UNION ALL SELECT tableoid, oid FROM pg_ts_template
-          UNION ALL SELECT p.tableoid, p.oid FROM pg_proc p JOIN pg_language l ON l.oid = prolang
-                     WHERE (proleakproof OR NOT lanpltrusted) AND prosrc <> 'aggregate_dummy' AND pronamespace::regnamespace::text !~ '^pg_'
-         ) AS object (catalog, id)
-   WHERE id >= 16384 AND (catalog, id) NOT IN (TABLE implicit)
+  SELECT 'large objects', jsonb_build_object(
+           'comments', (SELECT count(*) FROM pg_description WHERE classoid = 'pg_largeobject'::regclass),
+           'privileges', (SELECT count(lomacl) FROM pg_largeobject_metadata WHERE :keeps_roles))
   UNION ALL
   SELECT 'left out', jsonb_build_object('name', name)
     FROM (SELECT format('publication %I', pubname) FROM pg_publication

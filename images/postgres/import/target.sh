@@ -1,6 +1,9 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # It shares variables with omnisql-import.
 # The connection to the cluster.
 
+# The beginnings of the SQLSTATEs that a repetition would get again.
+readonly refusals='0A|2[23BF]|3[89F]|4[24]|54|P0'
+
 # connect_to DATABASE: sets "target" to a psql command that runs its input there.
 connect_to() {
   target=(env PGCLIENTENCODING=UTF8 "${psql[@]}" --dbname="${network[*]} ${1:+$(dbname_option "$1")}" --file=-
@@ -27,9 +30,9 @@ target_failed() {
       ;;
     42704:\ role*) refuse "${error#*: }, but an object of the source names it. Create the role first (spec.roles)" ;;
     53200:*"shared memory"*) refuse "the source has too many tables for one transaction. Raise the parameter max_locks_per_transaction" ;;
-    0A* | 2[23BF]* | 3[89F]* | 4[24]* | 54* | P0*) refuse "the target refuses the import: $error" ;;
-    *) fail "writing to the target failed: ${error:-$(head -n 1 "$work/target.log")}" ;;
   esac
+  [[ ! $error =~ ^($refusals) ]] || refuse "the target refuses the import: $error"
+  fail "writing to the target failed: ${error:-$(head -n 1 "$work/target.log")}"
 }
 
 # Waits for the psql that was started last. In the background it lets this script react to signals.

@@ -151,7 +151,8 @@ class MoveInIT {
     void codeOfTheSourceNeverRunsAsSuperuser() throws Exception {
         assertThat(refused("""
                 at_source sql busy -c "CREATE FUNCTION peek(text) RETURNS text LANGUAGE internal AS 'pg_read_file_all'"
-                OMNISQL_IMPORT_SOURCE="$(cat uri) dbname=busy" omnisql import""")).contains("only a superuser can create function public.peek(text)");
+                OMNISQL_IMPORT_SOURCE="$(cat uri) dbname=busy" omnisql import"""))
+                .contains("refuses function public.peek(text): permission denied for language internal");
         assertThat(refused("""
                 omnisql psql -c 'ALTER ROLE postgres RENAME TO former_postgres'
                 omnisql api superuser - <<<'{"enabled": true, "password": "s3cret-of-the-superuser"}'
