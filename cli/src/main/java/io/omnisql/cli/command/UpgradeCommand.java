@@ -140,8 +140,9 @@ final class UpgradeCommand implements Runnable {
     }
 
     private void report(UpgradeStatus status, Phase... successes) {
-        String text =
-                text(status) + status.problems().stream().map("\n  - "::concat).collect(Collectors.joining());
+        String text = text(status)
+                + status.problems().stream().map("\n  - "::concat).collect(Collectors.joining())
+                + status.warnings().stream().map("\nWarning: "::concat).collect(Collectors.joining());
         if (!List.of(successes).contains(status.phase())) {
             throw new Failure(
                     ExitCode.FAILED, "upgrade_" + status.phase().name().toLowerCase(Locale.ROOT), text);

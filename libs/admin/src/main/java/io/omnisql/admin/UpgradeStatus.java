@@ -10,10 +10,18 @@ import java.util.List;
  * @param attempt counts the upgrades that have passed their checks
  * @param detail what the node does or waits for, for people
  * @param problems why the upgrade was refused or rolled back
+ * @param warnings after the checks, what the upgrade will rebuild or leave to a person; after the conversion, what it has left
  * @param reversible whether a rollback would lose nothing, as far as this node knows
  */
 public record UpgradeStatus(
-        Phase phase, int version, int target, long attempt, String detail, List<String> problems, boolean reversible) {
+        Phase phase,
+        int version,
+        int target,
+        long attempt,
+        String detail,
+        List<String> problems,
+        List<String> warnings,
+        boolean reversible) {
     /** Only the node that got the request knows the three phases of the checks, and forgets them at a restart. */
     public enum Phase {
         NONE,

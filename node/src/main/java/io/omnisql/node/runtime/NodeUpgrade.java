@@ -44,6 +44,7 @@ final class NodeUpgrade implements UpgradeHost, AutoCloseable {
         this.file = file;
         this.parameters = parameters;
         this.steps = new MajorUpgrade(this, file);
+        parts.view().warnings().add("major upgrade", steps::warnings);
     }
 
     MajorUpgrade steps() {
@@ -147,6 +148,7 @@ final class NodeUpgrade implements UpgradeHost, AutoCloseable {
 
     @Override
     public void retire() throws IOException {
+        steps.cancelCheck();
         identityFile.retire();
         file.reload();
     }

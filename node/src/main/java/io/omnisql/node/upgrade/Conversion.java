@@ -3,6 +3,8 @@ package io.omnisql.node.upgrade;
 import io.omnisql.base.file.DurableFile;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.replication.slots.InheritedSlots;
+import io.omnisql.node.upgrade.schema.ExtensionOwner;
+import io.omnisql.node.upgrade.schema.Schemas;
 import io.omnisql.postgres.server.PgUpgrade;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.Closeable;
@@ -11,9 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jboss.logging.Logger;
 
 /** Converts the data of the stopped source. Each step can be repeated after a crash, until the next one begins. */
 record Conversion(UpgradeHost host, MemberState state) {
+    private static final Logger LOG = Logger.getLogger(Conversion.class);
+
     /** pg_dump leaves out schemas whose name begins with pg_, so this one has another name while pg_upgrade runs. */
     private static final String KEY_SCHEMA = "pg_omnisql";
 
@@ -26,9 +31,17 @@ record Conversion(UpgradeHost host, MemberState state) {
             END $$""";
 
     private Path slotsFile() {
+        return workFile("slots");
+    }
+
+    private Path ownersFile() {
+        return workFile("owners");
+    }
+
+    private Path workFile(String name) {
         return new UpgradeFolder(host.folder())
                 .work()
-                .resolve("slots-" + state.attempt().id() + ".json");
+                .resolve(name + "-" + state.attempt().id() + ".json");
     }
 
     private String temporarySchema() {
@@ -45,12 +58,13 @@ record Conversion(UpgradeHost host, MemberState state) {
             upgrade.undoLink();
             Maintenance.run(old, () -> {
                 saveSlots(old);
+                DurableFile.write(ownersFile(), Json.write(new Schemas(old, Maintenance.STEP_MAX).prepare()));
                 old.queries().execute("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
                 old.queries().execute("DROP SCHEMA IF EXISTS pg_omnisql_slots CASCADE");
                 Maintenance.inAllDatabases(old, RENAME.formatted(KEY_SCHEMA, temporarySchema()));
             });
             upgrade.initialise();
-            upgrade.link();
+            Schemas.link(upgrade);
         }
     }
 
@@ -78,12 +92,18 @@ record Conversion(UpgradeHost host, MemberState state) {
         DurableFile.write(slotsFile(), Json.write(slots));
     }
 
-    /** Adds to the new data what {@link #link} has removed. Returns whether they have logical slots. */
+    /** Adds to the new data what {@link #link} has removed or lost. Returns whether they have logical slots. */
     boolean complete() throws IOException {
         ClientSlot[] slots = Json.read(Files.readAllBytes(slotsFile()), ClientSlot[].class);
+        List<ExtensionOwner> owners = Files.exists(ownersFile()) // An earlier release may have run pg_upgrade.
+                ? List.of(Json.read(Files.readAllBytes(ownersFile()), ExtensionOwner[].class))
+                : List.of();
         try (PostgresServer next = host.openNext(state.attempt().target(), Maintenance.PARAMETERS)) {
             Maintenance.run(next, () -> {
                 Maintenance.inAllDatabases(next, RENAME.formatted(temporarySchema(), KEY_SCHEMA));
+                List<String> warnings = new Schemas(next, Maintenance.STEP_MAX).complete(owners);
+                warnings.forEach(text -> LOG.warnf("The major upgrade leaves work to do: detail=%s", text));
+                new UpgradeFolder(host.folder()).keepWarnings(warnings);
                 for (ClientSlot slot : slots) {
                     slot.create(next);
                 }

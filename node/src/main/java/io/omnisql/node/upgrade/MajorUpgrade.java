@@ -1,6 +1,7 @@
 package io.omnisql.node.upgrade;
 
 import io.omnisql.admin.UpgradeStatus;
+import io.omnisql.base.health.Warning;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.membership.ReaderId;
 import io.omnisql.node.cluster.transport.DiscoveryService;
@@ -34,6 +35,7 @@ public final class MajorUpgrade implements AutoCloseable {
     private final AtomicReference<@Nullable Attempt> invitation = new AtomicReference<>();
     private volatile @Nullable ClusterCheck check;
     private volatile String detail = "";
+    private volatile List<String> leftovers = List.of();
     private volatile boolean isClosed;
     private Participant participant; // Only the thread uses it.
 
@@ -101,10 +103,11 @@ public final class MajorUpgrade implements AutoCloseable {
                     number,
                     checked.phase().isRunning() ? detail : "",
                     checked.problems(),
+                    ownCheck.warnings(checked.attempt()),
                     false);
         }
         if (state == null) {
-            return new UpgradeStatus(UpgradeStatus.Phase.NONE, version, 0, 0, "", List.of(), false);
+            return new UpgradeStatus(UpgradeStatus.Phase.NONE, version, 0, 0, "", List.of(), List.of(), false);
         }
         boolean isOpen = !state.stage().isFinal();
         boolean goesBack = state.vote() == Vote.BACK
@@ -118,7 +121,23 @@ public final class MajorUpgrade implements AutoCloseable {
                 number,
                 phase.isRunning() ? detail : "",
                 state.problem() == null ? List.of() : List.of(state.problem()),
+                state.stage().isGivenUp() ? List.of() : leftovers,
                 isOpen && state.vote() == Vote.NONE);
+    }
+
+    /** One warning while the last conversion has left work to a person. Does not block. */
+    public List<Warning> warnings() {
+        return leftovers.isEmpty()
+                ? List.of()
+                : List.of(new Warning(
+                        "upgrade_incomplete",
+                        "The major upgrade has left work to do. 'omnisql upgrade status' at this node lists it,"
+                                + " until 'omnisql upgrade finish'"));
+    }
+
+    /** Ends a running check, and waits for that. Call it before the data folder is moved. */
+    public void cancelCheck() throws IOException {
+        ownCheck.cancel();
     }
 
     /** A handler that answers the questions about upgrades, and passes all other requests on. */
@@ -163,6 +182,7 @@ public final class MajorUpgrade implements AutoCloseable {
     }
 
     private void step() throws IOException {
+        leftovers = new UpgradeFolder(host.folder()).warnings();
         if (!host.identity().belongs()) {
             host.resume();
         } else if (ReaderId.is(host.self())) {
@@ -231,11 +251,16 @@ public final class MajorUpgrade implements AutoCloseable {
         host.showStatus("Major upgrade: " + text);
     }
 
-    /** Interrupts the current step. The next start repeats it. */
+    /** Interrupts the current step and the check, and waits for them. The next start repeats the step. */
     @Override
     public void close() {
         isClosed = true;
         thread.interrupt();
+        try {
+            ownCheck.close();
+        } catch (IOException e) {
+            LOG.warnf("The check for a major upgrade may leave files behind: cause=%s", e.getMessage());
+        }
         try {
             thread.join(STOP_MAX.toMillis());
         } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.omnisql.node.upgrade;
 
 import io.omnisql.node.replication.engine.Replicator;
+import io.omnisql.node.upgrade.schema.Schemas;
 import io.omnisql.postgres.jdbc.JdbcSession;
 import io.omnisql.postgres.server.Folders;
 import io.omnisql.postgres.server.Names;
@@ -8,6 +9,7 @@ import io.omnisql.postgres.server.PgUpgrade;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.Closeable;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Checks, while clients work, whether this member could take part in an attempt. It changes nothing. Thread-safe. */
 final class MemberCheck {
     private static final long RESERVE_BYTES = 256L << 20;
+    private static final Duration CATALOG_QUERY_MAX = Duration.ofMinutes(10);
+    private static final Duration STOP_MAX = Duration.ofSeconds(20);
 
     // The answer must fit into a discovery response.
     private static final int PROBLEMS_MAX = 8;
@@ -33,7 +37,11 @@ final class MemberCheck {
 
     // Guarded by this.
     private @Nullable UUID checked;
-    private CompletableFuture<List<String>> result = CompletableFuture.completedFuture(List.of());
+    private CompletableFuture<Result> result = CompletableFuture.completedFuture(new Result(List.of(), List.of()));
+    private @Nullable Thread thread;
+    private boolean isClosed;
+
+    private record Result(List<String> problems, List<String> warnings) {}
 
     MemberCheck(UpgradeHost host) {
         this.host = host;
@@ -41,13 +49,52 @@ final class MemberCheck {
 
     /** Begins the check, unless one runs. Returns its problems, or null until it has ended. Does not block. */
     synchronized @Nullable List<String> poll(Attempt attempt) {
+        if (isClosed) {
+            return List.of("it is stopping");
+        }
         if (result.isDone() && !attempt.id().equals(checked)) {
             checked = attempt.id();
-            result = CompletableFuture.supplyAsync(
-                    () -> run(attempt),
-                    Thread.ofPlatform().name("upgrade-check").daemon()::start);
+            result = CompletableFuture.supplyAsync(() -> run(attempt), this::startThread);
         }
-        return attempt.id().equals(checked) && result.isDone() ? result.join() : null;
+        return attempt.id().equals(checked) && result.isDone() ? result.join().problems : null;
+    }
+
+    private synchronized void startThread(Runnable check) {
+        thread = Thread.ofPlatform().name("upgrade-check").daemon().start(check);
+    }
+
+    /** What the check of this attempt has found besides its problems. Only the source looks for that. Does not block. */
+    synchronized List<String> warnings(Attempt attempt) {
+        return attempt.id().equals(checked) && result.isDone() ? result.join().warnings : List.of();
+    }
+
+    /** Interrupts a running check, and waits until it has stopped its PostgreSQL and deleted its files. */
+    void cancel() throws IOException {
+        Thread running;
+        synchronized (this) {
+            running = thread;
+        }
+        if (running == null) {
+            return;
+        }
+        running.interrupt();
+        try {
+            if (!running.join(STOP_MAX)) {
+                throw new IOException(
+                        "The check for a major upgrade did not end within " + STOP_MAX.toSeconds() + " s");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("Interrupted while the check for a major upgrade ended", e);
+        }
+    }
+
+    /** The same, and no further check begins. */
+    void close() throws IOException {
+        synchronized (this) {
+            isClosed = true;
+        }
+        cancel();
     }
 
     /** What keeps the data of this running primary from an upgrade now. */
@@ -55,26 +102,33 @@ final class MemberCheck {
         return primary.queries().list(OBSTACLES, row -> row.getString(1));
     }
 
-    private List<String> run(Attempt attempt) {
+    private Result run(Attempt attempt) {
         List<String> problems = new ArrayList<>();
+        List<String> warnings = List.of();
         try {
             PostgresServer own = workingServer();
             host.objectionTo(attempt.target().version()).ifPresent(problems::add);
-            checkSpace(own, problems);
+            long rebuiltBytes = 0;
             if (attempt.source() == host.self()) {
+                var schemas = new Schemas(own, CATALOG_QUERY_MAX);
                 problems.addAll(obstacles(own));
                 checkIdleSlots(own, problems);
+                problems.addAll(schemas.obstacles());
+                warnings = schemas.forecast();
+                rebuiltBytes = schemas.rebuiltBytes();
             }
+            checkSpace(own, rebuiltBytes, problems);
             if (problems.isEmpty()) {
                 tryPrograms(attempt, own, problems);
             }
         } catch (IOException | RuntimeException e) { // The source waits for an answer.
             problems.add(String.valueOf(e.getMessage()));
         }
-        return problems.stream()
+        List<String> shown = problems.stream()
                 .limit(PROBLEMS_MAX)
                 .map(text -> text.substring(0, Math.min(text.length(), PROBLEM_CHARS_MAX)))
                 .toList();
+        return new Result(shown, warnings);
     }
 
     private PostgresServer workingServer() throws IOException {
@@ -87,9 +141,10 @@ final class MemberCheck {
         return running.postgres();
     }
 
-    private static void checkSpace(PostgresServer own, List<String> problems) throws IOException {
+    private static void checkSpace(PostgresServer own, long rebuiltBytes, List<String> problems) throws IOException {
         try (JdbcSession session = own.queries().open(Names.MAINTENANCE_DATABASE, Maintenance.STEP_MAX)) {
             long needed = RESERVE_BYTES
+                    + rebuiltBytes
                     + session.single("SELECT sum(pg_database_size(oid)) FROM pg_database", row -> row.getLong(1));
             long free = own.files().usableBytes();
             if (free < needed) {
@@ -115,7 +170,9 @@ final class MemberCheck {
         parameters.putAll(Map.of("shared_buffers", "16MB", "huge_pages", "off", "fsync", "off"));
         try (Closeable _ = () -> Folders.delete(new UpgradeFolder(host.folder()).work());
                 PostgresServer next = host.openNext(attempt.target(), parameters);
-                Closeable _ = next::kill) {
+                Closeable _ = next::kill;
+                Closeable _ =
+                        Thread::interrupted) { // After a cancellation, the steps above must still wait for their end.
             PgUpgrade upgrade = attempt.pgUpgrade(own, next);
             upgrade.initialise();
             Maintenance.run(next, () -> problems.addAll(requirements.missingIn(next)));

@@ -1,6 +1,7 @@
 package io.omnisql.node.upgrade;
 
 import io.omnisql.base.file.DurableFile;
+import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.replication.engine.InheritedData;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.server.Folders;
@@ -43,6 +44,22 @@ record UpgradeFolder(Path folder) {
     /** While this file exists, the data in the usual place are of no use for the old log. */
     private Path released() {
         return previous().resolve("released");
+    }
+
+    private Path warningsFile() {
+        return previous().resolve("warnings.json");
+    }
+
+    /** Stores what the conversion has left to a person. It goes away with the old data. */
+    void keepWarnings(List<String> warnings) throws IOException {
+        DurableFile.write(warningsFile(), Json.write(warnings));
+    }
+
+    /** Those of {@link #keepWarnings}. */
+    List<String> warnings() throws IOException {
+        return Files.exists(warningsFile())
+                ? List.of(Json.read(Files.readAllBytes(warningsFile()), String[].class))
+                : List.of();
     }
 
     /** Lets the source change its data. With {@code keepsCopy} a rollback gets them back; otherwise it needs a snapshot. */

@@ -65,6 +65,7 @@ class MajorUpgradeIT {
         cluster.execute(
                 "CREATE TABLE item (id serial PRIMARY KEY)",
                 "CREATE EXTENSION citext",
+                "CREATE TABLE page (words tsvector)",
                 "CREATE ROLE auditor LOGIN PASSWORD 'from before'",
                 "ALTER DATABASE omnisql SET role = app");
         WRITTEN.addAll(insertWithKey());
@@ -159,6 +160,11 @@ class MajorUpgradeIT {
         source.awaitEnd(Phase.UPGRADED);
         assertAllRun(18, Phase.UPGRADED);
         assertThat(source.admin().upgradeStatus().reversible()).isTrue();
+        assertThat(source.admin().upgradeStatus().warnings())
+                .singleElement()
+                .asString()
+                .contains("public.page.words");
+        assertThat(source.node().get("/v1/status")).contains("upgrade_incomplete");
 
         source.admin().rollBackUpgrade(false);
         memberAfter(source).killAfter(attempt, "reverting");
@@ -193,6 +199,7 @@ class MajorUpgradeIT {
                 assertThat(TestCluster.query(auditor, "SELECT 'a'::citext = 'A'"))
                         .containsExactly("t");
             }
+            cluster.execute("ALTER EXTENSION citext UPDATE");
             WRITTEN.addAll(cluster.query(INSERT));
             cluster.leader().kill();
             WRITTEN.addAll(cluster.query(INSERT));

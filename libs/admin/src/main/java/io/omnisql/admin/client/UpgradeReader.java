@@ -11,15 +11,20 @@ final class UpgradeReader {
 
     /** Throws {@link IllegalArgumentException} if the phase is missing or unknown. */
     static UpgradeStatus status(JsonNode answer) {
-        List<String> problems = new ArrayList<>();
-        answer.path("problems").forEach(problem -> problems.add(problem.asText()));
         return new UpgradeStatus(
                 UpgradeStatus.Phase.valueOf(answer.path("phase").asText()),
                 answer.path("version").asInt(),
                 answer.path("target").asInt(),
                 answer.path("attempt").asLong(),
                 answer.path("detail").asText(),
-                List.copyOf(problems),
+                texts(answer.path("problems")),
+                texts(answer.path("warnings")),
                 answer.path("reversible").asBoolean());
+    }
+
+    private static List<String> texts(JsonNode array) {
+        List<String> texts = new ArrayList<>();
+        array.forEach(text -> texts.add(text.asText()));
+        return List.copyOf(texts);
     }
 }

@@ -38,6 +38,7 @@ public record PgUpgrade(
     private static final int REPORT_DEPTH_MAX = 4;
     private static final Pattern ROUTINE_LINE =
             Pattern.compile(".* ok *|-*|Performing .*|.*pg_upgrade_output.*|the probable cause.*|Failure, exiting");
+    private static final Pattern ERROR_LINE = Pattern.compile(": error: |: from TOC entry ");
     private static final String CONTROL_FILE = "global/pg_control";
 
     /** pg_upgrade demands these in the old data. */
@@ -125,7 +126,8 @@ public record PgUpgrade(
             try (Stream<Path> files = Files.find(details, REPORT_DEPTH_MAX, (_, file) -> file.isRegularFile())) {
                 for (Path file : files.toList()) {
                     boolean isList = file.toString().endsWith(".txt");
-                    parts.add(lines(file, line -> isList || line.contains(": error: ")));
+                    parts.add(lines(
+                            file, line -> isList || ERROR_LINE.matcher(line).find()));
                 }
             }
         }
