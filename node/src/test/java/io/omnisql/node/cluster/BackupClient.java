@@ -14,14 +14,14 @@ import java.time.Instant;
 import java.util.function.Predicate;
 
 /** Uses the admin API for backups at one node. */
-record BackupClient(TestNode node) {
+public record BackupClient(TestNode node) {
     static final String ROOT = "/admin/v1/backups";
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration POLL = Duration.ofMillis(200);
 
     /** Waits until the state meets the condition, and returns it. */
-    JsonNode awaitStatus(Predicate<JsonNode> condition) {
+    public JsonNode awaitStatus(Predicate<JsonNode> condition) {
         return awaitAnswer(ROOT, condition);
     }
 
@@ -32,7 +32,7 @@ record BackupClient(TestNode node) {
     }
 
     /** Waits until there is no problem, no open job, and everything before the call can be restored. */
-    JsonNode awaitRestorable() {
+    public JsonNode awaitRestorable() {
         Instant now = Instant.now();
         return awaitStatus(status -> status.has("restorable")
                 && !status.has("problem")
@@ -53,7 +53,7 @@ record BackupClient(TestNode node) {
     }
 
     /** Sends a request that must be accepted. */
-    JsonNode post(String path, String body) throws IOException {
+    public JsonNode post(String path, String body) throws IOException {
         HttpResponse<String> answer = node.order(ROOT + path, body);
         Administration.accepted(answer);
         return JSON.readTree(answer.body());

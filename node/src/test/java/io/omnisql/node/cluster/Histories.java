@@ -29,27 +29,35 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /** One run of all consistency workloads, with linearizable reads at every node. */
-final class Histories {
+public final class Histories {
     private static final int PROGRESS = 10;
 
-    /** Covers a round of the soak test on a busy machine. */
+    /** Covers a run of the fault campaign on a busy machine. */
     private static final Duration RUN_MAX = Duration.ofHours(1);
 
     private final TestCluster cluster;
+    private final List<Integer> members;
     private final long seed;
     private final List<ConsistencyRun> runs = new ArrayList<>();
 
     Histories(TestCluster cluster, long seed) {
+        this(cluster, cluster.ids(), seed);
+    }
+
+    /** The clients connect only to these nodes. */
+    public Histories(TestCluster cluster, List<Integer> members, long seed) {
         this.cluster = cluster;
+        this.members = members;
         this.seed = seed;
     }
 
-    interface Faults {
+    /** What happens while the workloads run. */
+    public interface Faults {
         void inject() throws Exception;
     }
 
     /** Runs the workloads during the faults. Then ends the faults, checks the histories, and compares the nodes. */
-    void checkDuring(WriteRetry retry, Faults faults) throws Exception {
+    public void checkDuring(WriteRetry retry, Faults faults) throws Exception {
         for (WorkloadKind kind : WorkloadKind.values()) {
             runs.add(new ConsistencyRun(kind, settings(retry)));
         }
@@ -74,7 +82,7 @@ final class Histories {
     }
 
     /** Waits for further writes of every workload. */
-    void awaitProgress() {
+    public void awaitProgress() {
         Map<ConsistencyRun, Long> goals = new HashMap<>();
         runs.forEach(run -> goals.put(run, run.acknowledgedWrites() + PROGRESS));
         goals.forEach((run, goal) -> Awaitility.await("writes of every workload, -Dseed=" + seed)
@@ -83,7 +91,7 @@ final class Histories {
     }
 
     private ConsistencySettings settings(WriteRetry retry) throws IOException {
-        List<Target> targets = cluster.ids().stream()
+        List<Target> targets = members.stream()
                 .map(id -> Target.parse(cluster.uri(id)).named("node " + id))
                 .toList();
         var session = new SessionSettings(

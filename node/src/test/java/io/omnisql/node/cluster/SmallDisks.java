@@ -40,7 +40,7 @@ public final class SmallDisks implements AutoCloseable {
     }
 
     /** Like {@link #mount}, but with ext4 in a file, so that the disks can also stall and lose power. */
-    void mountImages(TestCluster cluster) throws IOException {
+    public void mountImages(TestCluster cluster) throws IOException {
         if (!Files.isWritable(Path.of("/dev/loop-control"))) {
             return;
         }
@@ -67,7 +67,7 @@ public final class SmallDisks implements AutoCloseable {
     }
 
     /** Kills the nodes at once, and discards all that they have not flushed. */
-    void cutPower(List<TestNode> nodes) {
+    public void cutPower(List<TestNode> nodes) {
         nodes.forEach(TestNode::pause);
         nodes.forEach(node -> require("python3", "-c", SHUT_DOWN, own(node)));
         for (TestNode node : nodes) {
@@ -78,7 +78,7 @@ public final class SmallDisks implements AutoCloseable {
     }
 
     /** Blocks all writes to the node's disk for this time, which the node must survive. */
-    void stall(TestNode node, Duration time) {
+    public void stall(TestNode node, Duration time) {
         require("fsfreeze", "--freeze", own(node));
         try {
             Awaitility.await("the node keeps running")
@@ -105,7 +105,7 @@ public final class SmallDisks implements AutoCloseable {
     }
 
     /** Takes all free space of the node's disk. */
-    void fill(TestNode node) throws IOException {
+    public void fill(TestNode node) throws IOException {
         byte[] block = new byte[1 << 20];
         try (OutputStream filler = Files.newOutputStream(
                 Path.of(own(node), FILLER), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
@@ -128,7 +128,7 @@ public final class SmallDisks implements AutoCloseable {
     }
 
     /** A node frees space by itself, for example that of a segment that it could not complete. So the disk is filled again. */
-    void fillUntilUnready(TestNode node) {
+    public void fillUntilUnready(TestNode node) {
         Awaitility.await("the node with the full disk is not ready")
                 .atMost(TestCluster.TIMEOUT)
                 .until(() -> {

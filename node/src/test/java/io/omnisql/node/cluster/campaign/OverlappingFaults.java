@@ -1,5 +1,6 @@
-package io.omnisql.node.cluster;
+package io.omnisql.node.cluster.campaign;
 
+import io.omnisql.node.cluster.SmallDisks;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.time.Duration;
@@ -10,7 +11,7 @@ import org.awaitility.Awaitility;
 
 /** Random faults that hit a cluster while it still handles an earlier one. They may take its majority, but never durable data. */
 final class OverlappingFaults {
-    private enum Fault {
+    private enum Kind {
         KILL,
         KILL_NODE,
         KILL_POSTGRES,
@@ -42,11 +43,11 @@ final class OverlappingFaults {
                 cluster.heal();
                 cluster.running().forEach(TestNode::resume);
             }
-            inject(Fault.values()[random.nextInt(Fault.values().length)], random.nextInt(victims.size()));
+            inject(Kind.values()[random.nextInt(Kind.values().length)], random.nextInt(victims.size()));
         }
     }
 
-    private void inject(Fault fault, int place) {
+    private void inject(Kind fault, int place) {
         TestNode node = cluster.node(victims.get(place));
         System.out.printf("%s   meanwhile %s at node %d%n", Instant.now(), fault, node.id());
         switch (fault) {

@@ -1,9 +1,11 @@
-package io.omnisql.node.cluster;
+package io.omnisql.node.cluster.campaign;
 
 import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.node.cluster.Damage;
+import io.omnisql.node.cluster.ReplicationSteps;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
@@ -14,13 +16,13 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /** Faults of single files and processes of a PostgreSQL, which go on while its main process runs. */
 final class PartialFaults {
-    private static final String ALARM = "copy of the database is damaged";
     private static final int PAGE_BYTES = 8192;
     private static final Duration HANG_MAX = Duration.ofSeconds(15);
 
@@ -32,7 +34,7 @@ final class PartialFaults {
 
     private final TestCluster cluster;
     private final String file;
-    private int damages;
+    private final List<Integer> damagedNodes = new ArrayList<>();
 
     /** Creates the table that gets damaged. Nobody reads it, so the nodes must find the damage by themselves. */
     PartialFaults(TestCluster cluster) throws SQLException {
@@ -61,18 +63,18 @@ final class PartialFaults {
                 table.writeLong(random.nextLong());
             }
         }
-        awaitNewCopy(steps);
+        awaitNewCopy(node, steps);
     }
 
     /** Deletes the file, and waits until the node has a new copy. */
     void deleteFile(TestNode node) throws IOException {
         var steps = new ReplicationSteps(node);
         Files.delete(node.postgresData().resolve(file));
-        awaitNewCopy(steps);
+        awaitNewCopy(node, steps);
     }
 
-    private void awaitNewCopy(ReplicationSteps steps) {
-        damages++;
+    private void awaitNewCopy(TestNode node, ReplicationSteps steps) {
+        damagedNodes.add(node.id());
         await("a new copy")
                 .atMost(TIMEOUT.multipliedBy(2))
                 .until(() -> steps.names().contains("snapshot-installed"));
@@ -80,13 +82,11 @@ final class PartialFaults {
 
     /** Checks that no other fault was taken for damage, and that no row of the table is lost. */
     void assertOnlyTrueAlarms() throws IOException, SQLException {
-        long alarms = 0;
         for (TestNode node : cluster.running()) {
-            try (Stream<String> lines = Files.lines(node.logFile())) {
-                alarms += lines.filter(line -> line.contains(ALARM)).count();
-            }
+            assertThat(Damage.timesLogged(node))
+                    .as("reports of damage at node %d", node.id())
+                    .isLessThanOrEqualTo(Collections.frequency(damagedNodes, node.id()));
         }
-        assertThat(alarms).as("reports of damage").isLessThanOrEqualTo(damages);
         assertThat(cluster.query("SELECT count(*) FROM still")).containsExactly("10000");
     }
 
