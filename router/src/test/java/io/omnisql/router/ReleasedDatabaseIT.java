@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The nodes and a router of the last release write a sharded database, and the current programs take it over. */
+/** The nodes and a router of the first release with sharding write a sharded database, and the current programs take it over. */
 @Tag("long")
 class ReleasedDatabaseIT {
     private static final String ROWS =
@@ -24,7 +24,7 @@ class ReleasedDatabaseIT {
     @Test
     void databaseOpensWholeAndItsOldRouterCannotMakeCopiesDiffer(@TempDir Path folder) throws Exception {
         try (var database = new TestDatabase(folder)) {
-            database.useRelease(new ReleaseBuild(ReleaseBuild.LATEST));
+            database.useRelease(new ReleaseBuild(ReleaseBuild.FIRST_SHARDED));
             List<TestCluster> groups = List.of(database.addGroup(1, Map.of()), database.addGroup(1, Map.of()));
             TestRouter old = database.addRouter(Map.of());
             fill(old);

@@ -16,7 +16,10 @@ import java.util.Map;
 /** The programs of an earlier commit. They are built from the git history once, and kept in the user's cache. */
 public final class ReleaseBuild {
     /** The commit of the last release. */
-    public static final String LATEST = "28eab2e15e5c0e6ebb2549f4df725ea909068b2a";
+    public static final String LATEST = "aec149cebb2445b075f549eed82b15c9fa255842";
+
+    /** The commit of the first release with a router. It has older formats of snapshots, archives and groups. */
+    public static final String FIRST_SHARDED = "28eab2e15e5c0e6ebb2549f4df725ea909068b2a";
 
     private static final String ROUTER = "omnisql-router.jar";
     private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
@@ -38,7 +41,7 @@ public final class ReleaseBuild {
         return built("quarkus-run.jar");
     }
 
-    /** The same for the router, which only {@link #LATEST} has. It needs the node on its class path. */
+    /** The same for the router, which releases before {@link #FIRST_SHARDED} lack. It needs the node on its class path. */
     public Path router() throws IOException {
         return built(ROUTER);
     }
@@ -76,7 +79,7 @@ public final class ReleaseBuild {
                 Path pom = sources.resolve(name);
                 Files.writeString(pom, Files.readString(pom).replaceAll(NOT_BUILT, ""));
             }
-            boolean hasRouter = commit.equals(LATEST);
+            boolean hasRouter = commit.equals(FIRST_SHARDED) || commit.equals(LATEST);
             run(
                     sources,
                     "mvn -B -q -pl %s -am package -Dquick -DskipKubernetes -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip"

@@ -12,6 +12,8 @@ enum Release {
     ROW_CHANGES("bde4d8f243f21baddab253f45e2e6da0a99788d7"),
     /** The release from which a rolling upgrade must work. Before a format changes, name the last commit without that change here. */
     PREVIOUS_FORMAT("4544de1c094560a09260ccf884d5426e2d9fb581"),
+    /** The first one with a router. */
+    FIRST_SHARDED(ReleaseBuild.FIRST_SHARDED),
     /** The last release. */
     LATEST(ReleaseBuild.LATEST);
 

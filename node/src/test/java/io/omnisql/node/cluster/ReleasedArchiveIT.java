@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** This build restores an archive that the last release has written. */
+/** This build restores an archive that an earlier release has written. */
 @Tag("long")
 @NeedsPostgres17
 class ReleasedArchiveIT {
@@ -22,7 +22,7 @@ class ReleasedArchiveIT {
         String location = origin.resolve("backups").toString();
         String time;
         try (TestCluster cluster = TestCluster.configure(origin, 1, Map.of("OMNISQL_BACKUP_LOCATION", location))) {
-            cluster.useProgram(Release.LATEST.jar());
+            cluster.useProgram(Release.FIRST_SHARDED.jar());
             var client = new BackupClient(cluster.startAll().leader());
             client.awaitRestorable();
             cluster.execute("CREATE DATABASE shop");
