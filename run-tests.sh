@@ -25,7 +25,7 @@ WHAT
   simulate     random runs of the simulators of the protocol and of replication
   fuzz         coverage-guided fuzzing of the parsers of client messages, peer messages and WAL
   cluster      tests with three real nodes
-  soak         mixed load under random faults, also power cuts of the disks; needs root
+  soak         the fault campaign: clusters with random features under random faults; needs root and a C compiler
   sharding     tests with real routers and groups
   upgrade      upgrades from earlier releases, which it builds from the git history: with kills at every step, and rolling under load
   random-sql   random SQL on three real nodes; results and databases must be equal to those of a plain PostgreSQL
@@ -47,8 +47,11 @@ OPTIONS
   -Dseed=N         simulate, soak, random-sql: repeat the run with this seed. fuzz: select other inputs
   -Dseeds=N        simulate: number of runs
   -Dseed.base=HEX  simulate: select other seeds
-  --hours N        simulate, soak, random-sql: try new seeds for N hours (0.5 is half an hour). Only random-sql continues after a
+  --hours N        simulate, soak, random-sql: try new seeds for N hours (0.5 is half an hour). simulate ends at the first
                    failure. fuzz: the time for each parser
+  -Drelease=COMMIT soak: run the nodes of this commit
+  -Dregression=FOLDER
+                   soak: also run the regression scripts in this folder of PostgreSQL's sources
   --no-lint        all: leave out lint, because it has run already
   --all            e2e: also run the tests that take long
   --turn N         e2e: run InstallIT, FailoverIT and a few of the other classes. Consecutive numbers select all classes in turn
