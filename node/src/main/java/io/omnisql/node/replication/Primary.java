@@ -15,6 +15,9 @@ public interface Primary {
     /** Its major version. */
     PostgresVersion version();
 
+    /** Whether its data had a tablespace at its start, which only an earlier release can have created. */
+    boolean hasTablespaces();
+
     /** PostgreSQL's private socket. It trusts the role that a connection names. */
     UnixDomainSocketAddress socketAddress();
 

@@ -57,6 +57,9 @@ final class ScriptedCluster implements AutoCloseable {
     /** What the leader answers to {@link Primary#mayAnswer}. */
     volatile boolean mayAnswer = true;
 
+    /** Counts for the sessions that begin later. */
+    volatile boolean hasTablespaces;
+
     volatile CompletableFuture<Void> barrier = completedFuture(null);
     final AtomicInteger catalogVersion = new AtomicInteger();
     volatile long leadersIndex = 1;
@@ -183,6 +186,11 @@ final class ScriptedCluster implements AutoCloseable {
         @Override
         public PostgresVersion version() {
             return PostgresPrograms.VERSION;
+        }
+
+        @Override
+        public boolean hasTablespaces() {
+            return hasTablespaces;
         }
 
         @Override

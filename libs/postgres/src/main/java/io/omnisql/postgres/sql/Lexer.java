@@ -211,19 +211,19 @@ public final class Lexer {
         return at + ahead < text.length ? text[at + ahead] : 0;
     }
 
-    private static boolean isNameStart(byte b) {
+    static boolean isNameStart(byte b) {
         return b < 0 || b == '_' || (b >= 'a' && b <= 'z') || (b >= 'A' && b <= 'Z');
     }
 
-    private static boolean isDigit(byte b) {
+    static boolean isDigit(byte b) {
         return b >= '0' && b <= '9';
     }
 
-    private static boolean isSpace(byte b) {
+    static boolean isSpace(byte b) {
         return b == ' ' || (b >= '\t' && b <= '\r');
     }
 
-    private static boolean isBreak(byte b) {
+    static boolean isBreak(byte b) {
         return b == '\n' || b == '\r';
     }
 }

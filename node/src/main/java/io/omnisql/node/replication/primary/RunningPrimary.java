@@ -305,9 +305,12 @@ public final class RunningPrimary implements AutoCloseable {
 
     private final class Admitted implements Primary {
         private final Term term;
+        private final boolean hasTablespaces;
 
         Admitted(Term term) {
             this.term = term;
+            String[] tablespaces = server.files().data().resolve("pg_tblspc").toFile().list();
+            this.hasTablespaces = tablespaces == null || tablespaces.length > 0;
         }
 
         @Override
@@ -318,6 +321,11 @@ public final class RunningPrimary implements AutoCloseable {
         @Override
         public PostgresVersion version() {
             return server.version();
+        }
+
+        @Override
+        public boolean hasTablespaces() {
+            return hasTablespaces;
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -38,6 +39,7 @@ final class PrimaryLink implements Link {
     private final Link postgres;
     private final boolean isRelayed;
     private final StallWatch stall;
+    private final ReplayableStatements replayable;
     private final BackendEnd backendEnd = new BackendEnd();
     private final Frames requests = new Frames();
     private final Frames answers = new Frames();
@@ -85,6 +87,7 @@ final class PrimaryLink implements Link {
         this.causes = tenure.replication().failureCauses();
         this.postgres = postgres;
         this.stall = new StallWatch(loop, primary, () -> lose(true));
+        this.replayable = new ReplayableStatements(primary.hasTablespaces());
         postgres.listen(new FromPostgres());
     }
 
@@ -135,19 +138,28 @@ final class PrimaryLink implements Link {
                 continue;
             }
             hasCopyData |= requests.type() == 'd';
-            backendEnd.request(requests);
-            if (running != null) {
-                running.hasReachedPostgres = true;
-            }
-            if (running != null && running.watched != null) {
-                running.watched.request(requests);
-            } else {
-                requests.passTo(toPostgres);
+            try {
+                pass(replayable.check(requests));
+            } catch (SqlFailure refused) {
+                admission = Promise.promise().future();
+                loop.runOnContext(ignored -> end(BackendMessage.fatal(refused.error())));
             }
         }
         toPostgres.flush(postgres::write);
         if (hasCopyData && admission.isComplete()) {
             admitAfter(Stages.onLoop(loop, primary.awaitCapacity()), false);
+        }
+    }
+
+    private void pass(Frames request) {
+        backendEnd.request(request);
+        if (running != null) {
+            running.hasReachedPostgres = true;
+        }
+        if (running != null && running.watched != null) {
+            running.watched.request(request);
+        } else {
+            request.passTo(toPostgres);
         }
     }
 
@@ -305,16 +317,23 @@ final class PrimaryLink implements Link {
             postgres.setPaused(false);
             return;
         }
-        Listener last = Objects.requireNonNull(listener);
         boolean hadNoEffect =
                 running == null || !running.hasReachedPostgres || (watched != null && !watched.mayHaveCommitted());
         Buffer answer = watched == null ? Buffer.buffer(0) : watched.unloggedAnswer();
+        end(
+                isSuspected
+                        ? BackendMessage.fatal(BackendErrors.SUSPECTED)
+                        : new Control.Lost(hadNoEffect, isStalled, answer).encode());
+    }
+
+    private void end(Buffer lastMessage) {
+        if (state == State.CLOSED) {
+            return;
+        }
+        Listener last = Objects.requireNonNull(listener);
         close();
         if (!isWithinAnswer) {
-            last.received(
-                    isSuspected
-                            ? BackendMessage.fatal(BackendErrors.SUSPECTED)
-                            : new Control.Lost(hadNoEffect, isStalled, answer).encode());
+            last.received(lastMessage);
         }
         last.closed();
     }

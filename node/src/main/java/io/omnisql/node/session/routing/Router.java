@@ -155,7 +155,7 @@ public final class Router {
     }
 
     private Route route() {
-        if (executed.has(Trait.CREATES_TABLESPACE)) {
+        if (request.mentioned().stream().anyMatch(statement -> statement.has(Trait.CREATES_TABLESPACE))) {
             return new Route.Refuse(NO_TABLESPACES);
         }
         if (cluster.isReadReplica() || session.block() == Site.STANDBY) {
