@@ -31,6 +31,9 @@ public interface Primary {
     /** Completes when all WAL that was written before the call is decided. Concurrent callers share one flush. */
     CompletionStage<Void> barrier();
 
+    /** A {@link #barrier} after which no later primary assigns a transaction id that was assigned before the call. It uses up one id. */
+    CompletionStage<Void> barrierWithIds();
+
     /** How far this primary's WAL is decided, also within a record. It changes only while a majority answers. */
     long decidedPosition();
 

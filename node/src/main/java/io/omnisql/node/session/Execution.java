@@ -35,6 +35,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -193,11 +194,16 @@ final class Execution {
     }
 
     private Control.Start start(Route.Run run, Effects sent, Request part) {
-        boolean usesSlots = sent.has(Trait.SLOT) || state.reachesSlots(part.executed());
+        Set<Trait> reached = state.planAtPrimary(part.executed()).traits();
+        boolean usesSlots = sent.has(Trait.SLOT) || reached.contains(Trait.SLOT);
+        boolean mayCommit = mayWrite(sent) || (sent.readsOutsideBlock() && reached.contains(Trait.COMMIT_MODE));
         // The commit of a watched write waits, and covers the WAL of its sequences.
         boolean needsBarrier = usesSlots
                 || (sent.has(Trait.SEQUENCE) && !recovery.isWatching())
-                || (mayWrite(sent) && state.commitsWithoutWaiting());
+                || (mayCommit && state.commitsWithoutWaiting());
+        // The commit of a watched or keyed write has its id, and is decided before the answer leaves.
+        boolean showsIds = (sent.has(Trait.TRANSACTION_IDS) || reached.contains(Trait.TRANSACTION_IDS))
+                && (run.delivery() == Delivery.PLAIN || !sent.mayCommit());
         boolean needsConfirmation = run.freshness() == Freshness.CONFIRMED_LEADER;
         boolean needsMajority =
                 run.settings().readLevel() != ReadLevel.LOCAL || mayWrite(sent) || needsBarrier || needsConfirmation;
@@ -206,6 +212,7 @@ final class Execution {
                 needsBarrier,
                 needsMajority,
                 usesSlots,
+                showsIds,
                 run.settings().timeout(),
                 recovery.watchId());
     }

@@ -20,6 +20,7 @@ import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Pin;
+import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Trait;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -83,6 +84,7 @@ final class Preparation {
     private int waits;
 
     private boolean needsPrimary;
+    private boolean hasReadAhead;
     private long sinceNanos = System.nanoTime();
 
     Preparation(Session session, Request request, Recovery recovery) {
@@ -284,7 +286,7 @@ final class Preparation {
     /** A standby must not get state that the node cannot copy. It would also grant an advisory lock, which excludes nobody there. */
     private void checkCode(Route.Run run, Target target) {
         if (run.site() == Site.LEADER) {
-            attempt.complete(new Ready(run, target));
+            readCodeAhead(run, target);
             return;
         }
         Future<?> code = run.freshness() == Freshness.ANY ? Future.succeededFuture() : state.readCode(target);
@@ -303,6 +305,24 @@ final class Preparation {
                 attempt.complete(new Retry());
             }
         });
+    }
+
+    /** Stored code decides whether answers wait for a barrier. If it cannot be read, the code of the last read decides. */
+    private void readCodeAhead(Route.Run run, Target target) {
+        if (hasReadAhead || request.executed().stream().noneMatch(Preparation::mayRunCode)) {
+            attempt.complete(new Ready(run, target));
+            return;
+        }
+        hasReadAhead = true;
+        await(Wait.CALL, state.readCodeAhead(target, callLimit(run)), read -> attempt.complete(new Ready(run, target)));
+    }
+
+    /** BEGIN counts, because the node cannot read within a block. DDL does not, so that a restore does not read at each step. */
+    private static boolean mayRunCode(Statement statement) {
+        return switch (statement.kind()) {
+            case READ, WRITE, COPY_IN, BEGIN -> true;
+            default -> statement.has(Trait.OPAQUE) || !statement.routines().isEmpty();
+        };
     }
 
     private boolean suitsStandby() {

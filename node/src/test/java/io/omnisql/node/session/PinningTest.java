@@ -35,7 +35,10 @@ class PinningTest {
         cluster = new ScriptedCluster(postgres, null);
         try (Connection superuser = postgres.connectAsSuperuser(TestCluster.DATABASE)) {
             TestCluster.execute(
-                    superuser, "CREATE EXTENSION dblink; CREATE EXTENSION pgcrypto; CREATE EXTENSION pg_trgm");
+                    superuser,
+                    "CREATE EXTENSION dblink; CREATE EXTENSION pgcrypto; CREATE EXTENSION pg_trgm",
+                    "SELECT pg_replication_origin_create('source')",
+                    "GRANT EXECUTE ON FUNCTION pg_replication_origin_session_setup TO PUBLIC");
         }
         try (Connection owner = postgres.connect()) {
             TestCluster.execute(owner, """
@@ -93,6 +96,7 @@ class PinningTest {
             SELECT query_to_xml('SELECT 1 AS a', true, true, '')         @ dynamic_sql in query_to_xml
             SELECT dblink_get_connections()                              @ foreign_code in dblink_get_connections
             SELECT setseed(0)                                            @ foreign_code in setseed
+            SELECT pg_replication_origin_session_setup('source')         @ foreign_code in pg_replication_origin_session_setup
             SELECT U&"p\\0075t"('app.tenant', 'b')                       @ unread_code
             CREATE FUNCTION f() RETURNS int RETURN 1; SELECT f(); DROP FUNCTION f @ unread_code
             SELECT holds()                                               @ resources

@@ -58,8 +58,7 @@ class ReplayableStatementsTest {
     private void assertCopiedThroughWal() throws SQLException {
         assertThat(TestCluster.query(superuser, """
                         SELECT record_type FROM pg_get_wal_records_info('%s', pg_current_wal_flush_lsn())
-                        WHERE resource_manager = 'Database'""".formatted(walStart)))
-                .containsExactly("CREATE_WAL_LOG");
+                        WHERE resource_manager = 'Database'""".formatted(walStart))).containsExactly("CREATE_WAL_LOG");
     }
 
     private static void assertEndsWithoutDatabase(String answer) throws SQLException {
@@ -89,7 +88,8 @@ class ReplayableStatementsTest {
     void preparedStatementWithBackslashEscapesRunsAsWalLog() throws IOException, SQLException {
         try (WireClient client = cluster.open(LEADER)) {
             // PostgreSQL 19 refuses the setting, and has only the other spelling.
-            String prefix = client.query("SET standard_conforming_strings = off").contains("E[") ? "E" : "";
+            String prefix =
+                    client.query("SET standard_conforming_strings = off").contains("E[") ? "E" : "";
 
             assertThat(client.prepared("CREATE DATABASE copy STRATEGY " + prefix + "'file\\137copy'"))
                     .contains("C[CREATE DATABASE]");

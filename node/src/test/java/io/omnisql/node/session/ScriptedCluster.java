@@ -61,6 +61,7 @@ final class ScriptedCluster implements AutoCloseable {
     volatile boolean hasTablespaces;
 
     volatile CompletableFuture<Void> barrier = completedFuture(null);
+    final AtomicInteger barriersWithIds = new AtomicInteger();
     final AtomicInteger catalogVersion = new AtomicInteger();
     volatile long leadersIndex = 1;
     volatile LongSupplier decidedPosition = () -> 0;
@@ -206,6 +207,12 @@ final class ScriptedCluster implements AutoCloseable {
         @Override
         public CompletionStage<Void> barrier() {
             return equals(primary) ? barrier : CompletableFuture.failedFuture(new IOException("The term has ended"));
+        }
+
+        @Override
+        public CompletionStage<Void> barrierWithIds() {
+            barriersWithIds.incrementAndGet();
+            return barrier();
         }
 
         @Override

@@ -20,6 +20,15 @@ import org.jspecify.annotations.Nullable;
 public final class Classifier {
     static final String COMMIT_SETTING = "synchronous_commit";
 
+    /** The functions that return the id of the transaction, or a snapshot with those of others. */
+    static final Set<String> ID_FUNCTIONS = Set.of(
+            "pg_current_xact_id",
+            "pg_current_xact_id_if_assigned",
+            "pg_current_snapshot",
+            "txid_current",
+            "txid_current_if_assigned",
+            "txid_current_snapshot");
+
     private static final int STATEMENTS_MAX = 10_000;
     private static final int HEAD_TOKENS = 12;
     private static final int NAMES_MAX = 32;
@@ -50,6 +59,10 @@ public final class Classifier {
     private final Words.Builder words = new Words.Builder();
     private String previous = "";
     private String beforePrevious = "";
+    private String lastCall = "";
+    /** The calls of {@link #ID_FUNCTIONS}, without those that only a test such as IS NULL sees. */
+    private int idCalls;
+
     private boolean followsName;
     private int depth;
     private int bodyDepth;
@@ -148,6 +161,7 @@ public final class Classifier {
             }
         }
         Kind kind = kind();
+        mark(Trait.TRANSACTION_IDS, idCalls > 0 && evaluatesExpressions(kind));
         if (kind == Kind.SET || kind == Kind.SHOW) {
             return setting(kind, hints, start);
         }
@@ -252,6 +266,7 @@ public final class Classifier {
             case "temp", "temporary" -> mark(Trait.RESOURCES, isTemporaryObject());
             case "tablespace" -> mark(Trait.CREATES_TABLESPACE, head.size() == 2 && previous.equals("create"));
             case "as" -> mark(Clause.AS, depth == 0);
+            case "is" -> idCalls -= followsIdCall() ? 1 : 0;
             case "load" -> mark(Clause.UNUSUAL, head.size() == 1);
             case "execute" -> mark(Clause.UNUSUAL, clauses.contains(Clause.ANALYZE) || head(0).equals("create"));
             case "function", "procedure", "routine" -> {
@@ -269,6 +284,10 @@ public final class Classifier {
             case "end" -> bodyDepth -= bodyDepth > 0 ? 1 : 0;
             default -> {}
         }
+    }
+
+    private boolean followsIdCall() {
+        return previous.equals(")") && beforePrevious.equals("(") && ID_FUNCTIONS.contains(lastCall);
     }
 
     private boolean isTemporaryObject() {
@@ -296,6 +315,8 @@ public final class Classifier {
     }
 
     private void call(String function) {
+        lastCall = function;
+        idCalls += ID_FUNCTIONS.contains(function) ? 1 : 0;
         switch (function) {
             case "nextval", "setval" -> traits.add(Trait.SEQUENCE);
             case "pg_notify" -> clauses.add(Clause.CHANGES_ROWS);

@@ -86,7 +86,8 @@ public final class CopyStrategy {
             if (token == Token.WORD && value.equals("u") && hasUnicodePrefix(text, start)) {
                 Token _ = lexer.next();
                 token = lexer.next();
-                items.add(new Item(start, lexer.end(), lexer.value(), lexer.value().contains("\\")));
+                items.add(new Item(
+                        start, lexer.end(), lexer.value(), lexer.value().contains("\\")));
             } else if (token == Token.WORD && value.equals("uescape") && isQuoted(previous)) {
                 token = lexer.next();
                 Item escaped = items.removeLast();

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /** A text in SQL or PL/pgSQL: what it does to its session by itself, and the words by which it may reach {@link StoredCode}. */
@@ -45,6 +46,7 @@ final class Source {
                 add(statement(i));
             }
             add(clause(i));
+            add(undecidedWal(i));
         }
     }
 
@@ -71,6 +73,7 @@ final class Source {
             } else if (lexer.token() == Token.WORD || lexer.token() == Token.QUOTED_NAME) {
                 names.add(Words.code(value));
                 addIf(lexer.isEscapedName(), Reason.UNREAD_CODE);
+                add(lexer.isEscapedName() ? Footprint.of(Trait.COMMIT_MODE, Trait.TRANSACTION_IDS) : Footprint.NONE);
             }
             tokens.add(value);
         }
@@ -116,6 +119,16 @@ final class Source {
             return Footprint.of(Reason.DYNAMIC_SQL);
         }
         return Footprint.NONE;
+    }
+
+    /** Any mention counts, because a string may become the name of a setting, or dynamic SQL. */
+    private Footprint undecidedWal(int index) {
+        String token = at(index).toLowerCase(Locale.ROOT);
+        boolean showsIds = token.startsWith(STRING)
+                ? Classifier.ID_FUNCTIONS.stream().anyMatch(token::contains)
+                : Classifier.ID_FUNCTIONS.contains(token) && has(index + 1, "(") && !has(index + 2, ")", "is");
+        Footprint ids = showsIds ? Footprint.of(Trait.TRANSACTION_IDS) : Footprint.NONE;
+        return token.contains(Classifier.COMMIT_SETTING) ? ids.with(Footprint.of(Trait.COMMIT_MODE)) : ids;
     }
 
     private Footprint set(int start) {

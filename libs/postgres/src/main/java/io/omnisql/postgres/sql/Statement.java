@@ -50,7 +50,14 @@ public record Statement(
 
     /** A statement that the node has not read, so it may do anything. */
     public static final Statement UNKNOWN = of(
-                    Kind.OTHER, EnumSet.of(Trait.UNREAD, Trait.OPAQUE, Trait.SEQUENCE, Trait.SETTINGS, Trait.RESOURCES))
+                    Kind.OTHER,
+                    EnumSet.of(
+                            Trait.UNREAD,
+                            Trait.OPAQUE,
+                            Trait.SEQUENCE,
+                            Trait.TRANSACTION_IDS,
+                            Trait.SETTINGS,
+                            Trait.RESOURCES))
             .with(Footprint.of(Pin.Reason.UNREAD_CODE));
 
     /** The text of a Parse message without a statement. */
@@ -90,6 +97,8 @@ public record Statement(
         SESSION_LOCK,
         /** It names nextval, setval or a function of replication slots. Their results can depend on undecided WAL. */
         SEQUENCE,
+        /** It may return ids of transactions, which the next primary can assign again unless a decided record has a later one. */
+        TRANSACTION_IDS,
         /** It names a function of replication slots, whose effect no rollback undoes. */
         SLOT,
         /** It names synchronous_commit, so the commit of its transaction may not wait. */

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredCode {
     /** The functions of PostgreSQL and of well-known extensions that affect a session or a slot, apart from set_config. */
-    public static final Map<String, Footprint> BUILT_IN = builtIn();
+    private static final Map<String, Footprint> BUILT_IN = builtIn();
+
+    /** The built-in functions whose calls in parsed expressions must become definitions, apart from set_config. */
+    public static final Set<String> TRACKED = Set.copyOf(Statement.union(BUILT_IN.keySet(), Classifier.ID_FUNCTIONS));
 
     /** That of a database without code of its own. */
     public static final StoredCode EMPTY = new StoredCode(List.of());
@@ -124,8 +127,9 @@ public final class StoredCode {
         functions.put("pg_replication_slot_advance", Footprint.of(Trait.SLOT));
         functions.put("ts_stat", Footprint.of(Reason.DYNAMIC_SQL));
         functions.put("ts_rewrite", Footprint.of(Reason.DYNAMIC_SQL));
-        functions.put("setseed", Footprint.of(Reason.FOREIGN_CODE));
-        functions.put("isn_weak", Footprint.of(Reason.FOREIGN_CODE));
+        for (String name : List.of("setseed", "isn_weak", "pg_replication_origin_session_setup", "pg_backup_start")) {
+            functions.put(name, Footprint.of(Reason.FOREIGN_CODE));
+        }
         functions.put("set_limit", Footprint.of(Trait.SETTINGS));
         return Map.copyOf(functions);
     }

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -50,6 +51,7 @@ public final class RunningPrimary implements AutoCloseable {
     private final Rounds throttling;
     private final Rounds visibilityChecks;
     private final AtomicReference<@Nullable CompletableFuture<Void>> capacity = new AtomicReference<>();
+    private final AtomicBoolean barrierNeedsIds = new AtomicBoolean();
     private final Object endChanged = new Object();
     private volatile @Nullable WalStream stream;
     private volatile @Nullable EarlyReader reader;
@@ -262,6 +264,9 @@ public final class RunningPrimary implements AutoCloseable {
     /** The message needs no transaction, and so does not depend on PostgreSQL's own wait for the standby. */
     private void runBarrier(ReconnectingSession session) throws IOException, InterruptedException {
         long known = server.log().waitsCutShort();
+        if (barrierNeedsIds.getAndSet(false)) {
+            AssignedIds.log(session);
+        }
         long position = Lsn.parse(
                 session.single("SELECT pg_logical_emit_message(false, $1, ''::text, true)", WatchedWrite.PREFIX));
         synchronized (endChanged) {
@@ -309,7 +314,8 @@ public final class RunningPrimary implements AutoCloseable {
 
         Admitted(Term term) {
             this.term = term;
-            String[] tablespaces = server.files().data().resolve("pg_tblspc").toFile().list();
+            String[] tablespaces =
+                    server.files().data().resolve("pg_tblspc").toFile().list();
             this.hasTablespaces = tablespaces == null || tablespaces.length > 0;
         }
 
@@ -348,6 +354,12 @@ public final class RunningPrimary implements AutoCloseable {
 
         @Override
         public CompletionStage<Void> barrier() {
+            return barriers.request();
+        }
+
+        @Override
+        public CompletionStage<Void> barrierWithIds() {
+            barrierNeedsIds.set(true); // The round that takes it is the caller's, or an earlier one.
             return barriers.request();
         }
 

@@ -28,6 +28,9 @@ public final class CodeCache {
     /** A session waits this long for another one that reads the code. The client of that one may have stopped it. */
     private static final Duration SHARING_MAX = Duration.ofSeconds(2);
 
+    /** After a needless read, {@link #readAhead} pauses this long, because temporary tables change the version all the time. */
+    private static final Duration AHEAD_PAUSE = Duration.ofSeconds(1);
+
     /** The client's answer must not wait for another session's DDL, and the client's settings must not interfere. It returns no rows. */
     private static final String SETTINGS = """
             SELECT pg_catalog.set_config(name, value, true) FROM (VALUES ('search_path', 'pg_catalog, pg_temp'), ('lock_timeout', '100ms'),
@@ -53,6 +56,10 @@ public final class CodeCache {
     private final String database;
     private volatile CompletableFuture<Boolean> reading = CompletableFuture.completedFuture(true);
     private volatile Entry entry = new Entry(null, Replication.CATALOG_CHANGING, "", StoredCode.EMPTY);
+    private volatile @Nullable Attempt lastAttempt;
+
+    /** The last read at this version of the node's own server, and whether any read at that version has found other code. */
+    private record Attempt(long nodeVersion, long endNanos, boolean foundChange) {}
 
     private record Entry(@Nullable Server server, long version, String checksum, StoredCode code) {}
 
@@ -97,16 +104,44 @@ public final class CodeCache {
                 : Stages.onLoop(idle.loop(), reading).compose(done -> validate(idle));
     }
 
+    /**
+     * Reads the code if this node has seen a change of a catalog since the last read. The target learns of another session's change only
+     * with its next answer, which is too late for a request that must wait because of its code.
+     */
+    Future<?> readAhead(Target idle, Duration limit) {
+        return mayBeOutdated(idle)
+                ? Stages.onLoop(idle.loop(), reading)
+                        .compose(done -> mayBeOutdated(idle) ? compare(idle, limit) : Future.succeededFuture(latest()))
+                : Future.succeededFuture();
+    }
+
+    private boolean mayBeOutdated(Target idle) {
+        Attempt last = lastAttempt;
+        if (last == null) {
+            return true;
+        }
+        long version = nodeVersion(idle);
+        return (version != last.nodeVersion || version == Replication.CATALOG_CHANGING)
+                && (last.foundChange || System.nanoTime() - last.endNanos > AHEAD_PAUSE.toNanos());
+    }
+
+    private static long nodeVersion(Target target) {
+        return target.server().servers().replication().catalogVersion();
+    }
+
     private Future<StoredCode> validate(Target idle) {
         StoredCode valid = current(idle);
-        if (valid != null) {
-            return Future.succeededFuture(valid);
-        }
+        return valid != null ? Future.succeededFuture(valid) : compare(idle, READ_MAX);
+    }
+
+    private Future<StoredCode> compare(Target idle, Duration limit) {
         long version = idle.catalogVersion();
+        long nodeVersion = nodeVersion(idle);
+        String before = entry.checksum;
         var own = new CompletableFuture<Boolean>()
                 .completeOnTimeout(false, SHARING_MAX.toMillis(), TimeUnit.MILLISECONDS);
         reading = own;
-        Future<StoredCode> read = idle.call(script().add(CHECKSUM).end(), 1, READ_MAX)
+        Future<StoredCode> read = idle.call(script().add(CHECKSUM).end(), 1, limit)
                 .compose(answer -> {
                     List<byte @Nullable []> row = answer.rows().getFirst();
                     if (!database.equals(raw(row.get(0)))) {
@@ -121,11 +156,19 @@ public final class CodeCache {
                                 }
                             });
                 });
-        return read.andThen(done -> own.complete(true));
+        return read.andThen(done -> {
+            Attempt last = lastAttempt;
+            boolean repeatsFind = last != null
+                    && last.foundChange
+                    && last.nodeVersion == nodeVersion
+                    && nodeVersion != Replication.CATALOG_CHANGING;
+            lastAttempt = new Attempt(nodeVersion, System.nanoTime(), repeatsFind || !before.equals(entry.checksum));
+            own.complete(true);
+        });
     }
 
     private static Future<StoredCode> load(Target idle) {
-        Script script = script().add(DEFINITIONS, Survey.list(StoredCode.BUILT_IN.keySet()));
+        Script script = script().add(DEFINITIONS, Survey.list(StoredCode.TRACKED));
         return idle.callForBytes(script.end(), CODE_BYTES_MAX, READ_MAX)
                 .compose(answer -> idle.loop().executeBlocking(() -> parse(answer), false));
     }

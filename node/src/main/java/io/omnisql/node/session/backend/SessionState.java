@@ -130,6 +130,21 @@ public final class SessionState {
                         : Future.succeededFuture(cache.latest()));
     }
 
+    /** Reads the primary's stored code before a request, if it is known to have changed. Usually the future is complete. */
+    public Future<?> readCodeAhead(Target idle, Duration limit) {
+        CodeCache cache = cache(Site.LEADER);
+        return pending.hasDeferred() ? cache.read(idle) : cache.readAhead(idle, limit);
+    }
+
+    /** What the statements will do at the primary, according to its code as it was last read. Their commit mode counts from now on. */
+    public Footprint planAtPrimary(List<Statement> planned) {
+        Footprint footprint = footprint(Site.LEADER, planned);
+        if (footprint.traits().contains(Trait.COMMIT_MODE)) {
+            pending.add(Trait.COMMIT_MODE);
+        }
+        return footprint;
+    }
+
     /** What the statements would do at this node's standby, according to the code as it was last read. */
     public Footprint footprintAtStandby(List<Statement> planned) {
         return footprint(Site.STANDBY, planned);

@@ -33,6 +33,7 @@ public sealed interface Control {
      * @param needsMajority whether the session ends if the request runs while commits have been impossible for the timeout
      * @param usesSlots whether the request may create, change or read replication slots; requires {@code needsBarrier}. Its bit is
      *     inverted, so that any request of an earlier release that needs a barrier counts
+     * @param showsIds whether rows and messages of the transaction may contain new transaction ids. Earlier releases ignore its bit
      * @param timeout how long the request may wait for a majority
      * @param watchId the id that the request's transaction logs with its result; empty for none
      */
@@ -41,12 +42,13 @@ public sealed interface Control {
             boolean needsBarrier,
             boolean needsMajority,
             boolean usesSlots,
+            boolean showsIds,
             Duration timeout,
             String watchId)
             implements Control {
         /** For a request that needs neither a wait before it nor a barrier after it. */
         public static Start plain(boolean needsMajority, Duration timeout) {
-            return new Start(false, false, needsMajority, false, timeout, "");
+            return new Start(false, false, needsMajority, false, false, timeout, "");
         }
     }
 
@@ -83,7 +85,8 @@ public sealed interface Control {
                                         start.needsConfirmation,
                                         start.needsBarrier,
                                         start.needsMajority,
-                                        !start.usesSlots))
+                                        !start.usesSlots,
+                                        start.showsIds))
                                 .appendLong(start.timeout.toMillis())
                                 .appendString(start.watchId);
                     case Applied(long index, OptionalLong version) -> {
@@ -92,7 +95,7 @@ public sealed interface Control {
                     }
                     case Lost(boolean hadNoEffect, boolean isStalled, Buffer answer) ->
                         out.appendByte((byte) 'l')
-                                .appendByte(bits(hadNoEffect, isStalled, false, false))
+                                .appendByte(bits(hadNoEffect, isStalled))
                                 .appendBuffer(answer);
                 });
     }
@@ -114,6 +117,7 @@ public sealed interface Control {
                         bit(in, 1),
                         bit(in, 2),
                         bit(in, 1) && !bit(in, 3),
+                        bit(in, 4),
                         Duration.ofMillis(in.getLong(at + 1)),
                         Messages.text(in, at + 1 + Long.BYTES));
             case 'a' ->
@@ -127,8 +131,12 @@ public sealed interface Control {
         };
     }
 
-    private static byte bits(boolean first, boolean second, boolean third, boolean fourth) {
-        return (byte) ((first ? 1 : 0) | (second ? 2 : 0) | (third ? 4 : 0) | (fourth ? 8 : 0));
+    private static byte bits(boolean... lowestFirst) {
+        int bits = 0;
+        for (int i = 0; i < lowestFirst.length; i++) {
+            bits |= lowestFirst[i] ? 1 << i : 0;
+        }
+        return (byte) bits;
     }
 
     private static boolean bit(Buffer message, int index) {

@@ -20,6 +20,8 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,9 @@ final class PrimaryLink implements Link {
             SqlState.ADMIN_SHUTDOWN,
             "terminating connection: PostgreSQL has ended the backend of this session",
             "A commit that was running may have taken effect.");
+
+    /** The messages that can contain a value: rows, the data of COPY, the result of a function, notices and errors. */
+    private static final String WITH_VALUES = "DdVNE";
 
     private final Context loop;
     private final PrimarySessions.Tenure tenure;
@@ -61,6 +66,9 @@ final class PrimaryLink implements Link {
     private boolean isPaused;
     private boolean isWithinAnswer;
 
+    /** Whether the open transaction may have seen transaction ids that no barrier has covered. A later request can show them. */
+    private boolean hasUndecidedIds;
+
     private enum State {
         OPEN,
         /** The link is lost, and only reads the answer of a write that may commit. */
@@ -73,6 +81,9 @@ final class PrimaryLink implements Link {
         private Duration timeout = Duration.ZERO;
         private boolean needsBarrier;
         private boolean usesSlots;
+        /** Whether its answers so far may contain undecided transaction ids. */
+        private boolean showsIds;
+
         private boolean hasReachedPostgres;
         private @Nullable WatchedCommit watched;
         /** The status of its ReadyForQuery; 0 until that has arrived. */
@@ -182,6 +193,7 @@ final class PrimaryLink implements Link {
         running.timeout = start.timeout();
         running.needsBarrier |= start.needsBarrier();
         running.usesSlots |= start.usesSlots();
+        hasUndecidedIds |= start.showsIds();
         if (!start.watchId().isEmpty()) {
             running.watched = new WatchedCommit(start.watchId(), primary.version(), isRelayed, toPostgres, toClient);
         }
@@ -230,6 +242,9 @@ final class PrimaryLink implements Link {
         if (frame.type() == 'K') {
             processId = frame.bytes().getInt(Frames.HEADER_BYTES);
         }
+        if (hasUndecidedIds && running != null && WITH_VALUES.indexOf(frame.type()) >= 0) {
+            running.showsIds = true;
+        }
         if (BackendMessage.isFatal(frame) || running == null || running.status != 0) {
             frame.passTo(toClient);
         } else if (running.watched != null ? running.watched.answer(frame) : frame.type() == 'Z') {
@@ -257,7 +272,8 @@ final class PrimaryLink implements Link {
         }
         boolean isCut = !answers.isLast();
         // If the termination comes from a stop of PostgreSQL, the barrier fails, and the client stays connected.
-        boolean needsBarrier = backendEnd.isTerminated() || (running != null && running.needsBarrier);
+        boolean needsBarrier =
+                backendEnd.isTerminated() || (running != null && (running.needsBarrier || running.showsIds));
         if (!needsBarrier && primary.mayAnswer()) {
             deliver(toClient, status, isCut);
             return;
@@ -267,11 +283,7 @@ final class PrimaryLink implements Link {
         }
         var held = new Outbox();
         held.add(toClient.take());
-        barrier = Stages.onLoop(
-                loop,
-                running != null && running.usesSlots
-                        ? tenure.replication().recordSlots().thenCompose(_ -> primary.barrier())
-                        : primary.barrier());
+        barrier = Stages.onLoop(loop, startBarrier());
         setPaused(isPaused);
         var _ = barrier.onFailure(ended -> lose(false)).onSuccess(decided -> {
             setPaused(isPaused);
@@ -279,11 +291,20 @@ final class PrimaryLink implements Link {
         });
     }
 
+    private CompletionStage<Void> startBarrier() {
+        Supplier<CompletionStage<Void>> wait =
+                running != null && running.showsIds ? primary::barrierWithIds : primary::barrier;
+        return running != null && running.usesSlots
+                ? tenure.replication().recordSlots().thenCompose(_ -> wait.get())
+                : wait.get();
+    }
+
     private void deliver(Outbox out, char status, boolean isCut) {
         if (status != 0) {
             var version = OptionalLong.of(tenure.replication().catalogVersion());
             out.add(new Control.Applied(tenure.replication().appliedIndex(), version).encode());
             out.add(BackendMessage.ready(status));
+            hasUndecidedIds &= status != 'I' && !Objects.requireNonNull(running).showsIds;
             running = null;
             stall.stop();
         }

@@ -38,7 +38,8 @@ public final class RequestReader {
     /** Drivers use FunctionCall for large objects. */
     private static final Statement FUNCTION_CALL = Statement.of(Kind.OTHER, Set.of());
 
-    private static final Statement OTHER_FUNCTION_CALL = FUNCTION_CALL.with(Footprint.of(Pin.Reason.UNREAD_CODE));
+    private static final Statement OTHER_FUNCTION_CALL =
+            Statement.of(Kind.OTHER, Set.of(Trait.TRANSACTION_IDS)).with(Footprint.of(Pin.Reason.UNREAD_CODE));
 
     /** The object ids of the functions for large objects, which are the same in every PostgreSQL. */
     private static final Set<Integer> LARGE_OBJECT_FUNCTIONS =

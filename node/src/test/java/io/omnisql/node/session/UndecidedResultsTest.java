@@ -1,0 +1,143 @@
+package io.omnisql.node.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.omnisql.testkit.PlainPostgres;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transaction ids and asynchronous commits wait for a barrier, also if stored code has them. */
+@Timeout(60)
+class UndecidedResultsTest {
+    private static final int FOLLOWER = 2;
+    private static final String HASTE =
+            "() RETURNS int LANGUAGE sql AS 'SET LOCAL synchronous_commit = off; INSERT INTO plain VALUES (1) RETURNING n'";
+
+    @AutoClose
+    static PlainPostgres postgres;
+
+    @AutoClose
+    static ScriptedCluster cluster;
+
+    @BeforeAll
+    static void start() throws IOException, SQLException {
+        postgres = ScriptedCluster.startPostgres();
+        cluster = new ScriptedCluster(postgres, null);
+        postgres.execute("""
+                CREATE TABLE plain (n int);
+                CREATE TABLE audit (id bigint DEFAULT txid_current());
+                CREATE FUNCTION own_id() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN Pg_Current_Xact_Id(); END';
+                CREATE FUNCTION has_written() RETURNS boolean LANGUAGE sql AS 'SELECT txid_current_if_assigned() IS NOT NULL';
+                CREATE VIEW horizon AS SELECT pg_snapshot_xmin(pg_current_snapshot());
+                CREATE FUNCTION haste%s;
+                CREATE VIEW hasty AS SELECT haste();
+                CREATE TABLE event (n int);
+                CREATE FUNCTION relax() RETURNS trigger LANGUAGE plpgsql
+                    AS $$BEGIN PERFORM set_config('Synchronous_Commit', 'local', true); RETURN NULL; END$$;
+                CREATE TRIGGER relax AFTER INSERT ON event EXECUTE FUNCTION relax()""".formatted(HASTE));
+    }
+
+    @BeforeEach
+    void reset() {
+        cluster.barrier = CompletableFuture.completedFuture(null);
+        cluster.barriersWithIds.set(0);
+    }
+
+    /** Runs the statements that arrows separate, and asserts that the answer to the last one waits. */
+    private static void assertLastWaits(WireClient client, String steps) {
+        String[] sql = steps.split(" -> ", -1);
+        for (int i = 0; i < sql.length - 1; i++) {
+            client.run(sql[i]);
+        }
+        var barrier = new CompletableFuture<Void>();
+        cluster.barrier = barrier;
+
+        client.start(sql[sql.length - 1]);
+
+        await().atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> barrier.getNumberOfDependents() > 0);
+        barrier.complete(null);
+        assertThat(client.answer()).contains("C[").doesNotContain("E[");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT txid_current()",
+                "BEGIN -> SELECT pg_catalog.pg_current_xact_id()::text IS NULL, txid_current() IS NULL",
+                "BEGIN -> INSERT INTO plain VALUES (1) -> SELECT \"pg_current_xact_id_if_assigned\" ()",
+                "BEGIN -> SELECT U&\"txid\\005Fcurrent\"()",
+                "BEGIN -> SELECT own_id()",
+                "BEGIN -> INSERT INTO audit DEFAULT VALUES RETURNING id",
+                "BEGIN -> INSERT INTO audit DEFAULT VALUES -> COPY audit TO STDOUT",
+                "BEGIN -> DECLARE c CURSOR FOR SELECT txid_current() -> FETCH c",
+                "DO $$BEGIN RAISE NOTICE '%', txid_current(); END$$",
+                "TABLE horizon"
+            })
+    void answerThatMayShowATransactionIdWaitsUntilALaterOneIsDecided(String steps) throws IOException {
+        try (WireClient client = cluster.open(FOLLOWER)) {
+            assertLastWaits(client, steps);
+
+            assertThat(cluster.barriersWithIds).hasPositiveValue();
+        }
+    }
+
+    @Test
+    void answersWithoutUndecidedIdsDoNotWait() throws IOException {
+        try (WireClient client = cluster.open(FOLLOWER)) {
+            client.run("BEGIN", "SELECT txid_current()");
+            cluster.barrier = new CompletableFuture<>();
+
+            client.run(
+                    "SELECT 'txid_current()', pg_current_xact_id_if_assigned() IS NOT NULL, has_written()",
+                    "INSERT INTO audit DEFAULT VALUES",
+                    "COMMIT",
+                    "TABLE audit",
+                    "INSERT INTO audit DEFAULT VALUES RETURNING id");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT haste()",
+                "TABLE hasty",
+                "INSERT INTO event VALUES (1)",
+                "BEGIN -> INSERT INTO event VALUES (1) -> SELECT 1 -> COMMIT",
+                "CREATE FUNCTION own_haste" + HASTE + " -> SELECT own_haste()"
+            })
+    void commitWaitsIfStoredCodeMayHaveMadeItAsynchronous(String steps) throws IOException {
+        try (WireClient client = cluster.open(FOLLOWER)) {
+            client.run("SELECT 1");
+            cluster.catalogVersion.addAndGet(steps.startsWith("CREATE") ? 1 : 0);
+
+            assertLastWaits(client, steps);
+        }
+    }
+
+    @Test
+    void codeThatAnotherSessionHasJustDefinedCountsAtItsFirstCall() throws IOException, SQLException {
+        try (WireClient client = cluster.open(FOLLOWER)) {
+            postgres.execute("CREATE FUNCTION unused" + HASTE);
+            cluster.catalogVersion.incrementAndGet();
+            client.run("SELECT 1");
+        }
+        try (WireClient client = cluster.open(FOLLOWER)) {
+            postgres.execute("CREATE FUNCTION new_haste" + HASTE);
+            cluster.catalogVersion.incrementAndGet();
+
+            assertLastWaits(client, "SELECT new_haste()");
+        }
+    }
+}
