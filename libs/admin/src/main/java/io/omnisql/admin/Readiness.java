@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param started false only if the node reports that it starts or belongs to no cluster
  * @param postgres whether PostgreSQL is ready; null until the node has started
  * @param activity what PostgreSQL does, such as {@code primary}; a node of the old engine reports none
+ * @param waitsForLeader the member is unready only because it has no leader, and answers reads at level local
  * @param standby null unless the node is a standby cluster
  * @param json the whole answer, with the fields that this release does not know
  */
@@ -27,6 +28,7 @@ public record Readiness(
         boolean draining,
         boolean caughtUp,
         boolean waitsForPeers,
+        boolean waitsForLeader,
         boolean waitsForSnapshot,
         @Nullable Disk disk,
         @Nullable StandbyProgress standby,
@@ -55,6 +57,7 @@ public record Readiness(
                 data.path("draining").asBoolean(),
                 data.path("caughtUp").asBoolean(),
                 data.path("waitsForPeers").asBoolean(),
+                data.path("waitsForLeader").asBoolean(),
                 data.path("waitsForSnapshot").asBoolean(),
                 readDisk(data),
                 readStandby(data),

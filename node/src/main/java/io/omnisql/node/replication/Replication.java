@@ -43,6 +43,11 @@ public interface Replication {
     /** Whether this member's standby follows the log but cannot accept sessions for now, so that logins too depend on the primary. */
     boolean isForwarding();
 
+    /** Whether this node is a member that has had no leader with a majority for longer than a failover takes. */
+    default boolean lacksLeader() {
+        return false;
+    }
+
     /** The pool of this node's PostgreSQL. Its calls block, and its answers count only while there is a {@link #primary} or a {@link #standby}. */
     Queries queries();
 

@@ -178,6 +178,8 @@ final class NodeRuntime implements AutoCloseable {
                 postgres,
                 loop,
                 log,
+                log.flushTimes(),
+                config.timing().tick().multipliedBy(config.timing().electionTimeoutTicks()),
                 transport,
                 loops.sessions().getFirst(),
                 cluster.isReader() ? configuration::others : null,

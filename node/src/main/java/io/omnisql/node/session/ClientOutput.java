@@ -2,6 +2,7 @@ package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;
@@ -13,7 +14,8 @@ import io.vertx.core.buffer.Buffer;
 
 /**
  * The answers on their way to the client. While a request can be repeated elsewhere, the start of its answer is held back. Drivers tell
- * a primary from a replica by settings, so a member never shows that its own PostgreSQL is a standby. Event loop only.
+ * a primary from a replica by settings, so a member shows itself as a primary while it has a leader, and otherwise as a standby. Event
+ * loop only.
  */
 final class ClientOutput {
     /** More than the largest answer that a watched write logs. */
@@ -29,6 +31,7 @@ final class ClientOutput {
     private boolean isHolding;
     private boolean hasDelivered;
     private boolean isWithinMessage;
+    private boolean hasReportedStandby;
 
     ClientOutput(Link client, SessionState state, Replication replication) {
         this.client = client;
@@ -79,10 +82,22 @@ final class ClientOutput {
     void report(Buffer message) {
         String name = Messages.text(message, Frames.HEADER_BYTES);
         if (name.equals(IN_HOT_STANDBY)) {
-            add(BackendMessage.parameterStatus(name, onOff(replication.isReadReplica())));
+            hasReportedStandby = refusesWrites();
+            add(BackendMessage.parameterStatus(name, onOff(hasReportedStandby)));
         } else if (state.reported(name, Messages.text(message, Frames.HEADER_BYTES + name.length() + 1))) {
             add(message);
         }
+    }
+
+    /** Tells a client that has logged in without a leader that it can write now, as PostgreSQL does after a promotion. */
+    void reportLeader() {
+        if (hasReportedStandby && !refusesWrites()) {
+            report(BackendMessage.parameterStatus(IN_HOT_STANDBY, onOff(false)));
+        }
+    }
+
+    private boolean refusesWrites() {
+        return replication.isReadReplica() || replication.lacksLeader();
     }
 
     /** Tells the client that the settings of a lost transaction no longer hold. */
@@ -91,7 +106,8 @@ final class ClientOutput {
     }
 
     /** Adds the row of a SHOW. */
-    void shown(String setting, Buffer row, boolean isAloneAtStandby) {
+    void shown(String setting, Buffer row, Site site, boolean isInBlock) {
+        boolean showsDefaultMode = setting.equals("transaction_read_only") && !isInBlock;
         String own = setting.startsWith(ClientSettings.PREFIX) ? setting.substring(ClientSettings.PREFIX.length()) : "";
         if (own.equals(ClientSettings.APPLIED_INDEX)) {
             add(BackendMessage.row(Long.toString(Math.max(replication.appliedIndex(), state.seenIndex()))));
@@ -102,9 +118,9 @@ final class ClientOutput {
             add(BackendMessage.row(
                     state.shown(own, String.valueOf(BackendMessage.texts(row).getFirst()))));
         } else if (setting.equals(IN_HOT_STANDBY)) {
-            add(BackendMessage.row(onOff(replication.isReadReplica())));
-        } else if (setting.equals("transaction_read_only") && isAloneAtStandby && !replication.isReadReplica()) {
-            add(BackendMessage.row(onOff(state.view(null).isReadOnly())));
+            add(BackendMessage.row(onOff(refusesWrites())));
+        } else if (showsDefaultMode && (site == Site.STANDBY || refusesWrites())) {
+            add(BackendMessage.row(onOff(refusesWrites() || state.view(null).isReadOnly())));
         } else if (keepalives.current(setting) != null) {
             add(BackendMessage.row(String.valueOf(keepalives.current(setting))));
         } else {

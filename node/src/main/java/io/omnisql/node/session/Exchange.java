@@ -194,7 +194,7 @@ final class Exchange {
     private void row(Frames frame) {
         Statement running = running();
         if (running != null && running.kind() == Kind.SHOW && frame.isLast()) {
-            output.shown(running.name(), frame.bytes(), target.site() == Site.STANDBY && !effects.endsInBlock());
+            output.shown(running.name(), frame.bytes(), target.site(), effects.endsInBlock());
         } else {
             output.pass(frame);
         }

@@ -363,6 +363,7 @@ final class Session implements Link.Listener, Target.Owner {
         current = new Ready(transaction);
         reader.requestEnded(!(transaction instanceof Transaction.Block));
         if (tellsClient) {
+            output.reportLeader();
             output.add(BackendMessage.ready(transaction.status()));
         }
         output.release();

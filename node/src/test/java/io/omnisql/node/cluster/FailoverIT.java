@@ -1,10 +1,12 @@
 package io.omnisql.node.cluster;
 
 import static io.omnisql.node.cluster.PendingStatement.undecidedCommit;
+import static io.omnisql.testkit.TestCluster.TIMEOUT;
 import static io.omnisql.testkit.TestCluster.execute;
 import static io.omnisql.testkit.TestCluster.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
@@ -12,6 +14,7 @@ import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 
 /** Changes of the leader from the view of an application. With 17 the nodes have no pg_rewind, like a local cluster. */
 class FailoverIT {
@@ -111,6 +115,44 @@ class FailoverIT {
             load.awaitProgress("after the restart");
             load.stopAndCheck();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void isolatedLeaderSendsWritersElsewhereAndAnswersLocalReads() throws SQLException {
+        TestNode isolated = cluster.leader();
+        TestNode other = cluster.followers().getFirst();
+
+        cluster.isolate(isolated.id());
+
+        await().atMost(TIMEOUT).until(() -> !isolated.isReady());
+        assertThat(isolated.get("/q/health/ready")).containsIgnoringWhitespaces("\"waitsForLeader\":true");
+        var _ = cluster.awaitLeaderOtherThan(isolated.id());
+        cluster.awaitReady(other);
+        String hosts = "jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/omnisql?targetServerType=primary"
+                .formatted(isolated.sqlPort(), other.sqlPort());
+        try (Connection writer = DriverManager.getConnection(hosts, TestCluster.ROLE, TestCluster.PASSWORD);
+                Connection reader = isolated.connect("leader")) {
+            execute(writer, "INSERT INTO item VALUES (1)");
+            assertThat(inHotStandby(reader)).as("what libpq looks at").isEqualTo("on");
+            assertThat(query(reader, "/* omnisql: read_level=local */ TABLE item"))
+                    .isEmpty();
+            execute(reader, "SET omnisql.timeout = '200ms'");
+            for (String sql : List.of("TABLE item", "INSERT INTO item VALUES (2)")) {
+                assertThatThrownBy(() -> execute(reader, sql)).hasFieldOrPropertyWithValue("SQLState", "57P03");
+            }
+            execute(reader, "RESET omnisql.timeout", "SET omnisql.read_level = local");
+            assertThat(query(reader, "TABLE item")).isEmpty();
+
+            cluster.recover();
+
+            execute(reader, "INSERT INTO item VALUES (3)");
+            assertThat(inHotStandby(reader)).isEqualTo("off");
+        }
+    }
+
+    private static String inHotStandby(Connection session) throws SQLException {
+        return String.valueOf(session.unwrap(PGConnection.class).getParameterStatus("in_hot_standby"));
     }
 
     /** PostgreSQL makes a commit visible when its wait is cancelled, and reports success. */

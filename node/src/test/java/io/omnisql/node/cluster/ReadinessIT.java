@@ -59,7 +59,10 @@ class ReadinessIT {
             int earlier = Files.readString(restarted.logFile()).length();
 
             restarted.start();
-            Awaitility.await().atMost(TestCluster.TIMEOUT).until(restarted::isReady);
+            Awaitility.await("it is ready, or lacks only a leader")
+                    .atMost(TestCluster.TIMEOUT)
+                    .until(() -> restarted.isReady()
+                            || restarted.get("/q/health/ready").matches("(?s).*\"waitsForLeader\": *true.*"));
 
             String log = Files.readString(restarted.logFile()).substring(earlier);
             assertThat(peers).hasSize(2).allMatch(peer -> log.contains("Peer link refused: peer=node " + peer.id()));

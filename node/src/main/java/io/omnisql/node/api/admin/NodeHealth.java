@@ -21,6 +21,8 @@ import org.eclipse.microprofile.health.Readiness;
 /** The health checks of the node. */
 @Singleton
 public class NodeHealth {
+    private static final String NO_LEADER = "the member reaches no leader with a majority";
+
     private final NodeView view;
 
     @Inject
@@ -40,8 +42,8 @@ public class NodeHealth {
     }
 
     /**
-     * Whether clients should be sent to this node. A missing quorum does not make a node unready: local reads still work, and the loss of
-     * all nodes at once would help nobody.
+     * Whether clients should be sent to this node. A member without a leader cannot know whether the others have one, so it is not ready
+     * either. It still answers local reads, and {@code waitsForLeader} says that it lacks nothing else.
      */
     @Produces
     @Readiness
@@ -89,7 +91,9 @@ public class NodeHealth {
         boolean sqlPort = facts.sqlServer().isOpen();
         boolean member = status.role() != Status.Role.LEARNER;
         boolean waitsForPeers = postgres && member && !hasContact(watched, status);
-        problem.ifPresent(reason -> response.withData("problem", reason));
+        boolean serves = postgres && sqlPort && caughtUp && !waitsForPeers && !waits && (member || reader) && !draining;
+        boolean waitsForLeader = serves && facts.replicator().lacksLeader();
+        (waitsForLeader ? Optional.of(NO_LEADER) : problem).ifPresent(reason -> response.withData("problem", reason));
         return response.withData("postgres", postgres)
                 .withData("member", member)
                 .withData("reader", reader)
@@ -97,13 +101,14 @@ public class NodeHealth {
                 .withData("sqlPort", sqlPort)
                 .withData("caughtUp", caughtUp)
                 .withData("waitsForPeers", waitsForPeers)
+                .withData("waitsForLeader", waitsForLeader)
                 .withData("applies", problem.isEmpty())
                 .withData("waitsForSnapshot", waits)
                 .withData("agreesWithPeers", true) // Nodes are physical copies. Scripts may still read this name.
                 .withData("activity", StatusReport.text(activity))
                 .withData("diskSizeBytes", facts.watch().files().totalBytes())
                 .withData("diskFreeBytes", facts.watch().files().usableBytes())
-                .status(postgres && sqlPort && caughtUp && !waitsForPeers && !waits && (member || reader) && !draining)
+                .status(serves && !waitsForLeader)
                 .build();
     }
 

@@ -1,5 +1,6 @@
 package io.omnisql.node.log.storage;
 
+import io.omnisql.node.log.replica.FlushTimes;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.omnipaxos.LogWrite;
 import java.io.Closeable;
@@ -17,6 +18,7 @@ final class GroupWriter implements Closeable {
     private final SpareSegment spare;
     private final SlotIndex index;
     private final int segmentBytes;
+    private final FlushTimes flushTimes = new FlushTimes();
     private final List<Runnable> changes = new ArrayList<>();
     private ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private Segment active;
@@ -43,6 +45,10 @@ final class GroupWriter implements Closeable {
         this.segmentBytes = segmentBytes;
     }
 
+    FlushTimes flushTimes() {
+        return flushTimes;
+    }
+
     void setListener(LogActivity.Listener counting) {
         listener = counting;
     }
@@ -62,7 +68,10 @@ final class GroupWriter implements Closeable {
         flush();
         if (!isLazy) {
             active.force();
-            listener.synced(Duration.ofNanos(System.nanoTime() - began), group.size(), bytes);
+            long ended = System.nanoTime();
+            Duration taken = Duration.ofNanos(ended - began);
+            flushTimes.add(taken, ended);
+            listener.synced(taken, group.size(), bytes);
         }
         index.publish(() -> changes.forEach(Runnable::run));
         changes.clear();

@@ -1,6 +1,7 @@
 package io.omnisql.node.log.storage;
 
 import io.omnisql.node.log.replica.DurableLog;
+import io.omnisql.node.log.replica.FlushTimes;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.omnipaxos.DurableState;
 import io.omnisql.omnipaxos.Entry;
@@ -147,6 +148,11 @@ public final class WriteAheadLog implements DurableLog, LogActivity {
             fail(corruption);
             throw corruption;
         }
+    }
+
+    /** How long the latest groups took to become durable. */
+    public FlushTimes flushTimes() {
+        return writer.flushTimes();
     }
 
     @Override

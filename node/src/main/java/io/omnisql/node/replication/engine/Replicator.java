@@ -9,6 +9,7 @@ import io.omnisql.node.log.replica.AppliedIndex;
 import io.omnisql.node.log.replica.Applier;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.replica.FatalError;
+import io.omnisql.node.log.replica.FlushTimes;
 import io.omnisql.node.log.replica.ReplicaListener;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.replication.Activity;
@@ -25,6 +26,7 @@ import io.omnisql.node.replication.damage.Verification;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.primary.RunningPrimary;
+import io.omnisql.node.replication.reads.LeaderContact;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.node.replication.reads.Reads;
@@ -91,6 +93,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final ReplicationReport report;
     private final Leadership leadership;
     private final Reads reads;
+    private final LeaderContact contact;
     private final VisibleReads visibleReads;
     private final RewindSource rewinds;
     private final Thread thread =
@@ -117,6 +120,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             PostgresServer server,
             ReplicaLoop replica,
             DurableLog log,
+            FlushTimes flushes,
+            Duration electionTimeout,
             PeerTransport peers,
             Context loop,
             @Nullable Supplier<List<NodeId>> askedMembers,
@@ -159,6 +164,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         this.report = new ReplicationReport(parts, machine, database, progress, writes, checks);
         this.leadership = new Leadership(parts, log, database, machine, reports, checks.collations());
         this.reads = new Reads(parts.replica, appliedIndex, parts.peers, parts.askedMembers, WAITERS_MAX);
+        this.contact = new LeaderContact(parts.electionTimeout, reads::probe, System.nanoTime());
         this.visibleReads = new VisibleReads(reads, appliedIndex, database);
         this.rewinds = new RewindSource(parts.loop.owner(), database, checks.damage());
         stored.replay(progress);
@@ -188,7 +194,21 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
             idleness.end();
         }
         leadership.tick(isHealthy);
+        checkContact();
         releaseDecided(); // The primary's last flush may have ended after the last decision.
+    }
+
+    private void checkContact() {
+        Status status = log.status();
+        if (!contact.tick(status.role() != Status.Role.LEARNER, status.decidedIndex(), System.nanoTime())) {
+            return;
+        }
+        if (contact.isLost()) {
+            LOG.warn(
+                    "This member reaches no leader with a majority, so it is not ready and serves only reads at level local");
+        } else {
+            LOG.info("This member has a leader again");
+        }
     }
 
     /** Makes the next step of the role begin now. */
@@ -281,6 +301,9 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     @Override
     public void read(ReadOutcome outcome) {
+        if (outcome instanceof ReadOutcome.Ready) {
+            contact.confirmed();
+        }
         reads.ended(outcome);
     }
 
@@ -486,6 +509,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     @Override
     public boolean isForwarding() {
         return database.isForwarding() && !isReadReplica();
+    }
+
+    @Override
+    public boolean lacksLeader() {
+        return contact.isLost();
     }
 
     @Override

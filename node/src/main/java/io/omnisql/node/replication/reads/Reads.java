@@ -70,6 +70,11 @@ public final class Reads {
         periodic.start("waiting-reads", SWEEP, idleness, IDLE_SWEEP, () -> sweep(System.nanoTime()));
     }
 
+    /** Requests a read index for which no read waits. The caller repeats it if there is no answer. */
+    public void probe() {
+        boolean _ = loop.requestReadIndex(readIndexRequests.ids().getAsLong());
+    }
+
     /** Answers a read replica's request for a read index. */
     public CompletionStage<byte[]> answerReadReplica() {
         return readIndexes.answer();

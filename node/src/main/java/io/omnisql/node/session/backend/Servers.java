@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 public record Servers(Replication replication, PrimarySessions primary, Sockets sockets) {
     /** The cluster for the router, without the sites that a request cannot use. */
     public ClusterView view(Set<Site> excluded) {
-        boolean hasLeader = term() != null && !excluded.contains(Site.LEADER);
+        boolean hasTerm = term() != null && !excluded.contains(Site.LEADER);
         boolean hasStandby = replication.standby() != null && !excluded.contains(Site.STANDBY);
-        Site own = hasStandby ? Site.STANDBY : hasLeader && replication.primary() != null ? Site.LEADER : null;
-        return new ClusterView(replication.isReadReplica(), hasLeader, own);
+        Site own = hasStandby ? Site.STANDBY : hasTerm && replication.primary() != null ? Site.LEADER : null;
+        return new ClusterView(replication.isReadReplica(), hasTerm && !replication.lacksLeader(), own);
     }
 
     /** Opens a connection to a peer, on the caller's event loop. */
