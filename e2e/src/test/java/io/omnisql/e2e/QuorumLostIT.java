@@ -9,6 +9,7 @@ import io.omnisql.e2e.support.SqlSession;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,6 +45,7 @@ class QuorumLostIT {
                 lost.forEach(pod -> cluster.nodes().delete(pod, Duration.ZERO));
                 cluster.resource().awaitEvent("QuorumLost");
                 cluster.resource().awaitCondition("Available", "status", "False");
+                assertLocalReadsFind(cluster, left);
                 order(cluster, OTHER_CLUSTER);
                 cluster.resource().awaitCondition("NewClusterForced", "reason", "OtherCluster");
                 order(cluster, uid);
@@ -61,6 +63,21 @@ class QuorumLostIT {
             cluster.awaitReaders(1);
             assertFollows(cluster, outcome);
         }
+    }
+
+    /** The survivor is not ready without a leader, but the Service for clients still leads to it. */
+    private static void assertLocalReadsFind(Installation cluster, String survivor) {
+        String state = "SHOW in_hot_standby";
+        String read = "/* omnisql: read_level=local */ SELECT count(*) >= 0 FROM written";
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(3))
+                .ignoreExceptions()
+                .until(() -> cluster.nodes().psql(survivor).query(state), "on"::equals);
+        Awaitility.await("local reads outlast the survivor's readiness")
+                .during(Duration.ofSeconds(10))
+                .atMost(Duration.ofMinutes(3))
+                .ignoreExceptions()
+                .until(() -> cluster.psql().query(read), "t"::equals);
     }
 
     /** Checks that the read replica of the former cluster has joined the new one without intervention. */

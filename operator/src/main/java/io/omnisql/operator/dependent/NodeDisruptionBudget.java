@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * Allows the eviction of one member at a time. A cluster of one node has no budget, because the budget would only block the draining of
- * its machine. A pod that is not ready may always be evicted: it does not contribute to the quorum.
+ * its machine. A pod that is not ready may always be evicted: it does not contribute to a quorum.
  */
 final class NodeDisruptionBudget {
     private NodeDisruptionBudget() {}

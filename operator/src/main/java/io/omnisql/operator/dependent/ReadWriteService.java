@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
  */
 final class ReadWriteService {
     /** Label that Kubernetes gives each pod of a StatefulSet. */
-    private static final String POD = "statefulset.kubernetes.io/pod-name";
+    static final String POD = "statefulset.kubernetes.io/pod-name";
 
     private ReadWriteService() {}
 

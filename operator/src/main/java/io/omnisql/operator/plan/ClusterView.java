@@ -59,6 +59,22 @@ public record ClusterView(
                 voters.leader().filter(voters::isHealthy).flatMap(voters::podOf).map(PodView::name));
     }
 
+    /** The pod that answers local reads while no member takes clients: the most advanced one that lacks only a leader. */
+    public Optional<String> lastResortPod() {
+        List<PodView> current = pods.stream()
+                .filter(pod -> !pod.terminating() && !isFormer(pod))
+                .toList();
+        if (current.stream().anyMatch(PodView::takesClients)) {
+            return Optional.empty();
+        }
+        return current.stream()
+                .filter(PodView::lacksLeader)
+                .max(Comparator.comparingLong((PodView pod) ->
+                                pod.answer() == null ? -1 : pod.answer().appliedIndex())
+                        .thenComparingInt(PodView::ordinal))
+                .map(PodView::name);
+    }
+
     /** UID of the cluster to which the newest configuration belongs. */
     public Optional<String> clusterUid() {
         return pods.stream()

@@ -9,13 +9,25 @@ import org.jspecify.annotations.Nullable;
  * @param takesWrites whether its PostgreSQL executes writes, provided that the node leads
  * @param space of its volume; null if the node has not started, or is of an earlier release
  * @param standby null unless the node is a standby cluster
+ * @param lacksLeader it is unready only because it reaches no leader with a majority
  */
 public record NodeReadiness(
         Engine engine,
         @Nullable String problem,
         boolean takesWrites,
         @Nullable DiskSpace space,
-        @Nullable StandbyView standby) {
+        @Nullable StandbyView standby,
+        boolean lacksLeader) {
+
+    /** A node that does not report a missing leader. */
+    public NodeReadiness(
+            Engine engine,
+            @Nullable String problem,
+            boolean takesWrites,
+            @Nullable DiskSpace space,
+            @Nullable StandbyView standby) {
+        this(engine, problem, takesWrites, space, standby, false);
+    }
     /** A node that was not asked, does not answer, or has not started far enough to tell. */
     public static final NodeReadiness UNKNOWN = new NodeReadiness(Engine.UNKNOWN, null, false, null, null);
 

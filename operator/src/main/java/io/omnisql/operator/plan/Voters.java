@@ -32,12 +32,12 @@ public record Voters(Configuration configuration, ClusterView view) {
     }
 
     /**
-     * Whether the voter is healthy: it votes in the newest configuration, has caught up, and its pod is ready and not terminating. A
+     * Whether the voter is healthy: it votes in the newest configuration, has caught up, has a leader, and its pod is ready and not terminating. A
      * voter without a usable PostgreSQL is not healthy: it helps to decide entries, but it cannot become the leader.
      */
     public boolean isHealthy(Member member) {
         return podOf(member)
-                .filter(pod -> pod.ready() && !pod.terminating() && pod.is(MemberAnswer.State.VOTING))
+                .filter(pod -> pod.takesClients() && pod.is(MemberAnswer.State.VOTING))
                 .filter(this::knowsThisConfiguration)
                 .flatMap(pod -> Optional.ofNullable(pod.answer()))
                 .filter(MemberAnswer::caughtUp)

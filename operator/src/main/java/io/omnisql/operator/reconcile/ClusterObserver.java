@@ -83,7 +83,7 @@ public final class ClusterObserver {
                 podSet == null ? null : podSet(cluster, podSet),
                 pods.stream()
                         .map(pod ->
-                                pod(names, pod, answers.get(pod.getMetadata().getUid())))
+                                pod(names, pod, answers.get(pod.getMetadata().getUid()), readiness))
                         .toList(),
                 claims.stream().flatMap(claim -> claim(names, claim).stream()).toList(),
                 status.wasInitialized(),
@@ -207,8 +207,11 @@ public final class ClusterObserver {
                 Instant.parse(set.getMetadata().getCreationTimestamp()));
     }
 
-    private static PodView pod(Names names, Pod pod, @Nullable MemberAnswer answer) {
+    private static PodView pod(
+            Names names, Pod pod, @Nullable MemberAnswer answer, Map<String, NodeReadiness> readiness) {
         var metadata = pod.getMetadata();
+        boolean lacksLeader =
+                readiness.getOrDefault(metadata.getUid(), NodeReadiness.UNKNOWN).lacksLeader();
         var ready = pod.getStatus().getConditions().stream()
                 .filter(condition -> condition.getType().equals("Ready"))
                 .findFirst();
@@ -220,11 +223,14 @@ public final class ClusterObserver {
                 metadata.getName(),
                 metadata.getUid(),
                 revision(pod),
-                ready.filter(condition -> condition.getStatus().equals("True")).isPresent(),
+                lacksLeader
+                        || ready.filter(condition -> condition.getStatus().equals("True"))
+                                .isPresent(),
                 metadata.getDeletionTimestamp() != null,
                 pod.getSpec().getNodeName() != null,
                 Instant.parse(since),
-                answer);
+                answer,
+                lacksLeader);
     }
 
     private static Optional<ClaimView> claim(Names names, PersistentVolumeClaim claim) {

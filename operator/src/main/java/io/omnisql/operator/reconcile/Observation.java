@@ -45,7 +45,7 @@ record Observation(
     /** The IP addresses of the ready members other than the leader, except loopback addresses, which no Service may have. */
     List<String> followerAddresses() {
         return view.pods().stream()
-                .filter(pod -> pod.ready() && !pod.terminating() && !view.isFormer(pod))
+                .filter(pod -> pod.takesClients() && !view.isFormer(pod))
                 .filter(pod -> !view.leaderPod().equals(Optional.of(pod.name())))
                 .flatMap(pod -> address(pod).stream())
                 .filter(address -> !InetAddress.ofLiteral(address).isLoopbackAddress())

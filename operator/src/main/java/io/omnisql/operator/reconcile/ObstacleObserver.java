@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,8 @@ public final class ObstacleObserver {
             return null;
         }
         var now = clock.instant();
+        Function<Pod, NodeReadiness> node =
+                pod -> readiness.getOrDefault(pod.getMetadata().getUid(), NodeReadiness.UNKNOWN);
         var held = pods.stream().filter(pod -> PodDiagnosis.isHeldUp(pod, now)).findFirst();
         var missing = pods.size() < Objects.requireNonNullElse(podSet.getSpec().getReplicas(), 0)
                 ? notCreated(podSet)
@@ -80,10 +83,9 @@ public final class ObstacleObserver {
                         .flatMap(pod -> PodDiagnosis.of(pod, now).stream())
                         .findFirst())
                 .or(() -> held.flatMap(this::mount))
-                .or(() -> pods.stream()
-                        .flatMap(pod -> PodDiagnosis.running(
-                                pod, readiness.getOrDefault(pod.getMetadata().getUid(), NodeReadiness.UNKNOWN), now)
-                                .stream())
+                .or(() -> pods.stream() // A missing leader may only follow from the obstacle of another pod.
+                        .sorted(Comparator.comparing(pod -> node.apply(pod).lacksLeader()))
+                        .flatMap(pod -> PodDiagnosis.running(pod, node.apply(pod), now).stream())
                         .findFirst())
                 .orElse(null);
     }

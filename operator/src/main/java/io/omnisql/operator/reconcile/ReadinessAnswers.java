@@ -24,7 +24,8 @@ final class ReadinessAnswers {
                 problem.isEmpty() ? null : problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX)),
                 takesWrites(answer),
                 disk == null ? null : new DiskSpace(disk.sizeBytes(), disk.freeBytes()),
-                standby(answer.standby()));
+                standby(answer.standby()),
+                answer.waitsForLeader());
     }
 
     /** A node of the old engine reports no activity: each of its servers executes the writes. */

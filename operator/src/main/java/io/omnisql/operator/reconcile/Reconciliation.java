@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.dependent.ClusterObjects;
 import io.omnisql.operator.dependent.DesiredState;
+import io.omnisql.operator.dependent.LastResortServices;
 import io.omnisql.operator.dependent.MigrationNetworkPolicy;
 import io.omnisql.operator.dependent.Names;
 import io.omnisql.operator.dependent.PodVersions;
@@ -56,6 +57,10 @@ record Reconciliation(
 
     List<HasMetadata> wantedObjects(DesiredState desired) {
         var wanted = new ArrayList<>(ClusterObjects.of(desired));
+        observation
+                .view()
+                .lastResortPod()
+                .ifPresent(pod -> wanted.replaceAll(object -> LastResortServices.leadTo(pod, desired, object)));
         ReadWriteFallback.desired(desired, observation.followerAddresses()).ifPresent(wanted::add);
         if (!migration.oldPods(observation.view()).isEmpty()) {
             MigrationNetworkPolicy.desired(desired).ifPresent(wanted::add);
