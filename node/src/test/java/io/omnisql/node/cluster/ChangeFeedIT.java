@@ -203,6 +203,26 @@ class ChangeFeedIT {
         assertThat(cluster.query(SLOTS)).isEmpty();
     }
 
+    @Test
+    @Order(7)
+    void slotIsReleasedAndATermOpensWhileTheTableOfSlotsCannotBeWritten() throws SQLException {
+        cluster.recover();
+        cluster.execute("ROLLBACK PREPARED 'open'", "SELECT pg_create_logical_replication_slot('last', 'pgoutput')");
+        cluster.running().forEach(node -> node.awaitInPostgres("count(*) = 1" + ANCHOR));
+        TestNode leader = cluster.leader();
+        try (Connection direct = leader.connectToPostgres("postgres")) {
+            execute(direct, "BEGIN", "LOCK pg_omnisql_slots.state IN SHARE MODE", "PREPARE TRANSACTION 'lock'");
+        }
+
+        cluster.execute("SELECT pg_drop_replication_slot('last')");
+
+        cluster.running().forEach(node -> node.awaitInPostgres("count(catalog_xmin) = 0 FROM pg_replication_slots"));
+        leader.kill();
+        cluster.awaitLeaderOtherThan(leader.id());
+        cluster.execute("INSERT INTO other DEFAULT VALUES");
+        assertThat(cluster.query(SLOTS)).isEmpty();
+    }
+
     private void subscribe() throws SQLException {
         String ports = cluster.running().stream()
                 .map(node -> Integer.toString(node.sqlPort()))

@@ -29,6 +29,24 @@ public record SlotGuard(PostgresServer server) {
                        WHEN slot_type = 'logical' AND NOT temporary THEN bytes > ?
                 ELSE slot_name <> ? AND bytes > ? END""";
 
+    private static final String DROP_INVALID = """
+            SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+            WHERE slot_name = ? AND invalidation_reason IS NOT NULL""";
+
+    private static final String RESERVE = """
+            SELECT pg_create_physical_replication_slot(?, true)
+            WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = ?)""";
+
+    /**
+     * Gives a starting primary a valid slot for the node's WAL stream, before restored slots can take its place. The old one is invalid if
+     * the recovery took longer than {@code idle_replication_slot_timeout}.
+     */
+    public void reserveForStream() throws IOException {
+        String slot = PostgresServer.SYNCHRONOUS_STANDBY;
+        server.queries().execute(DROP_INVALID, slot);
+        server.queries().execute(RESERVE, slot, slot);
+    }
+
     /** Checks all slots once against this node's limits. */
     public void run() throws IOException {
         var _ = run(Long.MAX_VALUE);

@@ -18,12 +18,14 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Copies the leader's anchor to a node whose own one is too new for a slot. Both sides block. */
-record AnchorTransfer(PostgresServer server, Anchor anchor, PeerCalls peers) {
+final class AnchorTransfer {
     private static final Duration CALL_MAX = Duration.ofSeconds(30);
     private static final int PART_BYTES = 512 << 10;
     private static final long FREE_BYTES_MIN = 256L << 20;
+    private static final String STOPPING = "The node stops";
 
     /** The snapshots and rewrite mappings of logical decoding have their position in their names. */
     private static final String DECODING_FILES = """
@@ -36,11 +38,31 @@ record AnchorTransfer(PostgresServer server, Anchor anchor, PeerCalls peers) {
             WHERE array_to_string(lsn, '/')::pg_lsn - '0/0'
                 BETWEEN ? AND CASE WHEN path LIKE '%.snap' THEN ? ELSE ? END""";
 
+    private final PostgresServer server;
+    private final Anchor anchor;
+    private final PeerCalls peers;
+    private volatile CompletableFuture<byte[]> lastCall = new CompletableFuture<>();
+    private volatile boolean isClosed;
+
     /** The leader's anchor: its state file in Base64, and the files of logical decoding that the asking node lacks. */
     record Offer(Anchor.Positions positions, String state, List<String> paths) {}
 
     /** Asks for the bytes of a file from this offset on. An answer that is shorter than a full part ends the file. */
     record Part(String path, long offset) {}
+
+    AnchorTransfer(PostgresServer server, Anchor anchor, PeerCalls peers) {
+        this.server = server;
+        this.anchor = anchor;
+        this.peers = peers;
+    }
+
+    PostgresServer server() {
+        return server;
+    }
+
+    Anchor anchor() {
+        return anchor;
+    }
 
     /** Answers a peer that has sent the positions of its own anchor. */
     byte[] offer(byte[] request) throws IOException {
@@ -129,9 +151,19 @@ record AnchorTransfer(PostgresServer server, Anchor anchor, PeerCalls peers) {
     }
 
     private byte[] call(NodeId leader, PeerCalls.Kind kind, Object request) throws IOException {
-        return Blocking.await(
-                peers.call(leader, kind, Json.write(request), CALL_MAX),
-                CALL_MAX,
-                "The leader has not sent its anchor slot");
+        CompletableFuture<byte[]> answer = peers.call(leader, kind, Json.write(request), CALL_MAX)
+                .toCompletableFuture()
+                .copy();
+        lastCall = answer;
+        if (isClosed) {
+            throw new IOException(STOPPING);
+        }
+        return Blocking.await(answer, CALL_MAX, "The leader has not sent its anchor slot");
+    }
+
+    /** Makes the running {@link #fetch} and all later ones fail. Does not block. */
+    void close() {
+        isClosed = true;
+        boolean _ = lastCall.completeExceptionally(new IOException(STOPPING));
     }
 }

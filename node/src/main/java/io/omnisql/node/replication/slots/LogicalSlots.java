@@ -2,6 +2,7 @@ package io.omnisql.node.replication.slots;
 
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.base.health.Warning;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.postgres.guard.SlotGuard;
 import io.omnisql.node.replication.decided.WalProgress;
@@ -33,6 +34,7 @@ public final class LogicalSlots implements AutoCloseable {
     /** The least time between two restarts of the standby for an anchor. */
     private static final Duration RESTART_INTERVAL = Duration.ofSeconds(30);
 
+    private static final Duration END_MAX = Duration.ofSeconds(10);
     private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
     private final PostgresServer server;
@@ -84,16 +86,16 @@ public final class LogicalSlots implements AutoCloseable {
     }
 
     /** Restores the slots on a primary that has admitted no client yet, or reports them as lost. Blocks, but reads no WAL. */
-    public void primaryStarted(int timeline, List<Integer> history) throws IOException {
+    public void primaryStarted(int timeline, List<Integer> history) {
         roleEnded();
-        var primary = new PrimarySlots(server, transfer.anchor(), members, timeline);
         try {
-            primary.takeOver(history);
+            new SlotGuard(server).reserveForStream();
         } catch (IOException e) {
-            primary.close();
-            throw e;
+            LOG.warnf("The slot of the primary's WAL stream is not reserved: cause=%s", e.getMessage());
         }
-        if (keepsAnchor() || !primary.state().equals(SlotState.EMPTY)) {
+        var primary = new PrimarySlots(server, transfer.anchor(), members, timeline);
+        primary.takeOver(history);
+        if (keepsAnchor() || primary.isBehind() || !primary.state().equals(SlotState.EMPTY)) {
             begin(primary);
         }
     }
@@ -160,7 +162,7 @@ public final class LogicalSlots implements AutoCloseable {
         var guard = new SlotGuard(server);
         if (!(role instanceof PrimarySlots primary)) {
             guard.run();
-        } else if (primary.restored().isDone()) {
+        } else if (primary.isRestored()) {
             List<String> recorded =
                     primary.state().slots().stream().map(SlotState.Slot::name).toList();
             long freeBytes = members.get().stream()
@@ -253,6 +255,11 @@ public final class LogicalSlots implements AutoCloseable {
                 : current.state().status(progress.decided().point().end());
     }
 
+    /** What the primary cannot do for the slots. */
+    public List<Warning> warnings() {
+        return role instanceof PrimarySlots primary ? primary.warnings() : List.of();
+    }
+
     /** Sets the listener that runs when the {@link #status} may have changed. */
     public void onRefresh(Runnable next) {
         listener = next;
@@ -261,5 +268,11 @@ public final class LogicalSlots implements AutoCloseable {
     @Override
     public void close() {
         periodic.close();
+        transfer.close();
+    }
+
+    /** Waits for the threads, which write into the node's folder. Call it after {@link #close}, when PostgreSQL has stopped. */
+    public void awaitEnd() throws InterruptedException {
+        periodic.closeAndWait(END_MAX);
     }
 }

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.slots;
 
+import io.omnisql.base.health.Warning;
 import io.omnisql.node.postgres.guard.SlotGuard;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PostgresServer;
@@ -8,21 +9,24 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the table equal to the slots of one run of the primary. The table is flushed before the anchor advances, so in the WAL a new
- * floor precedes the removal of the catalog rows that the old one needed. Thread-safe; methods block unless they say otherwise.
+ * Restores the slots of one run of the primary, and then keeps their record up to date. If it cannot be written, the slots still work and
+ * can be dropped. Thread-safe; methods block unless they say otherwise.
  */
 final class PrimarySlots implements SlotRole {
     private static final Logger LOG = Logger.getLogger(PrimarySlots.class);
@@ -37,6 +41,24 @@ final class PrimarySlots implements SlotRole {
 
     private static final Duration COVERAGE_MAX = Duration.ofSeconds(15);
 
+    /** See {@link SlotRecorder#SlotRecorder}. */
+    private static final Duration HOLD_MAX = Duration.ofMinutes(1);
+
+    private static final Warning UNREAD = new Warning(
+            "slots_not_restored",
+            "The leader cannot read its table of replication slots, so all feeds wait."
+                    + " End the prepared transaction that locks pg_omnisql_slots.state; the log has the cause");
+
+    private static final Warning UNWRITTEN = new Warning(
+            "slots_not_recorded",
+            "The leader cannot write its table of replication slots, so a failover can lose them."
+                    + " Look for exhausted transaction ids, or a lock on pg_omnisql_slots.state; the log has the cause");
+
+    private static final Warning NO_ANCHOR = new Warning(
+            "slots_without_anchor",
+            "The leader cannot create its anchor slot, so members cannot repair theirs."
+                    + " Drop a slot or raise max_replication_slots; the log has the cause");
+
     /** A consumer can confirm any position, also one beyond the WAL. */
     private static final String SLOTS = """
             SELECT slot_name, datoid, plugin, failover, two_phase, confirmed_flush_lsn IS NOT NULL,
@@ -44,20 +66,28 @@ final class PrimarySlots implements SlotRole {
             FROM pg_replication_slots
             WHERE slot_type = 'logical' AND NOT temporary AND invalidation_reason IS NULL AND slot_name <> ? ORDER BY slot_name""";
 
+    private static final String INVALIDATED =
+            "SELECT slot_name, invalidation_reason FROM pg_replication_slots WHERE invalidation_reason IS NOT NULL";
+
     private static final String HAS_CONSUMER =
             "SELECT count(*) > 0 FROM pg_stat_activity WHERE backend_type = 'walsender' AND datid IS NOT NULL";
 
     private final PostgresServer server;
     private final Anchor anchor;
-    private final SlotTable table;
+    private final SlotRecorder recorder;
     private final Supplier<List<AnchorReport>> members;
     private final int timeline;
 
-    /** The losses that the table lacks. */
+    /** The losses that the state lacks. */
     private final Queue<SlotState.Loss> newLosses = new ConcurrentLinkedQueue<>();
 
     private volatile SlotState state = SlotState.EMPTY;
     private volatile CompletableFuture<Void> restored = CompletableFuture.completedFuture(null);
+
+    /** The history of a takeover that must be repeated; null otherwise. */
+    private volatile @Nullable List<Integer> unfinished;
+
+    private volatile boolean lacksAnchor;
     private volatile boolean isClosed;
     private volatile long preparedNanos = System.nanoTime();
     private volatile long coveredNanos = System.nanoTime();
@@ -71,65 +101,93 @@ final class PrimarySlots implements SlotRole {
 
     /** @param members returns the reports of the other nodes that keep anchors */
     PrimarySlots(PostgresServer server, Anchor anchor, Supplier<List<AnchorReport>> members, int timeline) {
+        this(server, anchor, members, timeline, HOLD_MAX);
+    }
+
+    PrimarySlots(
+            PostgresServer server,
+            Anchor anchor,
+            Supplier<List<AnchorReport>> members,
+            int timeline,
+            Duration holdMax) {
         this.server = server;
         this.anchor = anchor;
-        this.table = new SlotTable(server.queries());
+        this.recorder = new SlotRecorder(server.queries(), timeline, holdMax);
         this.members = members;
         this.timeline = timeline;
     }
 
     /**
-     * Creates the slots of the table and starts to advance them. Must run before clients are admitted. If it fails, the primary must
-     * stop, and the next one finds the same table.
+     * Creates the slots of the table and starts to advance them. Must run before clients are admitted. After a failure {@link #refresh}
+     * repeats it. Until then the anchor keeps what the slots need, and requests that use slots fail.
      *
      * @param history the earlier timelines, the oldest first. A table of any other one has come with a restored backup
      */
-    synchronized void takeOver(List<Integer> history) throws IOException {
-        SlotState stored = table.read();
-        boolean isOfThisCluster = stored.timeline() == timeline || history.contains(stored.timeline());
-        state = isOfThisCluster ? stored : SlotState.EMPTY;
-        List<CompletableFuture<Void>> advances = new ArrayList<>();
-        for (SlotState.Slot slot : state.slots()) {
-            restore(slot, history).ifPresent(advances::add);
+    synchronized void takeOver(List<Integer> history) {
+        try {
+            restoreAll(history);
+            unfinished = null;
+        } catch (IOException e) {
+            if (unfinished == null) {
+                LOG.warnf("The replication slots are not restored yet, retrying: cause=%s", e.getMessage());
+            }
+            unfinished = history;
         }
-        List<SlotState.Loss> losses = dropLost();
-        List<SlotState.Slot> kept = state.slots().stream()
-                .filter(slot -> losses.stream().noneMatch(loss -> loss.name().equals(slot.name())))
-                .toList();
-        SlotState next = next(kept.isEmpty() ? 0 : state.floor(), kept, losses);
-        if (!next.equals(stored)) {
-            write(next);
-        }
-        newLosses.removeAll(losses);
-        restored = CompletableFuture.allOf(advances.toArray(CompletableFuture[]::new));
     }
 
-    /** On its own timeline the primary still has its slots, but a crash may have moved them back. */
-    private Optional<CompletableFuture<Void>> restore(SlotState.Slot slot, List<Integer> history) throws IOException {
+    private void restoreAll(List<Integer> history) throws IOException {
+        requireOpen();
+        newLosses.clear();
+        long released = new FloorOrigin(server.queries()).position();
+        SlotState stored = recorder.read();
+        boolean isOfThisCluster = stored.timeline() == timeline || history.contains(stored.timeline());
+        state = isOfThisCluster ? stored : SlotState.EMPTY;
         var restoration = new SlotRestoration(server, () -> isClosed);
+        List<SlotState.Slot> present = new ArrayList<>();
+        for (SlotState.Slot slot : state.slots()) {
+            if (restore(restoration, slot, history, released)) {
+                present.add(slot);
+            }
+        }
+        List<SlotState.Loss> losses = dropLost();
+        SlotState valid = state.from(released);
+        List<SlotState.Slot> kept =
+                valid.slots().stream().filter(present::contains).toList();
+        SlotState next = next(kept.isEmpty() ? 0 : valid.floor(), kept, losses);
+        if (next.needsAnchors() || !next.equals(stored)) {
+            store(next, losses);
+        }
+        restored = CompletableFuture.allOf(present.stream()
+                .map(slot ->
+                        restoration.advance(slot, failure -> lost(slot.name(), String.valueOf(failure.getMessage()))))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Returns whether the slot is kept. On its own timeline the primary still has its slots, but a crash may have moved them back. */
+    private boolean restore(SlotRestoration restoration, SlotState.Slot slot, List<Integer> history, long released)
+            throws IOException {
         Optional<String> database = restoration.databaseOf(slot);
         if (database.isEmpty()) {
-            return Optional.empty();
+            return false;
         }
-        Optional<String> obstacle = obstacleTo(slot, history);
+        Optional<String> obstacle = obstacleTo(slot, history, released);
         if (obstacle.isPresent()) {
             lost(slot.name(), obstacle.get());
-            return Optional.empty();
+            return false;
         }
-        Consumer<IOException> onFailure = failure -> lost(slot.name(), String.valueOf(failure.getMessage()));
         try {
             if (state.timeline() != timeline) {
                 restoration.copy(slot, database.get());
             }
-            return Optional.of(restoration.advance(slot, onFailure));
+            return true;
         } catch (IOException e) {
-            onFailure.accept(e);
-            return Optional.empty();
+            lost(slot.name(), String.valueOf(e.getMessage()));
+            return false;
         }
     }
 
     /** Why this primary cannot have the slot; empty if it can. */
-    private Optional<String> obstacleTo(SlotState.Slot slot, List<Integer> history) throws IOException {
+    private Optional<String> obstacleTo(SlotState.Slot slot, List<Integer> history, long released) throws IOException {
         if (!server.hasLogicalWal()) {
             return Optional.of("the leader's wal_level was not logical");
         }
@@ -139,6 +197,9 @@ final class PrimarySlots implements SlotRole {
         if (state.timeline() != history.getLast()) {
             // Its vacuum may have removed catalog rows of a client's database, which invalidates no anchor.
             return Optional.of("an earlier leader did not keep the slot");
+        }
+        if (slot.position() < released) {
+            return Optional.of("the previous leader could not write the table of slots");
         }
         if (slot.definition().twoPhase()) {
             return Optional.of("a slot with two_phase does not survive a change of the leader");
@@ -160,10 +221,9 @@ final class PrimarySlots implements SlotRole {
     /** Reports a slot that the node has dropped. */
     synchronized void dropped(String name, String cause) throws IOException {
         var loss = new SlotState.Loss(name, cause, System.currentTimeMillis());
-        write(next(
-                state.floor(),
-                state.slots().stream().filter(slot -> !slot.name().equals(name)).toList(),
-                List.of(loss)));
+        List<SlotState.Slot> others =
+                state.slots().stream().filter(slot -> !slot.name().equals(name)).toList();
+        store(next(state.floor(), others, List.of(loss)), List.of());
     }
 
     private List<SlotState.Loss> dropLost() throws IOException {
@@ -182,6 +242,24 @@ final class PrimarySlots implements SlotRole {
         return restored.copy();
     }
 
+    /** Whether the slots exist at their positions, or are lost. Does not block. */
+    boolean isRestored() {
+        return unfinished == null && restored.isDone();
+    }
+
+    /** Whether the takeover or a write must be repeated. Does not block. */
+    boolean isBehind() {
+        return unfinished != null || recorder.isFailing();
+    }
+
+    /** Does not block. */
+    List<Warning> warnings() {
+        if (isBehind()) {
+            return List.of(unfinished != null ? UNREAD : UNWRITTEN);
+        }
+        return lacksAnchor ? List.of(NO_ANCHOR) : List.of();
+    }
+
     /** Before a request that may create a slot: lets the members create their anchors, so that these are older. */
     void prepare() throws IOException {
         expectedUntilNanos = System.nanoTime() + EXPECTATION.toNanos();
@@ -189,15 +267,22 @@ final class PrimarySlots implements SlotRole {
         awaitMembers(preparedNanos, member -> member.position() != 0);
     }
 
-    /** After such a request: writes the table, and waits until the members could restore a new slot. */
+    /**
+     * After such a request: writes the table, and waits until the members could restore a new slot. Fails if the table lacks a slot that
+     * this request may have created, because a failover would lose it without a report.
+     */
     void record() throws IOException {
         update();
+        if (recorder.isFailing() && System.nanoTime() - coveredNanos < 0 && recorder.lacksSlotOf(state)) {
+            throw new IOException("The table of replication slots cannot be written");
+        }
         awaitMembers(coveredNanos, member -> state.isCoveredBy(member.position()));
     }
 
     /** A member that is late does not fail the request. It repairs its anchor, and avoids the leadership until then. */
     private void awaitMembers(long deadlineNanos, Predicate<AnchorReport> condition) {
         while (!isClosed
+                && !recorder.isFailing()
                 && System.nanoTime() - deadlineNanos < 0
                 && !members.get().stream().allMatch(condition)) {
             LockSupport.parkNanos(POLL.toNanos());
@@ -211,23 +296,30 @@ final class PrimarySlots implements SlotRole {
 
     @Override
     public void refresh() throws IOException {
-        if (restored.isDone()) {
+        List<Integer> history = unfinished;
+        if (history != null) {
+            takeOver(history);
+        } else if (restored.isDone()) {
             update();
         }
-        if (state.needsAnchors() && members.get().stream().anyMatch(member -> member.position() == 0)) {
+        if (state.needsAnchors() && !isBehind() && members.get().stream().anyMatch(member -> member.position() == 0)) {
             logStandbySnapshot();
         }
     }
 
     private synchronized void update() throws IOException {
         requireOpen();
+        if (!isRestored()) {
+            throw new IOException("The replication slots are not restored yet");
+        }
         List<SlotState.Loss> losses = dropLost();
         SlotState next = observe(losses);
         Optional<SlotState.Slot> oldest = next.oldest();
         if (oldest.isPresent() && !next.isCoveredBy(anchor.position())) {
-            mayHaveAnchor = true;
-            anchor.copyFrom(oldest.get().name());
+            copyAnchor(oldest.get());
             next = observe(losses); // The slot may have advanced before the copy.
+        } else {
+            lacksAnchor = false;
         }
         long now = System.nanoTime();
         if (next.needsAnchors() && !state.needsAnchors()) {
@@ -239,13 +331,26 @@ final class PrimarySlots implements SlotRole {
         boolean isUrgent = next.needsAnchors() != state.needsAnchors()
                 || !next.definitions().equals(state.definitions())
                 || !losses.isEmpty();
-        if (isUrgent || (now - writeNanos >= 0 && !next.equals(state))) {
-            write(next);
-            newLosses.removeAll(losses);
+        if (isUrgent || (now - writeNanos >= 0 && (recorder.isFailing() || !next.equals(state)))) {
+            store(next, losses);
         }
-        if (mayHaveAnchor && !state.needsAnchors()) {
+        if (mayHaveAnchor && !state.needsAnchors() && recorder.floor() == 0) {
             anchor.drop();
             mayHaveAnchor = false;
+        }
+    }
+
+    /** Clients can take all places for slots. They must then still be able to drop one. */
+    private void copyAnchor(SlotState.Slot oldest) {
+        mayHaveAnchor = true;
+        try {
+            anchor.copyFrom(oldest.name());
+            lacksAnchor = false;
+        } catch (IOException e) {
+            if (!lacksAnchor) {
+                LOG.warnf("The anchor slot cannot be created, retrying: cause=%s", e.getMessage());
+            }
+            lacksAnchor = true;
         }
     }
 
@@ -257,10 +362,32 @@ final class PrimarySlots implements SlotRole {
                 || System.nanoTime() - expectedUntilNanos < 0
                 || (state.needsAnchors() && server.queries().single(HAS_CONSUMER, row -> row.getBoolean(1)));
         long floor = found.stream().mapToLong(each -> each.slot.position()).reduce(walEnd, Math::min);
+        List<SlotState.Slot> slots =
+                found.stream().filter(Found::isFinished).map(Found::slot).toList();
         return next(
                 needsAnchors ? floor : 0,
-                found.stream().filter(Found::isFinished).map(Found::slot).toList(),
-                losses);
+                slots,
+                Stream.concat(losses.stream(), invalidated(slots).stream()).toList());
+    }
+
+    /** The recorded slots that PostgreSQL has invalidated. They stay at this primary, so that their consumers get its error. */
+    private List<SlotState.Loss> invalidated(List<SlotState.Slot> valid) throws IOException {
+        Set<String> gone =
+                state.slots().stream().map(SlotState.Slot::name).collect(Collectors.toCollection(HashSet::new));
+        valid.forEach(slot -> gone.remove(slot.name()));
+        if (gone.isEmpty()) {
+            return List.of();
+        }
+        long now = System.currentTimeMillis();
+        return server
+                .queries()
+                .list(
+                        INVALIDATED,
+                        row -> new SlotState.Loss(
+                                row.getString(1), "PostgreSQL has invalidated the slot: " + row.getString(2), now))
+                .stream()
+                .filter(loss -> gone.contains(loss.name()))
+                .toList();
     }
 
     private static Found found(ResultSet row) throws SQLException {
@@ -275,11 +402,15 @@ final class PrimarySlots implements SlotRole {
         return floor == 0 && losses.isEmpty() ? SlotState.EMPTY : new SlotState(timeline, floor, slots, losses);
     }
 
-    private void write(SlotState next) throws IOException {
+    private void store(SlotState next, List<SlotState.Loss> losses) throws IOException {
         requireOpen();
-        table.write(next);
+        recorder.store(next);
         state = next;
+        newLosses.removeAll(losses);
         writeNanos = System.nanoTime() + WRITE_PERIOD.toNanos();
+        if (recorder.isFailing()) {
+            expectedUntilNanos = System.nanoTime(); // No member learns of the expectation.
+        }
     }
 
     private void requireOpen() throws IOException {
@@ -290,7 +421,8 @@ final class PrimarySlots implements SlotRole {
 
     @Override
     public void maintainAnchor() throws IOException {
-        if (state.needsAnchors() && restored.isDone() && anchor.advance(state.floor())) {
+        long floor = recorder.floor();
+        if (floor != 0 && isRestored() && anchor.advance(floor)) {
             logStandbySnapshot();
         }
     }

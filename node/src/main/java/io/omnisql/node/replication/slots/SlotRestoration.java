@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -29,11 +30,11 @@ final class SlotRestoration {
     /** It doubles after each attempt. */
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
 
-    /** All clients wait for a copy. The pauses add up to 3 s. */
-    private static final int COPY_ATTEMPTS_MAX = 6;
+    /** All clients wait for the copies, so these share their retries. The pauses add up to 3 s. */
+    private static final int COPY_RETRIES_MAX = 5;
 
     /** Only feeds wait for an advance. The pauses add up to 51 s. */
-    private static final int ADVANCE_ATTEMPTS_MAX = 10;
+    private static final int ADVANCE_RETRIES_MAX = 9;
 
     /** A refused request or plugin, no free slot, an invalidated slot or a closed database, and missing or damaged files. */
     private static final Pattern PERMANENT = Pattern.compile("(0A|22|42)...|53400|55000|58P01|XX...");
@@ -45,6 +46,7 @@ final class SlotRestoration {
 
     private final PostgresServer server;
     private final BooleanSupplier hasEnded;
+    private final AtomicInteger copyRetries = new AtomicInteger();
 
     /** @param hasEnded whether this run of the primary has ended */
     SlotRestoration(PostgresServer server, BooleanSupplier hasEnded) {
@@ -69,7 +71,7 @@ final class SlotRestoration {
      * created at a later position than its own.
      */
     void copy(SlotState.Slot slot, String database) throws IOException {
-        retry(slot, COPY_ATTEMPTS_MAX, () -> copyOnce(slot, database));
+        retry(slot, copyRetries, COPY_RETRIES_MAX, () -> copyOnce(slot, database));
     }
 
     private void copyOnce(SlotState.Slot slot, String database) throws IOException {
@@ -98,7 +100,7 @@ final class SlotRestoration {
         return CompletableFuture.runAsync(
                 () -> {
                     try {
-                        retry(slot, ADVANCE_ATTEMPTS_MAX, () -> advanceOnce(slot));
+                        retry(slot, new AtomicInteger(), ADVANCE_RETRIES_MAX, () -> advanceOnce(slot));
                     } catch (IOException e) {
                         onFailure.accept(e);
                     }
@@ -115,17 +117,18 @@ final class SlotRestoration {
         LOG.infof("Replication slot restored: slot=%s position=%s", slot.name(), position);
     }
 
-    private void retry(SlotState.Slot slot, int attemptsMax, Periodic.Task step) throws IOException {
-        for (int attempt = 1; !hasEnded.getAsBoolean(); attempt++) {
+    private void retry(SlotState.Slot slot, AtomicInteger retries, int retriesMax, Periodic.Task step)
+            throws IOException {
+        while (!hasEnded.getAsBoolean()) {
             try {
                 step.run();
                 return;
             } catch (IOException e) {
-                if (attempt == attemptsMax || isPermanent(e) || !server.acceptsSessions()) {
+                if (retries.get() == retriesMax || isPermanent(e) || !server.acceptsSessions()) {
                     throw e;
                 }
                 LOG.warnf("Replication slot not restored yet, retrying: slot=%s cause=%s", slot.name(), e.getMessage());
-                LockSupport.parkNanos(FIRST_PAUSE.toNanos() << (attempt - 1));
+                LockSupport.parkNanos(FIRST_PAUSE.toNanos() << retries.getAndIncrement());
             }
         }
         throw new IOException("The primary's term has ended");

@@ -60,6 +60,16 @@ record SlotState(int timeline, long floor, List<Slot> slots, List<Loss> losses) 
         return slots.stream().allMatch(slot -> anchor != 0 && anchor <= slot.position);
     }
 
+    /** What remains when anchors may be at this position, which is 0 for none. See {@link FloorOrigin}. */
+    SlotState from(long position) {
+        if (position <= floor) {
+            return this;
+        }
+        List<Slot> kept =
+                slots.stream().filter(slot -> slot.position >= position).toList();
+        return new SlotState(timeline, kept.isEmpty() ? 0 : position, kept, losses);
+    }
+
     List<Definition> definitions() {
         return slots.stream().map(Slot::definition).toList();
     }

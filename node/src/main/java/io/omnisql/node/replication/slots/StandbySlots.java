@@ -4,6 +4,7 @@ import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.postgres.jdbc.JdbcSession;
+import io.omnisql.postgres.jdbc.Queries;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.SlotFiles;
@@ -78,7 +79,7 @@ final class StandbySlots implements SlotRole {
         return last.state.isCoveredBy(last.anchor) ? AnchorReport.Coverage.COMPLETE : AnchorReport.Coverage.INCOMPLETE;
     }
 
-    /** A primary writes the table before its term opens. If one has not, it keeps no slots, and the table is obsolete. */
+    /** A primary writes the table before its term opens. If one has not, its successor restores no slots from it. */
     @Override
     public void refresh() throws IOException {
         long applied = progress.applied().point().end();
@@ -88,9 +89,15 @@ final class StandbySlots implements SlotRole {
         } else if (seen == null) {
             return;
         }
-        SlotState stored = new SlotTable(server.queries()).read();
+        SlotState stored = read(server.queries());
         SlotState state = stored.timeline() < openedTimeline ? SlotState.EMPTY : stored;
         seen = new Seen(state, state.needsAnchors() ? anchor.position() : 0, applied);
+    }
+
+    /** The slots for which the primary keeps the catalog rows. It resets the origin after it has written the table, hence the order. */
+    static SlotState read(Queries queries) throws IOException {
+        long released = new FloorOrigin(queries).position();
+        return new SlotTable(queries).read().from(released);
     }
 
     @Override

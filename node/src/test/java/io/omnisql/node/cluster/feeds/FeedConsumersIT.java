@@ -183,7 +183,7 @@ class FeedConsumersIT {
         assertConsumersFollow();
     }
 
-    /** The lock of a prepared transaction stops each new primary before it writes the table of slots. */
+    /** The lock of a prepared transaction delays each new primary before it writes the table of slots. */
     @Test
     @Order(5)
     void slotsSurviveALeaderThatIsKilledWhileItRestoresThem() throws IOException, SQLException {

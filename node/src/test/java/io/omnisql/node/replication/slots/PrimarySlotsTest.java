@@ -1,11 +1,18 @@
 package io.omnisql.node.replication.slots;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.omnisql.base.concurrent.Idleness;
+import io.omnisql.base.health.Warning;
 import io.omnisql.base.settings.PostgresVersion;
+import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.postgres.TransactionIdLimit;
 import io.omnisql.node.postgres.guard.SlotGuard;
+import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.TestPostgres;
@@ -13,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -164,6 +172,185 @@ class PrimarySlotsTest {
         primary.refresh();
 
         assertLost(primary, "too much WAL");
+    }
+
+    @Test
+    void slotIsRestoredAndDroppedWithoutTransactionIds() throws IOException {
+        TransactionIdLimit.reach(postgres);
+
+        PrimarySlots primary = promoted(2, 1);
+
+        assertKept(primary);
+        assertThat(primary.warnings()).extracting(Warning::kind).containsExactly("slots_not_recorded");
+        request(primary, "SELECT pg_drop_replication_slot('feed')");
+        primary.refresh();
+        assertThat(session.rows("TABLE pg_replication_slots")).isEmpty();
+    }
+
+    @Test
+    void membersLearnWithoutTransactionIdsThatTheLastSlotIsGone() throws IOException {
+        PrimarySlots primary = primary(1);
+        TransactionIdLimit.reach(postgres);
+
+        request(primary, "SELECT pg_drop_replication_slot('feed')");
+        primary.refresh();
+
+        assertThat(session.rows("TABLE pg_replication_slots")).isEmpty();
+        assertThat(viewOfMembers().needsAnchors()).isFalse();
+        TransactionIdLimit.lift(postgres);
+        awaitNoWarnings(primary);
+        assertThat(new SlotTable(postgres.server().queries()).read()).isEqualTo(SlotState.EMPTY);
+        assertThat(session.rows("TABLE pg_replication_origin")).isEmpty();
+    }
+
+    /** The anchor of a member that was away still covers the recorded position, but vacuum may have removed the catalog rows. */
+    @Test
+    void slotIsLostIfTheLeaderHasPassedItsRecordedPosition() throws IOException {
+        PrimarySlots primary = passRecordedPosition();
+        session.execute("SELECT pg_copy_logical_replication_slot('omnisql_anchor', 'of_member')");
+        primary.maintainAnchor();
+        assertThat(anchor.position()).isEqualTo(Lsn.parse(session.single(POSITION)));
+        anchor.copyFrom("of_member");
+        session.execute("SELECT pg_drop_replication_slot('of_member')");
+
+        assertLost(promoted(2, 1), "the previous leader could not write the table of slots");
+    }
+
+    @Test
+    void slotSurvivesARestartWithoutTransactionIdsAndIsThenProtectedAgain() throws IOException {
+        passRecordedPosition();
+        PrimarySlots restarted = primary(1);
+        assertThat(viewOfMembers().slots()).isEmpty();
+
+        TransactionIdLimit.lift(postgres);
+        awaitNoWarnings(restarted);
+
+        position = session.single(POSITION);
+        assertThat(new FloorOrigin(postgres.server().queries()).position()).isZero();
+        assertKept(promoted(2, 1));
+    }
+
+    private PrimarySlots passRecordedPosition() throws IOException {
+        var primary = new PrimarySlots(postgres.server(), anchor, List::of, 1, Duration.ZERO);
+        primary.takeOver(List.of());
+        primary.restored().join();
+        TransactionIdLimit.reach(postgres);
+        request(primary, "SELECT pg_replication_slot_advance('feed', pg_current_wal_flush_lsn())");
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            primary.refresh();
+            return viewOfMembers().slots().isEmpty();
+        });
+        return primary;
+    }
+
+    @Test
+    void newSlotIsNotAcknowledgedWhileTheTableCannotBeWritten() throws IOException {
+        PrimarySlots primary = primary(1);
+        TransactionIdLimit.reach(postgres);
+
+        assertThatThrownBy(() -> request(primary, "SELECT pg_copy_logical_replication_slot('feed', 'new')"))
+                .hasMessageContaining("cannot be written");
+
+        assertThat(viewOfMembers().slots()).extracting(SlotState.Slot::name).containsExactly("feed");
+        request(primary, "SELECT pg_drop_replication_slot('new')");
+    }
+
+    @Test
+    void feedsWaitWhileAPreparedTransactionHidesTheTable() throws IOException {
+        session.execute("SELECT pg_drop_replication_slot('feed')");
+        session.execute("BEGIN; LOCK pg_omnisql_slots.state; PREPARE TRANSACTION 'lock'");
+        var primary = new PrimarySlots(postgres.server(), anchor, List::of, 2);
+
+        primary.takeOver(List.of(1));
+
+        assertThat(primary.warnings()).extracting(Warning::kind).containsExactly("slots_not_restored");
+        assertThatThrownBy(primary::prepare).hasMessageContaining("not restored yet");
+        session.execute("ROLLBACK PREPARED 'lock'");
+        awaitNoWarnings(primary);
+        primary.restored().join();
+        assertKept(primary);
+    }
+
+    @Test
+    void slotCanBeDroppedWhenNoPlaceIsLeftForTheAnchor() throws IOException {
+        PrimarySlots primary = primary(1);
+        anchor.drop();
+        leavePlaces(0);
+        primary.refresh();
+        assertThat(primary.warnings()).extracting(Warning::kind).containsExactly("slots_without_anchor");
+
+        request(primary, "SELECT pg_drop_replication_slot('other_1')");
+
+        assertThat(primary.warnings()).isEmpty();
+        assertThat(anchor.position()).isEqualTo(Lsn.parse(position));
+    }
+
+    @Test
+    void restoredSlotsLeaveAPlaceForTheStreamOfTheNode() throws IOException, InterruptedException {
+        session.execute("SELECT pg_drop_replication_slot('feed')");
+        leavePlaces(1);
+        var progress = new WalProgress(TestPostgres.VERSION, LogPoint.ORIGIN, WalProgress.Events.NONE);
+        PeerCalls silent = (_, _, _, _) -> new CompletableFuture<>();
+        var slots = new LogicalSlots(postgres.server(), progress, silent, List::of, new Idleness(), false);
+
+        try (slots) {
+            slots.primaryStarted(2, List.of(1));
+
+            assertThat(session.rows("SELECT FROM pg_replication_slots WHERE slot_name = 'omnisql_log'"))
+                    .hasSize(1);
+            assertThat(slots.status())
+                    .singleElement()
+                    .extracting(SlotStatus::loss)
+                    .asString()
+                    .startsWith("53400");
+        }
+        slots.awaitEnd();
+    }
+
+    @Test
+    void invalidatedSlotOfAClientIsReportedAndThatOfTheNodeIsReplaced() throws IOException {
+        assumeTrue(
+                TestPostgres.VERSION != PostgresVersion.V17, "SKIPPED: PostgreSQL 17 does not invalidate idle slots");
+        PrimarySlots primary = primary(1);
+        var guard = new SlotGuard(postgres.server());
+        guard.reserveForStream();
+        String valid = "SELECT slot_name FROM pg_replication_slots WHERE invalidation_reason IS NULL";
+        postgres.server()
+                .reload(Map.of("wal_level", "logical", "idle_replication_slot_timeout", "1s"), Duration.ofMinutes(1));
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            session.execute("CHECKPOINT");
+            return session.rows(valid).isEmpty();
+        });
+
+        primary.refresh();
+        guard.reserveForStream();
+
+        assertThat(primary.state().status(0))
+                .containsExactly(new SlotStatus("feed", null, "PostgreSQL has invalidated the slot: idle_timeout"));
+        assertThat(session.single(valid)).isEqualTo("omnisql_log");
+    }
+
+    private void leavePlaces(int count) throws IOException {
+        session.execute("""
+                SELECT pg_create_physical_replication_slot('other_' || n)
+                FROM generate_series(1, current_setting('max_replication_slots')::int - %d - (SELECT count(*) FROM pg_replication_slots)) n""".formatted(count));
+    }
+
+    private void request(PrimarySlots primary, String sql) throws IOException {
+        primary.prepare();
+        session.execute(sql);
+        primary.record();
+    }
+
+    private SlotState viewOfMembers() throws IOException {
+        return StandbySlots.read(postgres.server().queries());
+    }
+
+    private static void awaitNoWarnings(PrimarySlots primary) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> {
+            primary.refresh();
+            return primary.warnings().isEmpty();
+        });
     }
 
     private void assertKept(PrimarySlots primary) throws IOException {
