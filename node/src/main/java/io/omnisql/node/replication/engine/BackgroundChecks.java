@@ -2,11 +2,13 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.base.health.Warning;
 import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.damage.DamageChecks;
 import io.omnisql.node.replication.role.RoleMachine;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,11 @@ final class BackgroundChecks implements AutoCloseable {
         return damage.mark().problem().or(() -> health.problem(roleFailure)).or(collations::problem);
     }
 
+    /** What needs a person about slots and subscriptions. */
+    List<Warning> logicalReplicationWarnings() {
+        return guards.warnings();
+    }
+
     /** Runs before the node becomes ready. */
     void standbyOpened() {
         health.checkLibraries(Replication.CATALOG_CHANGING);
@@ -77,5 +84,6 @@ final class BackgroundChecks implements AutoCloseable {
     /** Waits for the running checks. A late one could mark damage after the node has set this copy aside. */
     void awaitEnd() throws InterruptedException {
         periodic.closeAndWait(END_MAX);
+        guards.awaitEnd();
     }
 }

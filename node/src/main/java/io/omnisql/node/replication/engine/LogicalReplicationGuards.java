@@ -2,14 +2,18 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.base.health.Warning;
 import io.omnisql.node.postgres.guard.SubscriptionGuard;
 import io.omnisql.node.postgres.guard.WorkerGuard;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.primary.RunningPrimary;
+import io.omnisql.node.replication.slots.LogicalSlots;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -23,15 +27,17 @@ final class LogicalReplicationGuards {
     /** New subscriptions and barriers write WAL, and so end the idleness. */
     private static final Duration IDLE_PERIOD = Duration.ofSeconds(2);
 
-    /** Slots are checked once in so many periods. */
-    private static final int SLOT_PERIODS = 5;
+    private static final Duration SLOT_PERIOD = Duration.ofSeconds(1);
+
+    /** A slot keeps no more WAL while none is written. */
+    private static final Duration IDLE_SLOT_PERIOD = Duration.ofSeconds(10);
 
     private final PostgresServer server;
     private final LocalDatabase database;
     private final WorkerGuard workers;
 
-    /** Only the periodic thread uses it. */
-    private long periods;
+    /** That of the last primary. */
+    private volatile SubscriptionGuard subscriptions;
 
     /** Only the thread that controls PostgreSQL uses it. */
     private @Nullable RunningPrimary checked;
@@ -40,10 +46,12 @@ final class LogicalReplicationGuards {
         this.server = server;
         this.database = database;
         this.workers = new WorkerGuard(server);
+        this.subscriptions = new SubscriptionGuard(server);
     }
 
     void start(Periodic periodic, Idleness idleness) {
-        periodic.start("logical-replication-guards", PERIOD, idleness, IDLE_PERIOD, this::run);
+        periodic.start("subscription-guard", PERIOD, idleness, IDLE_PERIOD, this::secureSubscriptions);
+        periodic.start("slot-guard", SLOT_PERIOD, idleness, IDLE_SLOT_PERIOD, this::dropHarmfulSlots);
         periodic.start("subscription-workers", PERIOD, idleness, IDLE_PERIOD, this::restartWorkers);
     }
 
@@ -54,29 +62,47 @@ final class LogicalReplicationGuards {
             return;
         }
         checked = primary;
+        subscriptions = new SubscriptionGuard(server);
         try {
             // A promotion has changed when the workers of subscriptions restart.
             server.queries().execute("SELECT pg_reload_conf()");
-            new SubscriptionGuard(server).disableUnsecured();
+            subscriptions.disableUnsecured();
         } catch (IOException e) {
-            LOG.warnf("The new primary's subscriptions could not be checked: cause=%s", e.getMessage());
+            LOG.warnf("The new primary's subscriptions could not be checked, retrying: cause=%s", e.getMessage());
         }
     }
 
-    private void run() {
-        if (!database.hasAcceptedSessions()) {
-            return;
-        }
+    /** What needs a person. Does not block. */
+    List<Warning> warnings() {
+        List<Warning> ofSubscriptions = database.primary() == null ? List.of() : subscriptions.warnings();
+        return Stream.concat(database.slots().warnings().stream(), ofSubscriptions.stream())
+                .toList();
+    }
+
+    /** See {@link LogicalSlots#awaitEnd}. */
+    void awaitEnd() throws InterruptedException {
+        database.slots().awaitEnd();
+    }
+
+    private void secureSubscriptions() {
         try {
             if (database.primary() != null) {
-                new SubscriptionGuard(server).secure();
+                subscriptions.secure();
             }
+        } catch (IOException e) {
+            LOG.debugf("Subscriptions could not be checked: cause=%s", e.getMessage());
+        }
+    }
+
+    /** Has a thread of its own, so that a locked subscription does not let a slot fill the disk. */
+    private void dropHarmfulSlots() {
+        try {
             // A starting primary restores its slots first.
-            if (periods++ % SLOT_PERIODS == 0 && (database.running() != null || database.standby() != null)) {
+            if (database.hasAcceptedSessions() && (database.running() != null || database.standby() != null)) {
                 database.slots().dropHarmful();
             }
         } catch (IOException e) {
-            LOG.debugf("Subscriptions and slots could not be checked: cause=%s", e.getMessage());
+            LOG.debugf("Slots could not be checked: cause=%s", e.getMessage());
         }
     }
 

@@ -1,8 +1,11 @@
 package io.omnisql.node.postgres.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.base.health.Warning;
+import io.omnisql.node.postgres.TransactionIdLimit;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.TestPostgres;
@@ -47,6 +50,31 @@ class GuardsTest {
 
             assertThat(session.single("SELECT subname FROM pg_subscription WHERE subenabled"))
                     .isEqualTo("careful");
+        }
+    }
+
+    @Test
+    void subscriptionThatANewPrimaryCannotDisableIsDisabledLater() throws IOException {
+        try (var postgres = TestPostgres.start();
+                PostgresSession session = postgres.session()) {
+            subscribe(postgres, session, "hasty", "local");
+            TransactionIdLimit.reach(postgres);
+            var guard = new SubscriptionGuard(postgres.server());
+            assertThatThrownBy(guard::disableUnsecured).hasMessageStartingWith("54000");
+            guard.secure();
+            assertThat(guard.warnings()).extracting(Warning::kind).containsExactly("subscription_not_secured");
+
+            TransactionIdLimit.lift(postgres);
+            subscribe(postgres, session, "later", "local");
+            // No log acknowledges the commits of the guard.
+            postgres.server().reload(Map.of("synchronous_standby_names", ""), Duration.ofMinutes(1));
+            guard.secure();
+
+            assertThat(session.single("SELECT subname FROM pg_subscription WHERE subenabled"))
+                    .isEqualTo("later");
+            assertThat(session.single("SELECT bool_and(subsynccommit = 'on') FROM pg_subscription"))
+                    .isEqualTo("t");
+            assertThat(guard.warnings()).isEmpty();
         }
     }
 
