@@ -181,7 +181,9 @@ public final class Router {
     }
 
     private boolean suitsOwnNode() {
-        if (session.holder() == Site.LEADER || !request.isComplete()) {
+        // A primary without a majority still answers the local reads that no standby could take.
+        boolean isCutOffPrimary = cluster.own() == Site.LEADER && !cluster.hasLeader();
+        if ((session.holder() == Site.LEADER && !isCutOffPrimary) || !request.isComplete()) {
             return false;
         }
         Effects mentioned = mentioned();
@@ -194,7 +196,7 @@ public final class Router {
         if (mentioned.has(Kind.CURSOR) && session.holder() == Site.STANDBY) {
             return true;
         }
-        return settings.readLevel() != ReadLevel.LEADER && !session.isSerializable() && onlyReads(mentioned);
+        return settings.readLevel() != ReadLevel.LEADER && (!session.isSerializable() || isCutOffPrimary) && onlyReads(mentioned);
     }
 
     private boolean onlyReads(Effects mentioned) {

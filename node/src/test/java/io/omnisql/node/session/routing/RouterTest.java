@@ -40,6 +40,9 @@ class RouterTest {
             local                       | SELECT f(); FETCH c                             | STANDBY OWN_NODE PLAIN
             local no-leader             | BEGIN READ ONLY; SELECT 1                       | STANDBY OWN_NODE PLAIN
             local no-leader             | DELETE FROM t                                   | wait
+            leader primary no-leader    | SELECT 1                                        | wait
+            local primary no-leader     | DELETE FROM t                                   | wait
+            local primary no-leader tied serializable | SELECT 1                          | LEADER OWN_NODE PLAIN
             local                       | BEGIN; SELECT 1                                 | LEADER ANY PLAIN
             local read-only             | BEGIN; SELECT 1                                 | STANDBY OWN_NODE PLAIN
             local read-only             | BEGIN READ WRITE                                | LEADER ANY PLAIN
