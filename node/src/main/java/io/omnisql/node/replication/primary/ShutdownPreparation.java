@@ -5,6 +5,8 @@ import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.PrimaryTuning;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jboss.logging.Logger;
 
 /**
@@ -21,6 +23,16 @@ record ShutdownPreparation(PostgresServer server) implements Runnable {
 
     private static final int CHECKPOINTS_MAX = 3;
 
+    /** Whether another checkpoint pays off after those that took so long. On a slow disk each takes as long as the one before. */
+    static boolean needsAnother(List<Duration> taken) {
+        if (taken.isEmpty()) {
+            return true;
+        }
+        Duration last = taken.getLast();
+        boolean hasShrunk = taken.size() == 1 || last.multipliedBy(2).compareTo(taken.get(taken.size() - 2)) <= 0;
+        return taken.size() < CHECKPOINTS_MAX && last.compareTo(SHORT) >= 0 && hasShrunk;
+    }
+
     @Override
     public void run() {
         try {
@@ -28,12 +40,11 @@ record ShutdownPreparation(PostgresServer server) implements Runnable {
             // PostgreSQL admits a new session only after it has told its processes of the new settings.
             try (PostgresSession session = server.session(LOGIN_MAX)) {
                 session.deadline(TOTAL_MAX);
-                for (int count = 0; count < CHECKPOINTS_MAX; count++) {
+                List<Duration> taken = new ArrayList<>();
+                while (needsAnother(taken)) {
                     long startNanos = System.nanoTime();
                     session.execute("CHECKPOINT");
-                    if (System.nanoTime() - startNanos < SHORT.toNanos()) {
-                        return;
-                    }
+                    taken.add(Duration.ofNanos(System.nanoTime() - startNanos));
                 }
             }
         } catch (IOException e) {
