@@ -131,7 +131,8 @@ final class Leadership {
                     isHealthy,
                     position,
                     source == null ? 0 : source.xmin(),
-                    database.slots().report(source == null ? 0 : source.catalogXmin()));
+                    database.slots().report(source == null ? 0 : source.catalogXmin()),
+                    null);
             var _ = parts.peers()
                     .call(leader, PeerCalls.Kind.STANDBY_REPORT, report.encode(), REPORT_MAX)
                     .thenAccept(collations::received); // After a failure the next report follows soon.

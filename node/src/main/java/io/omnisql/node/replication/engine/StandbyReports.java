@@ -1,11 +1,14 @@
 package io.omnisql.node.replication.engine;
 
 import io.omnisql.node.replication.primary.StandbyLag;
+import io.omnisql.node.replication.role.Fitness;
+import io.omnisql.node.replication.role.LeaderComparison;
 import io.omnisql.node.replication.slots.AnchorReport;
 import io.omnisql.omnipaxos.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The leader's view of the other nodes' standbys, from the reports that they send several times a second. Thread-safe. */
 final class StandbyReports {
@@ -41,29 +45,45 @@ final class StandbyReports {
      * @param replayed how far its PostgreSQL has the WAL; 0 if it has no data or does not know yet
      * @param xmin the oldest transaction that its queries need; 0 for none
      * @param anchor earlier releases neither send nor read it
+     * @param fitness null from an earlier release, which also ignores it
      */
-    record Report(boolean canLead, boolean isHealthy, long replayed, long xmin, AnchorReport anchor) {
+    record Report(
+            boolean canLead,
+            boolean isHealthy,
+            long replayed,
+            long xmin,
+            AnchorReport anchor,
+            @Nullable Fitness fitness) {
         private static final int BYTES = 2 + 2 * Long.BYTES;
 
         Report(boolean canLead, boolean isHealthy, long replayed, long xmin) {
-            this(canLead, isHealthy, replayed, xmin, AnchorReport.NONE);
+            this(canLead, isHealthy, replayed, xmin, AnchorReport.NONE, null);
         }
 
         byte[] encode() {
             byte[] ofAnchor = anchor.encode();
-            var bytes = new byte[BYTES + ofAnchor.length];
-            ByteBuffer.wrap(bytes)
+            var bytes = new byte[BYTES + ofAnchor.length + (fitness == null ? 0 : Fitness.BYTES)];
+            ByteBuffer out = ByteBuffer.wrap(bytes)
                     .put((byte) (canLead ? 1 : 0))
                     .put((byte) (isHealthy ? 1 : 0))
                     .putLong(replayed)
                     .putLong(xmin)
                     .put(ofAnchor);
+            if (fitness != null) {
+                fitness.encode(out);
+            }
             return bytes;
         }
 
         static Report decode(byte[] bytes) {
             ByteBuffer in = ByteBuffer.wrap(bytes);
-            return new Report(in.get() != 0, in.get() != 0, in.getLong(), in.getLong(), AnchorReport.decode(in));
+            return new Report(
+                    in.get() != 0,
+                    in.get() != 0,
+                    in.getLong(),
+                    in.getLong(),
+                    AnchorReport.decode(in),
+                    Fitness.decode(in));
         }
     }
 
@@ -87,6 +107,19 @@ final class StandbyReports {
     /** The most advanced of these nodes that is healthy, could lead now and has this coverage of the logical slots. */
     Optional<NodeId> withCoverage(Collection<NodeId> members, AnchorReport.Coverage coverage, long nowNanos) {
         return mostAdvanced(members, report -> report.isHealthy && report.anchor.coverage() == coverage, nowNanos);
+    }
+
+    /** Those of these nodes that are healthy, could lead now and report their fitness. */
+    synchronized List<LeaderComparison.Follower> followers(Collection<NodeId> members, long nowNanos) {
+        List<LeaderComparison.Follower> followers = new ArrayList<>();
+        reports.forEach((node, last) -> {
+            Fitness fitness = last.report.fitness;
+            boolean isFresh = members.contains(node) && nowNanos - last.nanos <= FRESH_NANOS;
+            if (isFresh && fitness != null && last.report.canLead && last.report.isHealthy) {
+                followers.add(new LeaderComparison.Follower(node, fitness, last.report.replayed));
+            }
+        });
+        return followers;
     }
 
     /** Whether this node keeps anchors, but has not reported one that covers the slots. */

@@ -196,7 +196,9 @@ public final class Router {
         if (mentioned.has(Kind.CURSOR) && session.holder() == Site.STANDBY) {
             return true;
         }
-        return settings.readLevel() != ReadLevel.LEADER && (!session.isSerializable() || isCutOffPrimary) && onlyReads(mentioned);
+        return settings.readLevel() != ReadLevel.LEADER
+                && (!session.isSerializable() || isCutOffPrimary)
+                && onlyReads(mentioned);
     }
 
     private boolean onlyReads(Effects mentioned) {

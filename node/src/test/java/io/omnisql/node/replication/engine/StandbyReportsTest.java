@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.replication.engine.StandbyReports.Report;
 import io.omnisql.node.replication.primary.StandbyLag;
+import io.omnisql.node.replication.role.Fitness;
+import io.omnisql.node.replication.slots.AnchorReport;
 import io.omnisql.omnipaxos.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +32,19 @@ class StandbyReportsTest {
         assertThat(reports.mostAdvanced(MEMBERS, 1, 0)).contains(A);
         assertThat(reports.lastResort(MEMBERS, 0)).contains(B);
         assertThat(reports.mostAdvanced(MEMBERS, 1, second(2))).isEmpty();
+    }
+
+    @Test
+    void fitnessTravelsWithAndWithoutAnAnchorAndEarlierReleasesIgnoreIt() {
+        var fitness = new Fitness(2, Duration.ofMillis(3), true);
+        for (var anchor : List.of(AnchorReport.NONE, new AnchorReport(AnchorReport.Coverage.COMPLETE, 1, 2, 3))) {
+            var report = new Report(true, true, 100, 0, anchor, fitness);
+            var ofEarlierRelease = new Report(true, true, 100, 0, anchor, null);
+
+            assertThat(Report.decode(report.encode())).isEqualTo(report);
+            assertThat(Report.decode(ofEarlierRelease.encode())).isEqualTo(ofEarlierRelease);
+            assertThat(report.encode()).startsWith(ofEarlierRelease.encode());
+        }
     }
 
     @Test
