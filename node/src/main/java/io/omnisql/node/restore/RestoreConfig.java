@@ -29,4 +29,8 @@ public interface RestoreConfig extends StoreConfig {
 
     /** A standby cluster replays a commit only when it is this old. */
     Optional<Duration> delay();
+
+    /** Whether the source's superusers can log in at a standby cluster. */
+    @WithDefault("false")
+    boolean superuser();
 }

@@ -14,6 +14,7 @@ import io.omnisql.postgres.server.PostgresParameters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Creates the servers for SQL clients, for a member or a standby cluster. */
 record ClientPorts(NodeParts parts, ComponentSettings settings) {
@@ -22,6 +23,17 @@ record ClientPorts(NodeParts parts, ComponentSettings settings) {
 
     /** The server follows changes of pg_hba.conf until {@code periodic} is closed. */
     PgServer sqlServer(Replication replication, ClientLog log, Periodic periodic) {
+        return sqlServer(replication, log, periodic, UnaryOperator.identity());
+    }
+
+    /** The same for a standby cluster. Its roles are those of another cluster, which must not decide who gets at this machine's files. */
+    PgServer standbySqlServer(Replication replication, ClientLog log, Periodic periodic) {
+        boolean admitsSuperusers = parts.config().restore().superuser();
+        return sqlServer(replication, log, periodic, rules -> admitsSuperusers ? rules : rules.withoutSuperusers());
+    }
+
+    private PgServer sqlServer(
+            Replication replication, ClientLog log, Periodic periodic, UnaryOperator<HbaRules> restriction) {
         NodeConfig config = parts.config();
         NodeConfig.Sql sql = config.sql();
         int clientsMax =
@@ -39,7 +51,7 @@ record ClientPorts(NodeParts parts, ComponentSettings settings) {
                 clientsMax,
                 Math.max(clientsMax, Limits.UNAUTHENTICATED_MAX),
                 settings.routerSecret(),
-                () -> rules.map(HbaFile::get).orElse(HbaRules.DEFAULT));
+                () -> restriction.apply(rules.map(HbaFile::get).orElse(HbaRules.DEFAULT)));
         return new PgServer(
                 parts.vertx(), port, parts.certificates().ofSqlPort().orElse(null), replication, log);
     }

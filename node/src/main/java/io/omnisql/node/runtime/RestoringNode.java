@@ -42,7 +42,7 @@ final class RestoringNode implements RestoreHost, AutoCloseable {
             loops = EventLoops.begin(parts.vertx());
         }
         var periodic = new Periodic();
-        PgServer sql = ports.sqlServer(replication, server.log().clients(), periodic);
+        PgServer sql = ports.standbySqlServer(replication, server.log().clients(), periodic);
         SqlService http = ports.httpService(sql);
         Closeable ending = () -> {
             parts.sqlApi().serve(null);

@@ -51,6 +51,12 @@ class StandbyIT {
         source = configure("source", 2, Map.of("OMNISQL_BACKUP_LOCATION", location.toString()))
                 .startAll();
         awaitArchived();
+        try (Connection superuser = source.leader().connectToPostgres(TestCluster.DATABASE)) {
+            TestCluster.execute(
+                    superuser,
+                    "CREATE ROLE postgres SUPERUSER LOGIN PASSWORD 'secret'",
+                    "CREATE ROLE deputy LOGIN PASSWORD 'secret' IN ROLE postgres");
+        }
         source.execute("CREATE TABLE numbers (n int)", "INSERT INTO numbers VALUES (1)");
         Map<String, String> settings = Map.of("OMNISQL_RESTORE_LOCATION", location.toString(), STANDBY, "true");
         prompt = configure("prompt", 1, settings);
@@ -90,6 +96,19 @@ class StandbyIT {
         awaitHealth(node, "diskFreeBytes");
         new BackupClient(node).awaitMetric("omnisql_disk_size_bytes [1-9].*");
         assertThat(source.node(1).order(PROMOTE, "{}").body()).contains("no_standby");
+        for (String role : List.of("postgres", "deputy")) {
+            assertRefused("28000", () -> logIn(node, role));
+        }
+
+        node.kill();
+        node.set("OMNISQL_RESTORE_SUPERUSER", "true");
+        node.start();
+        awaitRows(node, NUMBERS, "1");
+        logIn(node, "postgres");
+    }
+
+    private static void logIn(TestNode node, String role) throws SQLException {
+        node.connect(role, TestCluster.DATABASE, Map.of("password", "secret")).close();
     }
 
     @Test

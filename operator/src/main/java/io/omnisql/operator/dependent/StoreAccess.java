@@ -38,7 +38,9 @@ record StoreAccess(
                 ? List.of()
                 : Stream.concat(
                                 Stream.ofNullable(spec.backup()).map(StoreAccess::ofBackup),
-                                spec.fromBackup().stream().map(StoreAccess::ofRestore))
+                                spec.fromBackup().stream()
+                                        .map(restore -> ofRestore(
+                                                restore, spec.superuser().enabled())))
                         .toList();
     }
 
@@ -51,7 +53,7 @@ record StoreAccess(
                 BACKUP, backup.store(), encryption == null ? null : encryption.identitySecretName(), settings);
     }
 
-    private static StoreAccess ofRestore(BootstrapSpec.FromBackup restore) {
+    private static StoreAccess ofRestore(BootstrapSpec.FromBackup restore, boolean hasSuperuser) {
         var settings = new TreeMap<String, String>();
         putIfSet(settings, "ARCHIVE", restore.archive());
         putIfSet(settings, "BACKUP", restore.backup());
@@ -61,6 +63,7 @@ record StoreAccess(
         if (restore.standby() != null) { // The promotion is a request to the node, so that it replaces no pod.
             settings.put("STANDBY", "true");
             putIfSet(settings, "DELAY", restore.standby().delay());
+            putIfSet(settings, "SUPERUSER", hasSuperuser ? "true" : null);
         }
         return new StoreAccess(RESTORE, restore.store(), restore.identitySecretName(), settings);
     }

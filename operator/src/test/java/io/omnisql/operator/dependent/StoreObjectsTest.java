@@ -119,6 +119,16 @@ class StoreObjectsTest {
     }
 
     @Test
+    void standbyClusterAdmitsSuperusersOnlyIfItsOwnSpecHasOne() {
+        String standby = "bootstrap: {fromBackup: {store: {location: 's3://b'}, standby: {}}}";
+        String admits = "OMNISQL_RESTORE_SUPERUSER=true";
+
+        assertThat(settings(desired(standby, false), Role.MEMBER)).doesNotContain(admits);
+        assertThat(settings(desired(standby + ", superuser: {enabled: true}", false), Role.MEMBER))
+                .contains(admits);
+    }
+
+    @Test
     void userCanKeepTheWayToTheStoreClosed() {
         assertThat(egress(desired(
                         "backup: {store: {location: 's3://b', credentialsSecretName: store, allowEgress: false}}",

@@ -14,9 +14,11 @@ public final class HbaRules {
     static final int CHARACTERS_MAX = 256 << 10;
 
     private final List<Rule> rules;
+    private final boolean admitSuperusers;
 
-    private HbaRules(List<Rule> rules) {
+    private HbaRules(List<Rule> rules, boolean admitSuperusers) {
         this.rules = List.copyOf(rules);
+        this.admitSuperusers = admitSuperusers;
     }
 
     /** Throws {@link IllegalArgumentException} with the line's number if a rule is malformed or cannot be enforced. */
@@ -40,7 +42,7 @@ public final class HbaRules {
         if (rules.isEmpty() || rules.size() > RULES_MAX) {
             throw new IllegalArgumentException("there must be 1 to " + RULES_MAX + " rules, not " + rules.size());
         }
-        return new HbaRules(rules);
+        return new HbaRules(rules, true);
     }
 
     /** A backslash at the end of a line continues it, even within quotes or a comment. */
@@ -52,6 +54,16 @@ public final class HbaRules {
             line = lines.next();
         }
         return joined.append(line).toString();
+    }
+
+    /** The same rules, but none of them applies to a role that is a superuser or can become one. */
+    public HbaRules withoutSuperusers() {
+        return new HbaRules(rules, false);
+    }
+
+    /** If false, the server must look for such a role before it calls {@link #forRole}. */
+    public boolean admitSuperusers() {
+        return admitSuperusers;
     }
 
     /** Whether the server must ask clients for certificates. */

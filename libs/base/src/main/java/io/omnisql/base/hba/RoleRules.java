@@ -18,6 +18,11 @@ public final class RoleRules {
         this.rules = rules;
     }
 
+    /** For a role that no rule admits. */
+    public static RoleRules none(String role) {
+        return new RoleRules(role, Set.of(), List.of());
+    }
+
     /** The role's name. */
     public String role() {
         return role;

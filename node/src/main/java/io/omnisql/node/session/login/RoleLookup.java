@@ -51,6 +51,10 @@ public final class RoleLookup implements AutoCloseable {
                      WHERE oid >= 16384 AND rolpassword IS NOT NULL ORDER BY oid LIMIT 1)
             """;
 
+    private static final String CAN_BECOME_SUPERUSER = """
+            SELECT EXISTS (SELECT FROM pg_catalog.pg_authid client, pg_catalog.pg_authid super
+                            WHERE client.rolname = ?::pg_catalog.text AND super.rolsuper AND pg_catalog.pg_has_role(client.oid, super.oid, 'SET'))""";
+
     private final Replication replication;
     private final PrimaryQuery primary;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
@@ -79,8 +83,13 @@ public final class RoleLookup implements AutoCloseable {
         return lookup.found;
     }
 
-    /** The rules that concern the role. Asks PostgreSQL only if they depend on memberships, and can then fail like {@link #find}. */
+    /** The rules that concern the role. Asks PostgreSQL only if they depend on its attributes or memberships, and can then fail like {@link #find}. */
     public CompletionStage<RoleRules> select(HbaRules rules, String role) {
+        if (!rules.admitSuperusers()) {
+            return whenCurrent(() -> replication.queries().single(CAN_BECOME_SUPERUSER, row -> row.getBoolean(1), role)
+                    ? RoleRules.none(role)
+                    : rules.forRole(role, readMemberships(role)));
+        }
         return rules.needMemberships()
                 ? whenCurrent(() -> rules.forRole(role, readMemberships(role)))
                 : CompletableFuture.completedFuture(rules.forRole(role, Set.of()));
