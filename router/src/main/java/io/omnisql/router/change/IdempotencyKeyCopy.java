@@ -25,10 +25,10 @@ final class IdempotencyKeyCopy implements AutoCloseable {
                 pg_snapshot_xmax(snapshot)::xid, ARRAY(SELECT pg_snapshot_xip(snapshot)::xid))
             FROM pg_current_snapshot() AS snapshot""";
 
-    /** Only a forged result is larger than this, and it could be too large for COPY. */
+    /** Expired keys are included, because the group's clock may be ahead. Only a forged result is larger than this, and too large for COPY. */
     private static final String KEYS = """
             SELECT rolname, key, expires, result FROM pg_omnisql.idempotency_keys k JOIN pg_roles r ON r.oid = role
-            WHERE expires > now() AND octet_length(result) < 64 << 20 AND\s""";
+            WHERE octet_length(result) < 64 << 20 AND\s""";
 
     /** A node creates its table at the first use of a key. It stores none for a function that writes nothing. */
     private static final String CREATE_STORE = "/* omnisql: idempotency_key=copy */ SELECT omnisql.layout() IS NULL";

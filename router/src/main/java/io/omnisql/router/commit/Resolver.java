@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jboss.logging.Logger;
 
@@ -18,9 +19,19 @@ public final class Resolver {
     private static final Logger LOG = Logger.getLogger(Resolver.class);
     private static final int DELETED_MAX = 100_000;
 
+    /** A failover can reuse transaction ids, and a clock can be wrong. So both must call a decision old, unless its date cannot be true. */
+    private static final String FORGET = """
+            DELETE FROM omnisql.decision WHERE ctid = ANY (ARRAY(
+              SELECT ctid FROM omnisql.decision
+              WHERE age(xmin) > age($1::xid8::xid) AND decided_at NOT BETWEEN $2::timestamptz - $3::interval AND $2::timestamptz + $3::interval
+                AND encode(id, 'hex') <> ALL ($4) LIMIT %d))""".formatted(DELETED_MAX);
+
     private final Catalog catalog;
     private final Groups groups;
     private final Map<Integer, Instant> oldest = new ConcurrentHashMap<>();
+    private final Map<Integer, AgedTransactions> transactions = new ConcurrentHashMap<>();
+
+    private record Limit(String transaction, String now) {}
 
     /** It works only when it is called. */
     public Resolver(Catalog catalog) {
@@ -28,11 +39,11 @@ public final class Resolver {
         this.groups = catalog.groups();
     }
 
-    /** Ends the transactions that have been prepared in this group for more than a second, as far as their homes answer. */
+    /** Ends the transactions that have been prepared in this group for more than a second, or at a date in the future, as far as their homes answer. */
     public void resolve(int group) {
         List<Row> prepared = groups.ask(group, system -> system.execute("""
                 SELECT gid, extract(epoch FROM prepared)::bigint FROM pg_prepared_xacts
-                WHERE database = current_database() AND prepared < clock_timestamp() - interval '1 s' ORDER BY prepared"""));
+                WHERE database = current_database() AND abs(extract(epoch FROM clock_timestamp() - prepared)) > 1 ORDER BY prepared"""));
         if (prepared.isEmpty()) {
             oldest.remove(group);
         } else {
@@ -66,21 +77,19 @@ public final class Resolver {
     /** Deletes old decisions, if all groups answer. A decision is inserted before its participants are prepared. */
     public void forget() {
         List<Integer> all = catalog.refresh().groups();
-        Map<Integer, String> limits = new HashMap<>();
+        transactions.keySet().retainAll(all);
+        Map<Integer, Limit> limits = new HashMap<>();
         for (int group : all) { // Before the question, so that what is prepared after it is younger.
-            limits.put(
-                    group,
-                    groups.ask(
-                            group,
-                            system -> system.row("SELECT now() - $1::interval", Decision.KEPT.toString())
-                                    .text(0)));
+            Row state =
+                    groups.ask(group, system -> system.row("SELECT pg_snapshot_xmin(pg_current_snapshot()), now()"));
+            OptionalLong before = transactions
+                    .computeIfAbsent(group, _ -> new AgedTransactions())
+                    .before(state.number(0), System.nanoTime());
+            before.ifPresent(id -> limits.put(group, new Limit(Long.toString(id), state.text(1))));
         }
         String needed = Sql.array(pending(all).stream().map(Decision::id).toList());
-        for (int group : all) {
-            groups.ask(group, system -> system.query("""
-                    DELETE FROM omnisql.decision WHERE ctid = ANY (ARRAY(
-                      SELECT ctid FROM omnisql.decision WHERE decided_at < $1 AND encode(id, 'hex') <> ALL ($2) LIMIT %d))""".formatted(DELETED_MAX), limits.get(group), needed));
-        }
+        limits.forEach((group, limit) -> groups.ask(
+                group, system -> system.query(FORGET, limit.transaction, limit.now, Decision.KEPT.toString(), needed)));
     }
 
     /** Whether a transaction is prepared whose decision is in this group. */
