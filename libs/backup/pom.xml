@@ -22,6 +22,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.omnisql</groupId>
+      <artifactId>omnisql-base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.opendal</groupId>
       <artifactId>opendal</artifactId>
       <version>${opendal.version}</version>

@@ -7,6 +7,7 @@ import io.omnisql.backup.leader.Refusal;
 import io.omnisql.backup.leader.Task;
 import io.omnisql.backup.leader.WalReader;
 import io.omnisql.base.concurrent.Blocking;
+import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
@@ -18,7 +19,6 @@ import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.login.ReadLevel;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -52,7 +52,12 @@ record LedCluster(BackupParts parts, Primary primary, BackupCalls calls) impleme
                 parts.clusterName(),
                 Long.toUnsignedString(first.systemId()),
                 parts.server().version().major(),
-                Instant.now());
+                time().now());
+    }
+
+    @Override
+    public ClusterTime time() {
+        return parts.replicator().time();
     }
 
     @Override

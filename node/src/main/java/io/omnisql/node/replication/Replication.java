@@ -1,5 +1,6 @@
 package io.omnisql.node.replication;
 
+import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
@@ -7,6 +8,7 @@ import io.omnisql.postgres.jdbc.Queries;
 import io.omnisql.postgres.protocol.SqlError;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,11 @@ public interface Replication {
 
     /** Whether this node is a read replica, which refuses writes. */
     boolean isReadReplica();
+
+    /** The time by the members' clocks. A node without peers has only its own. */
+    default ClusterTime time() {
+        return ClusterTime.agreed(Instant.now());
+    }
 
     /**
      * The latest term in this node's log; null if there is none or another node has begun to take over. The term may have ended

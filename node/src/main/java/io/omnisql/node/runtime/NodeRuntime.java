@@ -312,6 +312,7 @@ final class NodeRuntime implements AutoCloseable {
     private void collectWarnings(Components built) {
         NodeWarnings warnings = parts.view().warnings();
         started.push(warnings.add("replication", built.replicator.report()::warnings));
+        started.push(warnings.add("clocks", built.replicator.clocks()::warnings));
     }
 
     /** Connects status, health, metrics, SQL over HTTP and the console with the components. */

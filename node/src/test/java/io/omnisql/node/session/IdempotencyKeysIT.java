@@ -173,6 +173,42 @@ class IdempotencyKeysIT {
     }
 
     @Test
+    void storeOfAnEarlierReleaseKeepsItsKeys() throws SQLException {
+        first.run("INSERT INTO t DEFAULT VALUES");
+        try (Connection superuser = CLUSTER.leader().connectToPostgres(CLUSTER.database())) {
+            TestCluster.execute(
+                    superuser,
+                    "DROP FUNCTION pg_omnisql.claim_key(bytea, timestamptz), pg_omnisql.store_result(bytea, bytea, boolean, timestamptz, timestamptz)");
+        }
+
+        second.run("INSERT INTO t DEFAULT VALUES");
+
+        assertThat(second.value("SELECT count(*) FROM t")).isEqualTo("1");
+    }
+
+    @Test
+    void keyExpiresOnlyWhenTheClocksOfPrimaryAndClusterAgree() throws SQLException {
+        first.run("INSERT INTO t DEFAULT VALUES");
+        String store = "SELECT pg_omnisql.store_result('%s', 'result', true, now() + '%2$s', now() + '%2$s')";
+        String isKept = "SELECT pg_omnisql.claim_key('%s', now() + '%s') IS NOT NULL";
+        try (Connection superuser = CLUSTER.leader().connectToPostgres(CLUSTER.database())) {
+            TestCluster.execute(
+                    superuser,
+                    store.formatted("stored while behind", "30 days"),
+                    store.formatted("stored before a jump", "0 days"),
+                    "UPDATE pg_omnisql.idempotency_keys SET expires = expires - interval '30 days' WHERE key IN ('stored while behind', 'stored before a jump')",
+                    store.formatted("stored while ahead", "-30 days"));
+
+            assertThat(TestCluster.query(superuser, isKept.formatted("stored before a jump", "-30 days")))
+                    .containsExactly("t");
+            assertThat(TestCluster.query(superuser, isKept.formatted("stored before a jump", "0 days")))
+                    .containsExactly("f");
+            assertThat(TestCluster.query(superuser, isKept.formatted("stored while behind", "0 days")))
+                    .containsExactly("t");
+        }
+    }
+
+    @Test
     void roleThatMayOnlyInsertHasItsOwnKeysWhichTheOwnerCannotTouch() throws IOException {
         String role = CLUSTER.role() + "_writer";
         first.run(

@@ -2,9 +2,11 @@ package io.omnisql.backup.archive;
 
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.StoreException;
+import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -117,6 +119,11 @@ public final class Archive {
 
     /** Lists the archive. It needs no key, and one request for each 4 GiB of WAL and about three for each backup. */
     public Catalog catalog() throws IOException {
+        return catalog(ClusterTime.agreed(Instant.now()));
+    }
+
+    /** The same for the cluster that writes the archive. The time tells which verification of a backup is the last. */
+    public Catalog catalog(ClusterTime time) throws IOException {
         List<BaseBackup> backups = new ArrayList<>();
         Map<String, Verification> verifications = new HashMap<>();
         List<String> incomplete = new ArrayList<>();
@@ -126,7 +133,7 @@ public final class Archive {
             Optional<BaseBackup> backup = undamaged(folderOf(id) + BACKUP, BaseBackup.class)
                     .filter(read -> id.equals(read.id()) && isComplete(read));
             backup.ifPresentOrElse(backups::add, () -> incomplete.add(id));
-            lastVerification(id).ifPresent(last -> verifications.put(id, last));
+            lastVerification(id, time).ifPresent(last -> verifications.put(id, last));
         }
         backups.sort(Comparator.comparing(BaseBackup::endLsn).thenComparing(BaseBackup::finishedAt));
         List<RestorePoint> points = new ArrayList<>();
@@ -137,17 +144,20 @@ public final class Archive {
         return new Catalog(backups, verifications, wal.ranges(), points, incomplete);
     }
 
-    private Optional<Verification> lastVerification(String backupId) throws IOException {
+    private Optional<Verification> lastVerification(String backupId, ClusterTime time) throws IOException {
         String folder = folderOf(backupId);
         Optional<Verification> first = undamaged(folder + VERIFICATION, Verification.class);
         List<String> later = store.list(verificationsOf(backupId));
         if (later.isEmpty()) {
             return first;
         }
-        return Stream.concat(
-                        first.stream(),
-                        undamaged(verificationsOf(backupId) + later.getLast(), Verification.class).stream())
-                .max(Comparator.comparing(Verification::at));
+        String future = ArchiveJson.nameAt(time.now().plus(ClusterTime.TOLERANCE));
+        String last = later.reversed().stream()
+                .filter(name -> name.compareTo(future) <= 0)
+                .findFirst()
+                .orElse(later.getLast());
+        return Stream.concat(first.stream(), undamaged(verificationsOf(backupId) + last, Verification.class).stream())
+                .min(Verification.byAge(time));
     }
 
     private static boolean isComplete(BaseBackup read) {
@@ -228,9 +238,9 @@ public final class Archive {
     }
 
     /** The ids of the backups that have a lease. */
-    public Set<String> leased() throws IOException {
+    public Set<String> leased(ClusterTime time) throws IOException {
         return Lease.list(store, root).stream()
-                .filter(lease -> !lease.hasEnded())
+                .filter(lease -> !lease.hasEnded(time))
                 .map(Lease.Stored::backupId)
                 .collect(Collectors.toSet());
     }
@@ -262,7 +272,7 @@ public final class Archive {
      * Deletes what the plan names. Backups cease to count before their files and their WAL go, so an interruption leaves no backup that
      * cannot be restored. After that, a failure keeps nothing else from going. What a lock still protects stays until a later call.
      */
-    public void expire(Expiry plan) throws IOException {
+    public void expire(Expiry plan, ClusterTime time) throws IOException {
         var deletions = new Deletions(store);
         List<IOException> failures = new ArrayList<>();
         List<String> withdrawn = new ArrayList<>();
@@ -273,7 +283,7 @@ public final class Archive {
             });
         }
         boolean isWalUnneeded = failures.isEmpty();
-        attempt(failures, () -> wal.prune(segment -> isWalUnneeded && plan.covers(segment)));
+        attempt(failures, () -> wal.prune(segment -> isWalUnneeded && plan.covers(segment), time));
         for (String id : withdrawn) {
             attempt(failures, () -> deleteFiles(deletions, id));
         }
@@ -283,10 +293,10 @@ public final class Archive {
         attempt(
                 failures,
                 () -> deletions.tryDelete(Lease.list(store, root).stream()
-                        .filter(Lease.Stored::hasEnded)
+                        .filter(lease -> lease.hasEnded(time))
                         .map(Lease.Stored::key)
                         .toList()));
-        attempt(failures, store::deleteLeftovers);
+        attempt(failures, () -> store.deleteLeftovers(time.reached()));
         if (!failures.isEmpty()) {
             throw failures.getFirst();
         }

@@ -2,6 +2,7 @@ package io.omnisql.backup.archive;
 
 import io.omnisql.backup.archive.WalArchive.Completeness;
 import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,14 +78,14 @@ final class CompletenessRecords {
     }
 
     /** Deletes the older records, and those of a clock that was far ahead, which would hide all others. */
-    void prune() throws IOException {
+    void prune(ClusterTime time) throws IOException {
         var deletions = new Deletions(store);
-        String future = folderAt(Instant.now().plus(CLOCK_ERROR_MAX));
+        String future = folderAt(time.now().plus(CLOCK_ERROR_MAX));
         Deque<String> outdated = new ArrayDeque<>();
         int kept = 0;
         for (String hour : hours()) {
             if (hour.compareTo(future) > 0) {
-                boolean _ = deletions.tryDeleteFolder(hour);
+                boolean _ = time.isConfirmed() && deletions.tryDeleteFolder(hour);
             } else if (kept >= KEPT) {
                 outdated.addFirst(hour);
             } else {

@@ -1,6 +1,8 @@
 package io.omnisql.backup.archive;
 
+import io.omnisql.base.time.ClusterTime;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,20 +24,23 @@ public record Expiry(
      * failed its verification, and all that follows. Without a restorable backup it keeps all WAL. No backup may be running, because
      * incomplete ones go.
      *
+     * @param time tells which dates cannot be true
      * @param leased the ids of the backups that restores read; they stay with all later WAL and restore points
      */
-    public static Expiry of(Catalog catalog, Instant oldest, Set<String> leased) {
+    public static Expiry of(Catalog catalog, ClusterTime time, Instant oldest, Set<String> leased) {
         List<BaseBackup> restorable = catalog.restorable();
         if (restorable.isEmpty()) {
             return new Expiry(catalog.incomplete(), List.of(), 0, Optional.empty());
         }
-        BaseBackup first = restorable.reversed().stream()
-                .filter(backup -> !backup.finishedAt().isAfter(oldest) && !catalog.isVerifiedAs(backup, false))
-                .findFirst()
-                .orElse(restorable.getFirst());
+        Optional<BaseBackup> oldEnough = withCredibleDates(catalog, time).reversed().stream()
+                .filter(restorable::contains)
+                .filter(backup -> isOld(backup, oldest) && !catalog.isVerifiedAs(backup, false))
+                .findFirst();
+        BaseBackup first = oldEnough.orElse(restorable.getFirst());
         List<BaseBackup> all = catalog.backups();
         List<BaseBackup> expired = all.subList(0, all.indexOf(first)).stream()
-                .filter(backup -> !backup.finishedAt().isAfter(oldest) && !leased.contains(backup.id()))
+                .filter(backup -> oldEnough.isPresent() || isOld(backup, oldest))
+                .filter(backup -> !leased.contains(backup.id()))
                 .toList();
         long firstSegment = all.stream()
                 .filter(backup -> !expired.contains(backup))
@@ -60,6 +65,23 @@ public record Expiry(
                         .toList(),
                 firstSegment,
                 verified);
+    }
+
+    private static boolean isOld(BaseBackup backup, Instant oldest) {
+        return !backup.finishedAt().isAfter(oldest);
+    }
+
+    /** The backups are in the order of their WAL. A date before that of an earlier backup may come from a clock that was behind. */
+    private static List<BaseBackup> withCredibleDates(Catalog catalog, ClusterTime time) {
+        List<BaseBackup> credible = new ArrayList<>();
+        for (BaseBackup backup : catalog.backups()) {
+            Instant date = backup.finishedAt();
+            if (!time.isFuture(date)
+                    && (credible.isEmpty() || !date.isBefore(credible.getLast().finishedAt()))) {
+                credible.add(backup);
+            }
+        }
+        return credible;
     }
 
     /** Whether this segment goes. */

@@ -4,9 +4,11 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.RetryingStore;
+import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executors;
@@ -14,6 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,10 +36,15 @@ public final class Lease implements AutoCloseable {
             Thread.ofPlatform().name("restore-lease").daemon().factory());
     private @Nullable String key; // Guarded by this.
 
-    /** A lease in the store. */
-    record Stored(String key, Instant until, String backupId) {
-        boolean hasEnded() {
-            return Instant.now().isAfter(until);
+    /** A lease in the store. {@code until} is by the clock of the restoring machine, and {@code storedAt} by that of the store. */
+    record Stored(String key, Instant until, Instant storedAt, String backupId) {
+        /** Both clocks must agree, unless one has given a date that cannot be true. */
+        boolean hasEnded(ClusterTime time) {
+            List<Instant> renewals = Stream.of(until.minus(VALIDITY), storedAt)
+                    .filter(date -> !time.isFuture(date))
+                    .toList();
+            return !renewals.isEmpty()
+                    && renewals.stream().allMatch(date -> time.reached().isAfter(date.plus(VALIDITY)));
         }
     }
 
@@ -50,12 +58,17 @@ public final class Lease implements AutoCloseable {
     }
 
     static List<Stored> list(ObjectStore store, String root) throws IOException {
-        return store.list(root).stream()
-                .map(NAME::matcher)
-                .filter(Matcher::matches)
-                .map(name -> new Stored(
-                        root + name.group(), Instant.ofEpochSecond(Long.parseLong(name.group(1))), name.group(2)))
-                .toList();
+        List<Stored> leases = new ArrayList<>();
+        for (String each : store.list(root)) {
+            Matcher name = NAME.matcher(each);
+            if (name.matches()) {
+                Instant until = Instant.ofEpochSecond(Long.parseLong(name.group(1)));
+                // A lease that has gone since the listing may have been renewed.
+                Instant storedAt = store.storedAt(root + each).orElse(Instant.MAX);
+                leases.add(new Stored(root + each, until, storedAt, name.group(2)));
+            }
+        }
+        return leases;
     }
 
     private synchronized void renew() {

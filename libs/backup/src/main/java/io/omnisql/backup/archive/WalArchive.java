@@ -2,6 +2,7 @@ package io.omnisql.backup.archive;
 
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.StoreException;
+import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -372,7 +373,7 @@ public final class WalArchive {
     }
 
     /** Deletes the objects that a larger one contains, the expired segments, and outdated records, unless a lock protects them. */
-    void prune(LongPredicate isExpired) throws IOException {
+    void prune(LongPredicate isExpired, ClusterTime time) throws IOException {
         var deletions = new Deletions(store);
         List<String> folders = folders();
         try (var listings =
@@ -387,7 +388,7 @@ public final class WalArchive {
                 }
             }
         }
-        completeness.prune();
+        completeness.prune(time);
     }
 
     private static List<String> unneeded(List<WalObject> sorted, LongPredicate isExpired) {

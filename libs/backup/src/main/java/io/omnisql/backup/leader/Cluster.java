@@ -2,6 +2,7 @@ package io.omnisql.backup.leader;
 
 import io.omnisql.backup.archive.ArchiveInfo;
 import io.omnisql.backup.archive.WalPosition;
+import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.util.Map;
 
@@ -9,6 +10,9 @@ import java.util.Map;
 public interface Cluster {
     /** Describes the cluster's archive. */
     ArchiveInfo archiveInfo();
+
+    /** The time by the members' clocks. Does not block. */
+    ClusterTime time();
 
     /** The history files of the decided timelines, by timeline. */
     Map<Integer, String> histories();

@@ -82,8 +82,9 @@ public final class Coordinator implements AutoCloseable {
     private Report.Wal wal() {
         long stored = archiver.stored();
         long decided = cluster.decidedPosition();
-        Instant at = archiver.caughtUpAt();
-        double lagSeconds = Duration.between(at, Instant.now()).toMillis() / 1000.0;
+        Duration lag = archiver.lag();
+        Instant at = cluster.time().now().minus(lag);
+        double lagSeconds = lag.toMillis() / 1000.0;
         return stored == 0
                 ? new Report.Wal(null, at, lagSeconds, null)
                 : new Report.Wal(
@@ -188,7 +189,8 @@ public final class Coordinator implements AutoCloseable {
             if (archive.restorePoint(name).isPresent()) {
                 throw Refusal.conflict("name_exists", "the restore point " + name + " exists; choose another name");
             }
-            var point = new RestorePoint(name, cluster.createRestorePoint(name), Instant.now());
+            var point = new RestorePoint(
+                    name, cluster.createRestorePoint(name), cluster.time().now());
             archiver.awaitComplete(RESTORE_POINT_MAX);
             archive.putRestorePoint(point);
             runner.add(point);

@@ -5,9 +5,9 @@ import io.omnisql.backup.archive.Catalog;
 import io.omnisql.backup.archive.Verification;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.archive.WalRange;
+import io.omnisql.base.time.ClusterTime;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param catalog as it was last listed; its last run of WAL may have grown since
  * @param newRunStart see {@link WalArchiver#newRunStart}
  */
-record Inventory(Policy policy, Catalog catalog, long newRunStart) {
+record Inventory(Policy policy, Catalog catalog, long newRunStart, ClusterTime time) {
 
     /** The run of WAL that the archiver extends; empty if it has begun one since the listing. */
     private Optional<WalRange> currentRun() {
@@ -61,11 +61,18 @@ record Inventory(Policy policy, Catalog catalog, long newRunStart) {
         return periods;
     }
 
-    /** When the next base backup is due; {@code atOnce} if the present cannot be restored. */
+    /** When the next base backup is due; {@code atOnce} if the present cannot be restored, or the age of the newest backup is unknown. */
     Optional<Instant> nextBackupAt(Instant atOnce) {
-        return reachesPresent()
-                ? newest().map(BaseBackup::startedAt).flatMap(policy.schedule()::after)
-                : Optional.of(atOnce);
+        if (!reachesPresent()) {
+            return Optional.of(notAfterNow(atOnce));
+        }
+        return newest().map(BaseBackup::startedAt)
+                .flatMap(last ->
+                        policy.schedule().after(last).map(next -> time.isFuture(last) ? notAfterNow(atOnce) : next));
+    }
+
+    private Instant notAfterNow(Instant date) {
+        return date.isAfter(time.now()) ? time.now() : date;
     }
 
     /** The first verification is due when there is a backup. */
@@ -75,11 +82,15 @@ record Inventory(Policy policy, Catalog catalog, long newRunStart) {
         }
         return lastVerifiedAt()
                 .flatMap(policy.verificationSchedule()::after)
-                .or(() -> catalog.restorable().stream().findFirst().map(BaseBackup::finishedAt));
+                .or(() -> catalog.restorable().stream().findFirst().map(first -> notAfterNow(first.finishedAt())));
     }
 
     Optional<Instant> lastVerifiedAt() {
-        return verifications().filter(Verification::ok).map(Verification::at).findFirst();
+        return verifications()
+                .filter(Verification::ok)
+                .map(Verification::at)
+                .filter(at -> !time.isFuture(at))
+                .findFirst();
     }
 
     Optional<Problem> gap() {
@@ -103,9 +114,8 @@ record Inventory(Policy policy, Catalog catalog, long newRunStart) {
                 .map(last -> new Problem(Problem.Code.VERIFICATION_FAILED, last.message(), last.at()));
     }
 
-    /** The newest first. */
+    /** The newest first, and those with a date in the future last. */
     private Stream<Verification> verifications() {
-        return catalog.verifications().values().stream()
-                .sorted(Comparator.comparing(Verification::at).reversed());
+        return catalog.verifications().values().stream().sorted(Verification.byAge(time));
     }
 }

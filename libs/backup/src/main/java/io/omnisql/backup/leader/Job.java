@@ -104,9 +104,9 @@ public final class Job {
         return new Job(Kind.VERIFICATION, null, backup.id());
     }
 
-    synchronized void start() {
+    synchronized void start(Instant now) {
         state = State.RUNNING;
-        startedAt = Instant.now();
+        startedAt = now;
     }
 
     synchronized void assignTo(long worker) {
@@ -117,10 +117,10 @@ public final class Job {
         progress = reached;
     }
 
-    synchronized void end(State result, String text) {
+    synchronized void end(State result, String text, Instant now) {
         state = result;
         message = text;
-        finishedAt = Instant.now();
+        finishedAt = now;
     }
 
     synchronized View view() {

@@ -12,6 +12,7 @@ import io.omnisql.backup.archive.RestorePoint;
 import io.omnisql.backup.archive.Verification;
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.RetryingStore;
+import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +42,10 @@ final class JobRunner {
 
     private volatile @Nullable Catalog catalog;
     private volatile @Nullable Problem problem;
-    private Instant nextListing = Instant.EPOCH;
+    private long nextListingNanos = System.nanoTime();
+
+    /** Whether the last retention has run without the clocks of a majority. */
+    private boolean lacksTime;
 
     JobRunner(Cluster cluster, ObjectStore store, Policy policy, WalArchiver archiver, Jobs jobs, Lifetime lifetime) {
         this.cluster = cluster;
@@ -56,7 +60,7 @@ final class JobRunner {
     Optional<Inventory> inventory() {
         List<RestorePoint> points = List.copyOf(newPoints); // First, because a listing moves them to the catalog.
         return Optional.ofNullable(catalog)
-                .map(known -> new Inventory(policy, known.with(points), archiver.newRunStart()));
+                .map(known -> new Inventory(policy, known.with(points), archiver.newRunStart(), cluster.time()));
     }
 
     /** Why the last listing or the retention has failed; null if they have not. */
@@ -88,7 +92,9 @@ final class JobRunner {
             if (archiver.stored() == 0 && archiver.problem() == null) {
                 continue; // The archiver creates the archive, and finds out whether it has a gap.
             }
-            if (Instant.now().isAfter(nextListing)) {
+            if (System.nanoTime() - nextListingNanos >= 0
+                    || (lacksTime && cluster.time().isConfirmed())) {
+                lacksTime = false;
                 expire();
             }
             if (archiver.problem() == null && archiver.stored() > 0) {
@@ -100,27 +106,28 @@ final class JobRunner {
 
     /** It also runs while the WAL cannot be stored, because it may free space in a full store. */
     private void expire() {
-        nextListing = Instant.now().plus(LISTING_RETRY);
+        nextListingNanos = System.nanoTime() + LISTING_RETRY.toNanos();
         try {
             Archive archive = archive();
-            Instant begun = Instant.now();
+            long begun = System.nanoTime();
             Catalog listed = list(archive).catalog();
             // A failure that lasts must not keep the leader listing a large archive.
-            nextListing =
-                    nextListing.plus(Duration.between(begun, Instant.now()).multipliedBy(PAUSE_PER_LISTING));
-            Expiry plan = Expiry.of(listed, policy.retainedSince(Instant.now()), archive.leased());
+            nextListingNanos += (System.nanoTime() - begun) * PAUSE_PER_LISTING;
+            ClusterTime time = cluster.time();
+            Expiry plan = Expiry.of(listed, time, policy.retainedSince(time), archive.leased(time));
             // A deposed leader would take the running backup of its successor for an abandoned one.
             if (!cluster.confirmLeadership()) {
                 return;
             }
-            archive.expire(plan);
+            archive.expire(plan, time);
             archive.wal().putHistories(cluster.histories());
             var _ = list(archive);
             if (!plan.backups().isEmpty()) {
                 LOG.log(INFO, "Expired and abandoned base backups deleted: ids=" + plan.backups());
             }
             problem = null;
-            nextListing = Instant.now().plus(LISTING_PERIOD);
+            nextListingNanos = System.nanoTime() + LISTING_PERIOD.toNanos();
+            lacksTime = !time.isConfirmed();
         } catch (IOException | RuntimeException e) {
             if (problem == null && !lifetime.hasEnded()) {
                 LOG.log(WARNING, "The retention of backups has failed: cause=" + Problem.messageOf(e));
@@ -130,19 +137,22 @@ final class JobRunner {
     }
 
     private void schedule(Inventory inventory) {
-        Instant now = Instant.now();
+        Instant now = inventory.time().now();
         // First, because a short interval of backups would leave no time for it.
         if (inventory.reachesPresent()
-                && inventory.nextVerificationAt().filter(now::isAfter).isPresent()) {
-            inventory.newest().ifPresent(backup -> jobs.schedule(Job.verification(backup), now));
+                && inventory
+                        .nextVerificationAt()
+                        .filter(due -> !due.isAfter(now))
+                        .isPresent()) {
+            inventory.newest().ifPresent(backup -> jobs.schedule(Job.verification(backup)));
         }
         if (inventory.nextBackupAt(Instant.EPOCH).filter(now::isAfter).isPresent()) {
-            jobs.schedule(Job.backup(null), now);
+            jobs.schedule(Job.backup(null));
         }
     }
 
     private void run(Job job) {
-        job.start();
+        job.start(now());
         Job.View view = job.view();
         String named = "kind=" + view.kind() + " id=" + view.id();
         LOG.log(INFO, "Backup job started: " + named);
@@ -153,13 +163,17 @@ final class JobRunner {
                 case BACKUP -> backUp(job, archive);
                 case VERIFICATION -> verify(job, archive);
             };
-            jobs.succeed(job, result);
+            jobs.succeed(job, result, now());
             LOG.log(INFO, "Backup job succeeded: " + named + " result=" + result);
         } catch (IOException | RuntimeException e) {
-            jobs.fail(job, Problem.messageOf(e));
+            jobs.fail(job, Problem.messageOf(e), now());
             LOG.log(WARNING, "Backup job failed: " + named + " cause=" + Problem.messageOf(e));
         }
-        nextListing = Instant.EPOCH;
+        nextListingNanos = System.nanoTime();
+    }
+
+    private Instant now() {
+        return cluster.time().now();
     }
 
     private String backUp(Job job, Archive archive) throws IOException {
@@ -190,7 +204,7 @@ final class JobRunner {
                 job.name(),
                 requireNonNull(job.node()),
                 requireNonNull(job.startedAt()),
-                Instant.now(),
+                now(),
                 copy.timeline(),
                 copy.startLsn(),
                 copy.endLsn(),
@@ -207,7 +221,7 @@ final class JobRunner {
                 .orElseThrow(() -> new IOException("The base backup " + id + " no longer exists"));
         Task.Outcome outcome =
                 delegate(job, new Task(job.view().id(), archive.info().id(), 0, backup));
-        archive.putVerification(id, new Verification(Instant.now(), outcome.ok(), outcome.message()));
+        archive.putVerification(id, new Verification(now(), outcome.ok(), outcome.message()));
         var _ = list(archive);
         if (!outcome.ok()) {
             throw new IOException(outcome.message());

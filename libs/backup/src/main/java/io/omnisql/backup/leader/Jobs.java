@@ -19,7 +19,7 @@ final class Jobs {
     private final List<Job> jobs = new ArrayList<>();
     private final Map<Job.Kind, Failures> failures = new EnumMap<>(Job.Kind.class);
 
-    private record Failures(Problem problem, int count, Instant retryAt) {}
+    private record Failures(Problem problem, int count, long retryNanos) {}
 
     synchronized List<Job.View> views() {
         return jobs.stream().map(Job::view).toList();
@@ -43,9 +43,9 @@ final class Jobs {
     }
 
     /** Queues a job that is due, unless others wait or the pause after a failure lasts. That pause doubles up to about 43 minutes. */
-    synchronized void schedule(Job job, Instant now) {
+    synchronized void schedule(Job job) {
         Failures failed = failures.get(job.view().kind());
-        if (next().isEmpty() && (failed == null || now.isAfter(failed.retryAt))) {
+        if (next().isEmpty() && (failed == null || System.nanoTime() - failed.retryNanos > 0)) {
             jobs.add(job);
         }
     }
@@ -54,22 +54,22 @@ final class Jobs {
         return jobs.stream().filter(job -> !job.view().hasEnded()).findFirst();
     }
 
-    synchronized void succeed(Job job, String message) {
+    synchronized void succeed(Job job, String message, Instant now) {
         failures.remove(job.view().kind());
-        end(job, Job.State.SUCCEEDED, message);
+        end(job, Job.State.SUCCEEDED, message, now);
     }
 
-    synchronized void fail(Job job, String message) {
+    synchronized void fail(Job job, String message, Instant now) {
         Job.Kind kind = job.view().kind();
         Problem.Code code = kind == Job.Kind.BACKUP ? Problem.Code.BACKUP_FAILED : Problem.Code.VERIFICATION_FAILED;
         int before = failures.containsKey(kind) ? failures.get(kind).count : 0;
-        Instant retryAt = Instant.now().plus(FIRST_PAUSE.multipliedBy(1L << Math.min(before, DOUBLINGS_MAX)));
-        failures.put(kind, new Failures(Problem.of(code, message, problem(kind)), before + 1, retryAt));
-        end(job, Job.State.FAILED, message);
+        long retryNanos = System.nanoTime() + (FIRST_PAUSE.toNanos() << Math.min(before, DOUBLINGS_MAX));
+        failures.put(kind, new Failures(Problem.of(code, message, problem(kind)), before + 1, retryNanos));
+        end(job, Job.State.FAILED, message, now);
     }
 
-    private void end(Job job, Job.State state, String message) {
-        job.end(state, message);
+    private void end(Job job, Job.State state, String message, Instant now) {
+        job.end(state, message, now);
         if (views().stream().filter(Job.View::hasEnded).count() > ENDED_MAX) {
             jobs.removeFirst();
         }

@@ -8,7 +8,6 @@ import io.omnisql.backup.archive.Catalog;
 import io.omnisql.backup.archive.IncompatibleArchive;
 import io.omnisql.backup.archive.Keys;
 import io.omnisql.backup.archive.WalArchive;
-import io.omnisql.backup.archive.WalArchive.Completeness;
 import io.omnisql.backup.archive.WalObject;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.archive.WalWriter;
@@ -16,6 +15,8 @@ import io.omnisql.backup.store.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -55,12 +56,16 @@ final class WalArchiver {
 
     private volatile long stored;
     private volatile long newRunStart;
-    private volatile Instant caughtUpAt = Instant.now();
+    private volatile long caughtUpNanos = System.nanoTime();
     private volatile Instant completeAt = Instant.EPOCH;
-    private volatile Instant advancedAt = Instant.EPOCH;
-    private volatile Instant awaited = Instant.EPOCH;
+    private volatile long completeNanos = caughtUpNanos - COMPLETENESS_PERIOD.toNanos();
+    private volatile long advancedNanos = caughtUpNanos - FAILING_MAX.toNanos();
+    private volatile long awaitedNanos = completeNanos;
     private volatile @Nullable Problem problem;
     private @Nullable Stream stream; // Null after a failure. Only for the thread that archives.
+
+    /** The end of the WAL at a moment, which is given as a date for the archive and by {@link System#nanoTime}. */
+    private record Mark(long position, Instant at, long nanos) {}
 
     WalArchiver(Cluster cluster, ObjectStore store, Keys keys, Lifetime lifetime) {
         this.cluster = cluster;
@@ -79,9 +84,9 @@ final class WalArchiver {
         return newRunStart;
     }
 
-    /** When all WAL that was decided was last in the store. */
-    Instant caughtUpAt() {
-        return caughtUpAt;
+    /** How long ago all WAL that was decided was last in the store. */
+    Duration lag() {
+        return Duration.ofNanos(System.nanoTime() - caughtUpNanos);
     }
 
     /** The latest time that the archive itself names as complete, and that a restore can therefore reach. */
@@ -96,22 +101,22 @@ final class WalArchiver {
 
     /** Whether the store takes WAL, if perhaps slowly or with single failures. */
     boolean isWorking() {
-        return stored > 0 && (problem == null || Instant.now().isBefore(advancedAt.plus(FAILING_MAX)));
+        return stored > 0 && (problem == null || System.nanoTime() - advancedNanos < FAILING_MAX.toNanos());
     }
 
     /** Lists the archive. */
     Catalog catalog(Archive archive) throws IOException {
         synchronized (listing) {
-            return archive.catalog();
+            return archive.catalog(cluster.time());
         }
     }
 
     /** Waits until the archive has all WAL that was decided before the call. */
     void awaitComplete(Duration timeout) throws IOException {
-        Instant now = Instant.now();
-        awaited = now;
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (completeAt.isBefore(now)) {
+        long now = System.nanoTime();
+        awaitedNanos = now;
+        long deadline = now + timeout.toNanos();
+        while (completeNanos - now < 0) {
             if (System.nanoTime() - deadline > 0) {
                 Problem cause = problem;
                 throw new IOException(
@@ -199,10 +204,10 @@ final class WalArchiver {
         private int timeline;
 
         /** Holds as soon as its position is stored. */
-        private @Nullable Completeness pending;
+        private @Nullable Mark pending;
 
         /** The WAL that had been read at some time, and is not all stored yet. */
-        private @Nullable Completeness goal;
+        private @Nullable Mark goal;
 
         Stream(WalArchive archive, WalReader reader, long start) {
             this.archive = archive;
@@ -213,11 +218,13 @@ final class WalArchiver {
 
         /** Returns whether the archive has caught up with this round or an earlier one. Slow uploads go on into the next round. */
         boolean storeDecided() throws IOException {
-            Instant now = Instant.now();
-            boolean isDue = now.isAfter(completeAt.plus(COMPLETENESS_PERIOD)) || awaited.isAfter(completeAt);
+            long now = System.nanoTime();
+            // A date that is too late would promise a restore more than the archive has.
+            Instant date = Collections.min(List.of(Instant.now(), cluster.time().now()));
+            boolean isDue = now - completeNanos >= COMPLETENESS_PERIOD.toNanos() || awaitedNanos - completeNanos > 0;
             // A deposed leader must not claim that the cluster had no more WAL.
             if (pending == null && isDue && cluster.confirmLeadership()) {
-                pending = new Completeness(new WalPosition(cluster.decidedPosition()), now);
+                pending = new Mark(cluster.decidedPosition(), date, now);
             }
             long decided = cluster.decidedPosition();
             while (writer.position() < decided && reader.appendTo(writer)) {
@@ -226,16 +233,16 @@ final class WalArchiver {
                     boolean _ = awaitUploads(Duration.ZERO);
                 }
             }
-            Completeness next = goal == null ? new Completeness(new WalPosition(writer.position()), now) : goal;
+            Mark next = goal == null ? new Mark(writer.position(), date, now) : goal;
             // A part would compete with the running uploads, and its segment would soon replace it.
             if (lifetime.hasEnded() || awaitUploads(UPLOAD_WAIT)) {
                 send();
                 boolean _ = awaitUploads(lifetime.hasEnded() ? FAILING_MAX : UPLOAD_WAIT);
             }
             recordCompleteness();
-            boolean isReached = next.lsn().bytes() <= writer.stored();
+            boolean isReached = next.position() <= writer.stored();
             if (isReached) {
-                caughtUpAt = writer.stored() == writer.position() ? now : next.at();
+                caughtUpNanos = writer.stored() == writer.position() ? now : next.nanos();
             }
             goal = isReached ? null : next;
             return isReached;
@@ -247,15 +254,16 @@ final class WalArchiver {
             } finally {
                 if (writer.stored() > stored) {
                     stored = writer.stored();
-                    advancedAt = Instant.now();
+                    advancedNanos = System.nanoTime();
                 }
             }
         }
 
         private void recordCompleteness() throws IOException {
-            if (pending != null && pending.lsn().bytes() <= writer.stored()) {
+            if (pending != null && pending.position() <= writer.stored()) {
                 archive.putCompleteness(new WalPosition(writer.stored()), pending.at());
                 completeAt = pending.at();
+                completeNanos = pending.nanos();
                 pending = null;
             }
         }

@@ -40,10 +40,10 @@ public interface ObjectStore extends AutoCloseable {
     /** Deletes an object or an empty folder, if it exists. */
     void delete(String key) throws IOException;
 
-    /** Deletes what interrupted writes have left more than an hour ago. */
-    void deleteLeftovers() throws IOException;
+    /** Deletes what interrupted writes have left more than an hour before this time. */
+    void deleteLeftovers(Instant reached) throws IOException;
 
-    /** Cancels the pending requests. */
+    /** Cancels the pending requests, and waits a few seconds at most until none of them can write a file any more. */
     @Override
     void close();
 }

@@ -1,15 +1,21 @@
 package io.omnisql.backup.store;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -21,10 +27,12 @@ import org.jspecify.annotations.Nullable;
 
 /** An {@link ObjectStore} on Apache OpenDAL. It adds deadlines, and writes only whole objects: OpenDAL's streams publish partial ones. */
 final class OpenDalStore implements ObjectStore {
+    private static final System.Logger LOG = System.getLogger(OpenDalStore.class.getName());
     private static final int LISTING_DEADLINES_MAX = 128;
     private static final int SLOW_FOLDERS_MAX = 1024;
     private static final int ATTEMPTS_MAX = 10;
     private static final Duration LEFTOVER_AGE = Duration.ofHours(1);
+    private static final Duration CLOSING_MAX = Duration.ofSeconds(5);
 
     private final StoreSettings settings;
     private final Duration deadline;
@@ -33,6 +41,9 @@ final class OpenDalStore implements ObjectStore {
 
     /** OpenDAL fetches all pages of a listing in one call. So a folder gets twice as many deadlines after each timeout. */
     private final Map<String, Integer> listingDeadlines = new ConcurrentHashMap<>();
+
+    /** The current client, and the retired ones that are not closed yet. Guarded by this. */
+    private final Set<Client> open = new HashSet<>();
 
     private @Nullable Client client; // Guarded by this.
     private boolean isClosed; // Guarded by this.
@@ -109,8 +120,8 @@ final class OpenDalStore implements ObjectStore {
     }
 
     @Override
-    public void deleteLeftovers() throws IOException {
-        deleteStaged("", Instant.now().minus(LEFTOVER_AGE));
+    public void deleteLeftovers(Instant reached) throws IOException {
+        deleteStaged("", reached.minus(LEFTOVER_AGE));
     }
 
     /** Only a folder has staged files. OpenDAL leaves them after a failed write, and they would keep a full disk full. */
@@ -198,6 +209,7 @@ final class OpenDalStore implements ObjectStore {
             Service service = service();
             try {
                 client = new Client(service);
+                open.add(client);
             } catch (IOException | RuntimeException e) {
                 throw Failures.of(settings, "open it", e.toString());
             } catch (LinkageError e) {
@@ -228,21 +240,37 @@ final class OpenDalStore implements ObjectStore {
     private synchronized void retire(Client used) {
         if (used.equals(client)) {
             client = null;
-            inBackground(used::closeWhenIdle);
+            var _ = inBackground(used::closeWhenIdle).thenRun(() -> forget(used));
         }
     }
 
-    /** Closing a client waits for system calls, which hang on a lost network file system. */
-    private static void inBackground(Runnable closing) {
-        Thread.ofPlatform().name("store-close").daemon().start(closing);
+    private synchronized void forget(Client closed) {
+        open.remove(closed);
     }
 
+    /** Closing a client waits for system calls, which hang on a lost network file system. */
+    private static CompletableFuture<Void> inBackground(Runnable closing) {
+        return CompletableFuture.runAsync(
+                closing,
+                task -> Thread.ofPlatform().name("store-close").daemon().start(task));
+    }
+
+    /** An interrupt does not end the wait, because a cancelled job closes its store too. */
     @Override
-    public synchronized void close() {
-        isClosed = true;
-        if (client != null) {
-            inBackground(client::close);
+    public void close() {
+        CompletableFuture<?>[] closings;
+        synchronized (this) {
+            isClosed = true;
             client = null;
+            closings = open.stream().map(each -> inBackground(each::close)).toArray(CompletableFuture<?>[]::new);
+            open.clear();
+        }
+        try {
+            CompletableFuture.allOf(closings)
+                    .orTimeout(CLOSING_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            LOG.log(WARNING, "A request to the store may still run after its close: cause=" + e.getCause());
         }
     }
 }

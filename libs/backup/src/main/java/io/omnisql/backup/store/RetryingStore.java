@@ -153,8 +153,8 @@ public final class RetryingStore implements ObjectStore {
     }
 
     @Override
-    public void deleteLeftovers() throws IOException {
-        store.deleteLeftovers();
+    public void deleteLeftovers(Instant reached) throws IOException {
+        store.deleteLeftovers(reached);
     }
 
     @Override

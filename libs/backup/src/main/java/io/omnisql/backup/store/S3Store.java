@@ -78,7 +78,7 @@ final class S3Store implements ObjectStore {
 
     /** An upload is a single request, so it leaves nothing. */
     @Override
-    public void deleteLeftovers() {}
+    public void deleteLeftovers(Instant reached) {}
 
     private <T> T required(String action, long bytes, Function<S3Bucket, T> request) throws IOException {
         return call(action, bytes, request)

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -61,6 +62,20 @@ class ArchiveTest {
             assertThat(Arrays.mismatch(base.readAllBytes(), tar)).isEqualTo(-1);
             assertThat(manifest.readAllBytes()).isEqualTo(MANIFEST);
         }
+    }
+
+    @Test
+    void verificationWithADateInTheFutureHidesNoLaterOne() throws IOException {
+        Archive archive = Archive.create(store, INFO, Keys.NONE);
+        archive.commit(write(archive, random(1), false));
+        var future = new Verification(Instant.now().plus(Duration.ofDays(30)), true, "good");
+        var last = new Verification(Instant.now(), false, "damaged");
+
+        for (Verification result : List.of(future, future, last)) {
+            archive.putVerification("one", result);
+        }
+
+        assertThat(archive.catalog().verifications()).containsEntry("one", last);
     }
 
     @Test

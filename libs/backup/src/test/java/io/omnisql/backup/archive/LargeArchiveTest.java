@@ -3,6 +3,7 @@ package io.omnisql.backup.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -72,7 +73,8 @@ class LargeArchiveTest {
         assertThat(catalog.restorable()).hasSize(DAYS);
         assertThat(archive.wal().timelineBefore(archive.wal().end().orElseThrow()))
                 .isEqualTo(1);
-        archive.expire(Expiry.of(catalog, day(1), Set.of()));
+        var time = ClusterTime.agreed(Instant.now());
+        archive.expire(Expiry.of(catalog, time, day(1), Set.of()), time);
 
         assertThat(store.list("a/base/b0/")).isEmpty();
         assertThat(store.pieces.values().stream().mapToInt(BitSet::cardinality).sum())
@@ -203,7 +205,7 @@ class LargeArchiveTest {
         }
 
         @Override
-        public void deleteLeftovers() {}
+        public void deleteLeftovers(Instant reached) {}
 
         @Override
         public void close() {}

@@ -10,6 +10,7 @@ import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.RetryingStore;
 import io.omnisql.backup.store.StoreException;
 import io.omnisql.backup.store.StoreProxy;
+import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -177,13 +178,13 @@ class StoreFaultsTest {
     void leaseOfAFailedAttemptStaysUntilTheNextReplacesIt() throws IOException {
         Lease failed = archive.lease(backUp("old", 1));
         failed.suspend();
-        assertThat(archive.leased()).containsExactly("old");
+        assertThat(archive.leased(now())).containsExactly("old");
 
         try (Lease next = archive.lease(backUp("new", 2))) {
             next.replace(failed);
-            assertThat(archive.leased()).containsExactly("new");
+            assertThat(archive.leased(now())).containsExactly("new");
         }
-        assertThat(archive.leased()).isEmpty();
+        assertThat(archive.leased(now())).isEmpty();
     }
 
     @Test
@@ -192,7 +193,7 @@ class StoreFaultsTest {
         assertThat(store.folders("a/base/new/")).isEmpty();
         assertThat(store.folders("a/verifications/")).containsExactly("new");
 
-        archive.expire(new Expiry(List.of("new"), List.of(), 0, Optional.empty()));
+        archive.expire(new Expiry(List.of("new"), List.of(), 0, Optional.empty()), now());
 
         assertThat(store.folders("a/verifications/")).isEmpty();
     }
@@ -252,7 +253,7 @@ class StoreFaultsTest {
         proxy.follow(head -> head.startsWith("PUT") ? 403 : PASS);
 
         try (Lease _ = archive.lease(backup)) {
-            assertThat(archive.leased()).isEmpty();
+            assertThat(archive.leased(now())).isEmpty();
         }
     }
 
@@ -273,7 +274,11 @@ class StoreFaultsTest {
     }
 
     private void expire(Instant oldest) throws IOException {
-        archive.expire(Expiry.of(archive.catalog(), oldest, archive.leased()));
+        archive.expire(Expiry.of(archive.catalog(), now(), oldest, archive.leased(now())), now());
+    }
+
+    private static ClusterTime now() {
+        return ClusterTime.agreed(Instant.now());
     }
 
     private WalWriter send(int from, int until) throws IOException {

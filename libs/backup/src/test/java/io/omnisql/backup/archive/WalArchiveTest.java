@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.StoreSettings;
+import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ class WalArchiveTest {
         write(next, 2, START + 400, 4);
 
         assertThat(wal.ranges()).singleElement().extracting(WalRange::end).isEqualTo(new WalPosition(START + 400));
-        wal.prune(_ -> false);
+        wal.prune(_ -> false, ClusterTime.agreed(Instant.now()));
         assertThat(keys()).hasSize(3);
         assertSegment(255, "0000000200000000000000FF", 400);
     }
@@ -128,7 +129,7 @@ class WalArchiveTest {
         }
         wal.putCompleteness(new WalPosition(START), Instant.now().plus(Duration.ofDays(1)));
 
-        wal.prune(_ -> false);
+        wal.prune(_ -> false, ClusterTime.agreed(Instant.now()));
 
         assertThat(wal.completeness().orElseThrow().at()).isEqualTo(hour.plusSeconds(25));
         assertThat(store.folders("a/complete/")).containsExactly("20200101T12");
@@ -160,7 +161,7 @@ class WalArchiveTest {
     void pruningDeletesOnlyEarlierSegments() throws IOException {
         write(writer(START, START), 1, START + SEGMENT + 8, 1);
 
-        wal.prune(segment -> segment < 256);
+        wal.prune(segment -> segment < 256, ClusterTime.agreed(Instant.now()));
 
         assertThat(store.folders("a/wal/")).containsExactly("00000001");
         assertThat(wal.readSegment(255)).isEmpty();

@@ -10,6 +10,7 @@ import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.archive.WalRange;
 import io.omnisql.backup.schedule.Schedule;
 import io.omnisql.backup.store.StoreSettings;
+import io.omnisql.base.time.ClusterTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -33,7 +34,10 @@ class InventoryTest {
 
     private static Inventory inventory(long newRunStart, Map<String, Verification> verifications, WalRange... runs) {
         return new Inventory(
-                POLICY, new Catalog(List.of(BACKUP), verifications, List.of(runs), List.of(), List.of()), newRunStart);
+                POLICY,
+                new Catalog(List.of(BACKUP), verifications, List.of(runs), List.of(), List.of()),
+                newRunStart,
+                ClusterTime.agreed(hour(6)));
     }
 
     @Test
@@ -55,6 +59,23 @@ class InventoryTest {
             assertThat(inventory.earliestBackupStart()).isEqualTo(segment(9).bytes());
             assertThat(inventory.gap().map(Problem::since)).contains(hour(4));
         }
+    }
+
+    @Test
+    void dateInTheFutureMakesTheWorkDueAtOnce() {
+        Inventory later = inventory(0, Map.of("first", new Verification(hour(3), true, "good")), RUN);
+        var inventory = new Inventory(POLICY, later.catalog(), 0, ClusterTime.agreed(hour(0)));
+
+        assertThat(inventory.nextBackupAt(hour(6))).contains(hour(0));
+        assertThat(inventory.nextVerificationAt()).contains(hour(0));
+    }
+
+    @Test
+    void verificationWithADateInTheFutureHidesNoFailure() {
+        var verifications = Map.of(
+                "other", new Verification(hour(999), true, "good"), "first", new Verification(hour(3), false, "bad"));
+
+        assertThat(inventory(0, verifications, RUN).failedVerification()).isPresent();
     }
 
     @Test

@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,18 @@ class ObjectStoreTest {
         }
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root)))
                 .isEqualTo("rwx------");
+    }
+
+    @Test
+    void closeLeavesNoClientThatIsStillClosing() throws IOException {
+        for (int round = 0; round < 20; round++) {
+            try (ObjectStore store = ObjectStore.open(StoreSettings.of(folder.toString()))) {
+                store.put("key", CONTENT);
+            }
+
+            assertThat(Thread.getAllStackTraces().values().stream().flatMap(Stream::of))
+                    .noneMatch(frame -> frame.getClassName().equals(Client.class.getName()));
+        }
     }
 
     @Test
@@ -252,7 +265,7 @@ class ObjectStoreTest {
             Path old = Files.write(fresh.resolveSibling("old"), CONTENT);
             Files.setLastModifiedTime(old, FileTime.from(Instant.now().minus(Duration.ofHours(2))));
 
-            store.deleteLeftovers();
+            store.deleteLeftovers(Instant.now());
 
             assertThat(old).doesNotExist();
             assertThat(fresh).exists();

@@ -18,6 +18,7 @@ public final class SqlState {
     public static final String STATEMENT_COMPLETION_UNKNOWN = "40003";
     public static final String DEADLOCK_DETECTED = "40P01";
     public static final String INSUFFICIENT_PRIVILEGE = "42501";
+    public static final String UNDEFINED_FUNCTION = "42883";
     public static final String UNDEFINED_OBJECT = "42704";
     public static final String SYNTAX_ERROR = "42601";
     public static final String DISK_FULL = "53100";

@@ -6,6 +6,8 @@ import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -54,11 +56,19 @@ public final class Progress {
         });
     }
 
-    /** Answers a peer that asks for this node's decided index. */
+    /** Answers a peer that asks for this node's decided index, or for its time. */
     public byte[] answer() {
-        return ByteBuffer.allocate(Long.BYTES)
+        return ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(watch.current().decidedIndex())
+                .putLong(System.currentTimeMillis())
                 .array();
+    }
+
+    /** The peer's clock in its {@link #answer}; empty for an earlier release. */
+    public static Optional<Instant> timeIn(byte[] answer) {
+        return answer.length < 2 * Long.BYTES
+                ? Optional.empty()
+                : Optional.of(Instant.ofEpochMilli(ByteBuffer.wrap(answer).getLong(Long.BYTES)));
     }
 
     /** Number of entries that this node or a member knows to be decided and that this node has not executed. */

@@ -3,6 +3,8 @@ package io.omnisql.node.replication.engine;
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.concurrent.Timers;
+import io.omnisql.base.time.ClusterTime;
+import io.omnisql.node.cluster.time.MemberClocks;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
 import io.omnisql.node.log.replica.AppliedIndex;
@@ -96,6 +98,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final LeaderContact contact;
     private final VisibleReads visibleReads;
     private final RewindSource rewinds;
+    private final MemberClocks clocks;
     private final Thread thread =
             Thread.ofPlatform().name("replication").daemon().unstarted(this::run);
     private final Idleness idleness = new Idleness();
@@ -167,6 +170,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         this.contact = new LeaderContact(parts.electionTimeout, reads::probe, System.nanoTime());
         this.visibleReads = new VisibleReads(reads, appliedIndex, database);
         this.rewinds = new RewindSource(parts.loop.owner(), database, checks.damage());
+        this.clocks = new MemberClocks(parts.self, this::members, parts.peers);
         stored.replay(progress);
         appliedIndex.advance(progress.applied().index());
     }
@@ -184,6 +188,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                         () -> log.progress().decided().point().end(),
                         parts.server().files()::writeBack));
         reads.start(periodic);
+        clocks.start(periodic);
         checks.start(this::catalogVersion, idleness);
         thread.start();
     }
@@ -410,6 +415,21 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     private Optional<Verification> verifyForSnapshot() {
         return hasOnlyFirstCopy() ? Optional.empty() : Optional.of(damage().verify(DamageChecks.Purpose.SNAPSHOT));
+    }
+
+    @Override
+    public ClusterTime time() {
+        return clocks.time();
+    }
+
+    /** The clocks of the members. */
+    public MemberClocks clocks() {
+        return clocks;
+    }
+
+    private List<NodeId> members() {
+        Status status = parts.replica.status();
+        return status == null ? List.of() : status.configuration().replicas();
     }
 
     /** The checks of this node's copy. */

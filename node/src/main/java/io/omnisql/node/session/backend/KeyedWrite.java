@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.Request;
@@ -15,6 +16,8 @@ import io.omnisql.postgres.server.Superuser;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -30,7 +33,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyedWrite {
     private static final Duration INSTALLATION_MAX = Duration.ofSeconds(30);
-    private static final String INSTALLATION = Script.resource("idempotency-keys.sql");
+    private static final String EXPIRY = Script.resource("idempotency-key-expiry.sql");
+
+    /** What the database lacks, by the SQLSTATE of a claim. */
+    private static final Map<String, String> INSTALLATIONS = Map.of(
+            SqlState.INVALID_SCHEMA_NAME,
+            Script.resource("idempotency-keys.sql") + EXPIRY,
+            SqlState.UNDEFINED_FUNCTION,
+            EXPIRY);
+
+    private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
 
     /** Startup parameters override what the owner of the database has set for it. */
     private static final Map<String, String> INSTALLER =
@@ -46,6 +58,8 @@ public final class KeyedWrite {
     private final Request request;
     private final byte[] key;
     private final Buffer start;
+    private final ClusterTime time;
+
     /** The answers for the client so far. */
     private final List<Buffer> answers = new ArrayList<>();
 
@@ -62,6 +76,7 @@ public final class KeyedWrite {
         this.request = request;
         this.key = Script.utf8(key);
         this.start = start.encode();
+        this.time = targets.time();
     }
 
     /**
@@ -70,7 +85,7 @@ public final class KeyedWrite {
      * @param isWrite false for a query, which uses the key only if its functions write
      */
     public Future<List<Buffer>> run(boolean isWrite) {
-        return claim(true)
+        return claim(INSTALLATIONS.size())
                 .compose(stored -> stored == null ? execute(isWrite) : repeat(stored))
                 .recover(this::abort)
                 .map(ignored -> Stream.concat(answers.stream(), reports.values().stream())
@@ -87,21 +102,20 @@ public final class KeyedWrite {
         return hasUsedKey;
     }
 
-    private Future<byte @Nullable []> claim(boolean mayInstall) {
+    private Future<byte @Nullable []> claim(int installationsLeft) {
         return call(new Script()
                         .add("BEGIN")
-                        .add("SELECT pg_omnisql.claim_key($1)", key)
+                        .add("SELECT pg_omnisql.claim_key($1, $2)", key, timestamp(time.reached()))
                         .end())
                 .compose(answer -> {
                     Buffer error = answer.error();
-                    if (mayInstall
-                            && error != null
-                            && BackendMessage.sqlState(error).equals(SqlState.INVALID_SCHEMA_NAME)) {
-                        // If this fails, another session has won the race, or the second claim reports why.
+                    String missing = error == null ? null : INSTALLATIONS.get(BackendMessage.sqlState(error));
+                    if (installationsLeft > 0 && missing != null) {
+                        // If this fails, another session has won the race, or the last claim reports why.
                         return rollBack()
-                                .compose(ignored -> targets.runBeside(target, INSTALLER, INSTALLATION, INSTALLATION_MAX)
+                                .compose(ignored -> targets.runBeside(target, INSTALLER, missing, INSTALLATION_MAX)
                                         .otherwiseEmpty())
-                                .compose(ignored -> claim(false));
+                                .compose(ignored -> claim(installationsLeft - 1));
                     }
                     return Future.<byte @Nullable []>succeededFuture(
                             checked(answer).rows().getFirst().getFirst());
@@ -130,9 +144,9 @@ public final class KeyedWrite {
 
     private Future<Void> commit(Buffer result, boolean isWrite) {
         mayHaveCommitted = true;
-        String store = "SELECT pg_omnisql.store_result($1, $2, " + isWrite + ")";
+        String store = "SELECT pg_omnisql.store_result($1, $2, " + isWrite + ", $3, $4)";
         return call(new Script()
-                        .add(store, key, result.getBytes())
+                        .add(store, key, result.getBytes(), timestamp(time.now()), timestamp(time.reached()))
                         .add("COMMIT")
                         .end())
                 .compose(answer -> {
@@ -247,6 +261,13 @@ public final class KeyedWrite {
                         .appendBuffer(messages))
                 .onSuccess(answer -> answer.all('S')
                         .forEach(report -> reports.put(Messages.text(report, Frames.HEADER_BYTES), report)));
+    }
+
+    /** The binary form of a timestamptz. */
+    private static byte[] timestamp(Instant value) {
+        return Buffer.buffer()
+                .appendLong(ChronoUnit.MICROS.between(POSTGRES_EPOCH, value))
+                .getBytes();
     }
 
     private boolean isQuery() {

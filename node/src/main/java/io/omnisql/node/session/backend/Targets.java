@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.protocol.BackendMessage;
@@ -83,6 +84,10 @@ public final class Targets {
     /** Whether the failure is {@link #DATABASE_REPLACED}. */
     public static boolean isDatabaseReplaced(@Nullable Throwable failure) {
         return failure instanceof SqlFailure refused && refused.error().equals(DATABASE_REPLACED);
+    }
+
+    ClusterTime time() {
+        return servers.replication().time();
     }
 
     /** Runs one Query in a session of its own, on the server and in the database of the target. */

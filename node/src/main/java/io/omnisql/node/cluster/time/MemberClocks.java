@@ -1,0 +1,94 @@
+package io.omnisql.node.cluster.time;
+
+import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.base.health.Warning;
+import io.omnisql.base.time.ClusterTime;
+import io.omnisql.node.cluster.membership.Progress;
+import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.omnipaxos.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Asks the members for their time, and lets each answer run on with this machine's monotonic clock. Thread-safe; no method blocks. */
+public final class MemberClocks {
+    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration RENEWAL = Duration.ofSeconds(5);
+    private static final Duration AGE_MAX = Duration.ofMinutes(1);
+
+    /** Bounds the error of a reading. */
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+
+    private final NodeId self;
+    private final Supplier<List<NodeId>> members;
+    private final PeerCalls peers;
+    private final Map<NodeId, Reading> readings = new ConcurrentHashMap<>();
+    private final SoleClock sole = new SoleClock(Instant.now(), System.nanoTime());
+
+    /** The time is empty for a member of a release that does not tell it. */
+    private record Reading(Optional<Instant> time, long nanos) {
+        boolean isYoungerThan(Duration age) {
+            return System.nanoTime() - nanos < age.toNanos();
+        }
+
+        Optional<Instant> now() {
+            return time.filter(_ -> isYoungerThan(AGE_MAX)).map(then -> then.plusNanos(System.nanoTime() - nanos));
+        }
+    }
+
+    /** Knows only the own clock before {@link #start}. */
+    public MemberClocks(NodeId self, Supplier<List<NodeId>> members, PeerCalls peers) {
+        this.self = self;
+        this.members = members;
+        this.peers = peers;
+    }
+
+    /** Asks until {@code periodic} is closed. */
+    public void start(Periodic periodic) {
+        periodic.start("member-clocks", RETRY, this::renew);
+    }
+
+    void renew() {
+        var _ = sole.reached(Instant.now(), System.nanoTime());
+        List<NodeId> current = members.get();
+        readings.keySet().retainAll(current);
+        for (NodeId member : current) {
+            Reading last = readings.get(member);
+            if (!member.equals(self) && (last == null || !last.isYoungerThan(RENEWAL))) {
+                var _ = peers.call(member, PeerCalls.Kind.PROGRESS, new byte[0], ANSWER_MAX)
+                        .thenAccept(answer ->
+                                readings.put(member, new Reading(Progress.timeIn(answer), System.nanoTime())));
+            }
+        }
+    }
+
+    /** The cluster's time now. */
+    public ClusterTime time() {
+        List<NodeId> current = members.get();
+        if (current.equals(List.of(self))) {
+            Instant own = Instant.now();
+            return new ClusterTime(own, sole.reached(own, System.nanoTime()));
+        }
+        return read(current).time();
+    }
+
+    /** One warning while this node's clock differs from the others. */
+    public List<Warning> warnings() {
+        return read(members.get()).warnings();
+    }
+
+    private ClockReadings read(List<NodeId> current) {
+        Instant own = Instant.now();
+        List<Instant> known = current.stream()
+                .map(member -> member.equals(self)
+                        ? Optional.of(own)
+                        : Optional.ofNullable(readings.get(member)).flatMap(Reading::now))
+                .flatMap(Optional::stream)
+                .toList();
+        return new ClockReadings(own, known, current.size());
+    }
+}
