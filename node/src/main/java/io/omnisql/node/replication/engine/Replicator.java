@@ -189,6 +189,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                         parts.server().files()::writeBack));
         reads.start(periodic);
         clocks.start(periodic);
+        new NewPrimaryStatistics(parts.server, database).start(periodic);
         checks.start(this::catalogVersion, idleness);
         thread.start();
     }
