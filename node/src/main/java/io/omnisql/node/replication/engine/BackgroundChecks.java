@@ -28,7 +28,7 @@ final class BackgroundChecks implements AutoCloseable {
         this.health = new HealthCheck(parts.server(), database, log.progress(), machine::activity);
         this.guards = new LogicalReplicationGuards(parts.server(), database);
         this.clientGuards = new ClientGuards(parts.server(), database, log.progress());
-        this.collations = new CollationCheck(parts.server(), database);
+        this.collations = new CollationCheck(parts.server(), database, () -> log.status().configuration().replicas().size() > 1);
         this.damage = new DamageChecks(
                 new NodeUnderCheck(parts, log, database),
                 parts.server(),
@@ -39,7 +39,7 @@ final class BackgroundChecks implements AutoCloseable {
 
     void start(LongSupplier catalogVersion, Idleness idleness) {
         health.start(periodic, catalogVersion);
-        collations.start(periodic);
+        collations.start(periodic, catalogVersion);
         damage.start(periodic);
         guards.start(periodic, idleness);
         clientGuards.start(periodic);
