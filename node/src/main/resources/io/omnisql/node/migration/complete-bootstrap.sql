@@ -1,6 +1,7 @@
 -- Gives the cluster what a new one gets at its bootstrap.
 
-GRANT SET ON PARAMETER omnisql.read_level, omnisql.not_before, omnisql.max_staleness, omnisql.timeout, omnisql.idempotency_key TO PUBLIC;
+GRANT SET ON PARAMETER omnisql.read_level, omnisql.not_before, omnisql.max_staleness, omnisql.timeout, omnisql.idempotency_key,
+    omnisql.pinning TO PUBLIC;
 
 -- The settings of a node that joined later may name another first role. But only that role was allowed to create schemas.
 DO $$

@@ -93,7 +93,10 @@ public final class CollationVersions {
 
     /** One for each mismatch. Does not block. */
     public List<Warning> warnings() {
-        return inUse.stream().filter(Collation::isMismatch).map(Collation::warning).toList();
+        return inUse.stream()
+                .filter(Collation::isMismatch)
+                .map(Collation::warning)
+                .toList();
     }
 
     /**

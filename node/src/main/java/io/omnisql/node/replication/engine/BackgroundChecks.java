@@ -3,6 +3,7 @@ package io.omnisql.node.replication.engine;
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.health.Warning;
+import io.omnisql.node.postgres.guard.SettingGrants;
 import io.omnisql.node.replication.FailureCauses;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.damage.DamageChecks;
@@ -16,19 +17,26 @@ import org.jspecify.annotations.Nullable;
 /** Creates and runs the checks of this node's PostgreSQL: its health, its files, and what clients do to it. */
 final class BackgroundChecks implements AutoCloseable {
     private static final Duration END_MAX = Duration.ofSeconds(2);
+    private static final Duration GRANTS_PERIOD = Duration.ofSeconds(2);
 
     private final Periodic periodic = new Periodic();
     private final HealthCheck health;
     private final LogicalReplicationGuards guards;
     private final ClientGuards clientGuards;
     private final CollationCheck collations;
+    private final Periodic.Task granting;
     private final DamageChecks damage;
 
     BackgroundChecks(Replicator.Parts parts, NodeLog log, LocalDatabase database, RoleMachine machine) {
         this.health = new HealthCheck(parts.server(), database, log.progress(), machine::activity);
         this.guards = new LogicalReplicationGuards(parts.server(), database);
         this.clientGuards = new ClientGuards(parts.server(), database, log.progress());
-        this.collations = new CollationCheck(parts.server(), database, () -> log.status().configuration().replicas().size() > 1);
+        this.collations = new CollationCheck(
+                parts.server(),
+                database,
+                () -> log.status().configuration().replicas().size() > 1);
+        var grants = new SettingGrants(parts.server().queries());
+        this.granting = () -> grants.complete(database.primary());
         this.damage = new DamageChecks(
                 new NodeUnderCheck(parts, log, database),
                 parts.server(),
@@ -40,6 +48,7 @@ final class BackgroundChecks implements AutoCloseable {
     void start(LongSupplier catalogVersion, Idleness idleness) {
         health.start(periodic, catalogVersion);
         collations.start(periodic, catalogVersion);
+        periodic.start("setting-grants", GRANTS_PERIOD, granting);
         damage.start(periodic);
         guards.start(periodic, idleness);
         clientGuards.start(periodic);

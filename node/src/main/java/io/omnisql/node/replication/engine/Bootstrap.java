@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.engine;
 
+import io.omnisql.node.postgres.guard.SettingGrants;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.scram.ScramVerifier;
@@ -25,10 +26,6 @@ public record Bootstrap(String role, Optional<String> password, List<String> sql
     private static final Logger LOG = Logger.getLogger(Bootstrap.class);
     private static final Duration STEP_MAX = Duration.ofMinutes(10);
 
-    /** PostgreSQL lets ordinary roles store only those unknown settings for a role or a database that it has been told of. */
-    private static final String CLIENT_SETTINGS =
-            "omnisql.read_level, omnisql.not_before, omnisql.max_staleness, omnisql.timeout, omnisql.idempotency_key";
-
     /** Creates PostgreSQL's data with these contents, and leaves it stopped. */
     void run(PostgresServer server) throws IOException {
         server.initialise();
@@ -41,7 +38,7 @@ public record Bootstrap(String role, Optional<String> password, List<String> sql
                     .orElse("");
             session.execute("CREATE ROLE " + name + " LOGIN CREATEROLE CREATEDB" + verifier);
             session.execute("CREATE DATABASE " + Names.DATABASE + " STRATEGY file_copy OWNER " + name);
-            session.execute("GRANT SET ON PARAMETER " + CLIENT_SETTINGS + " TO PUBLIC");
+            session.execute(SettingGrants.STATEMENT);
         }
         var options = new HashMap<>(Superuser.UNRESTRICTED);
         options.put("synchronous_commit", "local");

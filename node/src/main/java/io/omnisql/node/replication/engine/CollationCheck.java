@@ -7,8 +7,8 @@ import io.omnisql.postgres.jdbc.JdbcSession;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jboss.logging.Logger;
@@ -84,7 +84,9 @@ final class CollationCheck {
         Own known = own;
         // The standbys must not take versions for the right ones that this node may be about to give up.
         boolean mayDefer = isStarting() && (!stored.hasScanned() || hasMismatch());
-        return known != null && known.offer.equals(database.primary()) && !mayDefer ? known.versions.encode() : new byte[0];
+        return known != null && known.offer.equals(database.primary()) && !mayDefer
+                ? known.versions.encode()
+                : new byte[0];
     }
 
     /** Takes the leader's {@link #answer}. Earlier releases always answer with nothing. */
@@ -124,7 +126,8 @@ final class CollationCheck {
             Received primary = ofPrimary;
             if (primary == null || System.nanoTime() - primary.nanos > FRESH_NANOS || database.primary() != null) {
                 problem = isStarting() && hasMismatch() && hasOtherMembers.getAsBoolean()
-                        ? Optional.of("PostgreSQL has other collation versions than its data; another member may lead first")
+                        ? Optional.of(
+                                "PostgreSQL has other collation versions than its data; another member may lead first")
                         : Optional.empty();
             } else if (versions != null) {
                 compare(versions, primary.versions);
@@ -146,7 +149,10 @@ final class CollationCheck {
         Own known = own;
         List<String> samples = known != null && known.offer.equals(offer)
                 ? known.versions.samples()
-                : server.queries().single(VERSIONS, row -> row.getString(1)).lines().toList();
+                : server.queries()
+                        .single(VERSIONS, row -> row.getString(1))
+                        .lines()
+                        .toList();
         CollationReport versions = CollationReport.of(samples, stored.inUse());
         own = new Own(offer, versions);
         return versions;
@@ -161,9 +167,7 @@ final class CollationCheck {
                     "This node is not ready and does not lead, because a database uses collations of ICU (i) or of the C library (c),"
                             + " and the primary has another version. Install the primary's version. To change it, stop all nodes,"
                             + " and afterwards run REINDEX and ALTER COLLATION ... REFRESH VERSION: databaseOrLocale=%s here=%s primary=%s",
-                    user.get(),
-                    versions,
-                    primary);
+                    user.get(), versions, primary);
         }
         problem = user.isPresent() ? OTHER_THAN_PRIMARY : Optional.empty();
     }

@@ -70,7 +70,9 @@ record CollationReport(List<String> samples, Map<String, String> inUse) {
     /** A locale in use that the primary has in another version. */
     Optional<String> localeOtherThan(CollationReport primary) {
         return inUse.entrySet().stream()
-                .filter(own -> !primary.inUse.getOrDefault(own.getKey(), own.getValue()).equals(own.getValue()))
+                .filter(own -> !primary.inUse
+                        .getOrDefault(own.getKey(), own.getValue())
+                        .equals(own.getValue()))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }

@@ -23,15 +23,19 @@ class CollationVersionsTest {
                     CREATE COLLATION "Old" (provider = icu, locale = 'sv', version = '0.2');
                     CREATE TABLE word (text text COLLATE unicode);
                     CREATE INDEX ON word (text COLLATE "Old")""");
-            session.execute("CREATE DATABASE shop TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'fr' COLLATION_VERSION '0.3'");
+            session.execute(
+                    "CREATE DATABASE shop TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'fr' COLLATION_VERSION '0.3'");
 
             versions.run("second", 2);
 
-            assertThat(versions.inUse()).extracting(CollationVersions.Collation::locale).containsExactlyInAnyOrder("i und", "i sv", "i fr");
+            assertThat(versions.inUse())
+                    .extracting(CollationVersions.Collation::locale)
+                    .containsExactlyInAnyOrder("i und", "i sv", "i fr");
             assertThat(versions.warnings())
                     .extracting(Warning::message)
                     .satisfiesExactly(
-                            first -> assertThat(first).contains("0.2", "ALTER COLLATION public.\"Old\" REFRESH VERSION"),
+                            first ->
+                                    assertThat(first).contains("0.2", "ALTER COLLATION public.\"Old\" REFRESH VERSION"),
                             second -> assertThat(second).contains("database shop", "0.3", "default collation"));
 
             session.execute("ALTER COLLATION \"Old\" REFRESH VERSION; ALTER DATABASE shop REFRESH COLLATION VERSION");
