@@ -589,6 +589,7 @@ components:
       type: object
       properties:
         memberId: {type: integer, format: int64, description: "Default: the most advanced follower."}
+        immediate: {type: boolean, description: "Stop the primary without a checkpoint. Default: false."}
     LeadershipResult:
       type: object
       properties:

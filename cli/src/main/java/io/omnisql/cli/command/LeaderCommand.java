@@ -7,6 +7,7 @@ import io.omnisql.cli.system.ExitCode;
 import io.omnisql.cli.system.Failure;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "leader", abbreviateSynopsis = true, description = "Show the leader, or hand the leadership over.")
@@ -38,10 +39,14 @@ final class LeaderCommand implements Runnable {
                             description =
                                     "Its member id, or the name of its node. Default: the most advanced follower.")
                     @Nullable
-                    String member) {
+                    String member,
+            @Option(
+                            names = "--immediate",
+                            description = "Wait for no checkpoint. The former leader may then need a rewind.")
+                    boolean isImmediate) {
         Survey survey = invocation.survey();
         Long memberId = member == null ? null : Long.valueOf(Survey.memberId(invocation.cluster(), member));
-        print(survey, survey.best().node().admin().handOver(memberId));
+        print(survey, survey.best().node().admin().handOver(memberId, isImmediate));
     }
 
     private void print(Survey survey, long leader) {

@@ -110,8 +110,8 @@ record NodeMembership(AdministeredNode node) implements MembershipAdmin {
     }
 
     @Override
-    public Reply handOver(@Nullable Long memberId) {
-        return node.asMember(running -> running.handOver().order(memberId, HandOver.TIMEOUT));
+    public Reply handOver(@Nullable Long memberId, boolean isImmediate) {
+        return node.asMember(running -> running.handOver().order(memberId, isImmediate, HandOver.TIMEOUT));
     }
 
     @Override

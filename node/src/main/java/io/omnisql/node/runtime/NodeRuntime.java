@@ -256,8 +256,8 @@ final class NodeRuntime implements AutoCloseable {
 
     private record Primaries(Replicator replicator) implements HandOver.Primaries {
         @Override
-        public boolean handOver(@Nullable NodeId to) {
-            return replicator.handOver(to);
+        public boolean handOver(@Nullable NodeId to, boolean isImmediate) {
+            return replicator.handOver(to, isImmediate);
         }
 
         @Override
@@ -312,6 +312,7 @@ final class NodeRuntime implements AutoCloseable {
     private void collectWarnings(Components built) {
         NodeWarnings warnings = parts.view().warnings();
         started.push(warnings.add("replication", built.replicator.report()::warnings));
+        started.push(warnings.add("leadership", built.replicator::leadershipWarnings));
         started.push(warnings.add("clocks", built.replicator.clocks()::warnings));
     }
 

@@ -5,7 +5,9 @@ import static io.omnisql.testkit.TestCluster.execute;
 import static io.omnisql.testkit.TestCluster.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.omnisql.node.monitoring.SlowDisk;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -129,6 +132,43 @@ class PartialFailureIT {
         assertThat(request).succeedsWithin(TIMEOUT);
         await().atMost(TIMEOUT).until(() -> steps.names().contains("standby-started"));
         assertThat(steps.names()).startsWith("handover-stopped", "rejoined-directly");
+    }
+
+    @Test
+    void immediateHandoverWaitsForNoCheckpoint() throws Exception {
+        try (var _ = leader.pauseSessions("backend_type = 'checkpointer'")) {
+            var _ = follower.order("/admin/v1/leadership", "{\"immediate\": true}");
+
+            assertThat(cluster.awaitLeader()).isNotEqualTo(leader.id());
+        }
+    }
+
+    @Test
+    void leaderWithASlowDiskHandsOver() throws Exception {
+        assumeTrue(SlowDisk.isAvailable(), "SKIPPED: a slow disk needs strace and the right to attach it to a node");
+        try (var _ = SlowDisk.at(leader, Duration.ofMillis(500));
+                Connection client = follower.connect("leader")) {
+            await().atMost(TIMEOUT).pollInSameThread().until(() -> {
+                execute(client, "INSERT INTO item DEFAULT VALUES");
+                return cluster.awaitLeader() != leader.id();
+            });
+        }
+        assertThat(leader.logFile()).content().contains("far slower than those of its followers");
+    }
+
+    @Test
+    void leaderThatDoesNotReachAMemberHandsOverToOneThatDoes() throws Exception {
+        TestNode hub = cluster.followers().getLast();
+
+        cluster.cut(leader.id(), follower.id());
+
+        assertThat(cluster.awaitLeaderOtherThan(leader.id()).id()).isEqualTo(hub.id());
+        cluster.awaitReady();
+        for (TestNode node : cluster.running()) {
+            try (Connection client = node.connect("leader")) {
+                execute(client, "INSERT INTO item DEFAULT VALUES");
+            }
+        }
     }
 
     @Test

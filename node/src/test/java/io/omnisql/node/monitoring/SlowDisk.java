@@ -6,10 +6,11 @@ import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Stream;
 
-/** Delays each fsync of a node's log by 100 ms, with the fault injection of strace. */
-final class SlowDisk implements AutoCloseable {
+/** Delays each fsync of a node's log with the fault injection of strace. */
+public final class SlowDisk implements AutoCloseable {
     private static final String WRITER_THREAD = "wal";
     private static final Path PTRACE_SCOPE = Path.of("/proc/sys/kernel/yama/ptrace_scope");
 
@@ -20,7 +21,7 @@ final class SlowDisk implements AutoCloseable {
     }
 
     /** Whether strace is installed and may attach to a process that it has not started. */
-    static boolean isAvailable() throws IOException {
+    public static boolean isAvailable() throws IOException {
         boolean isPermitted = System.getProperty("user.name").equals("root")
                 || !Files.exists(PTRACE_SCOPE)
                 || Files.readAllLines(PTRACE_SCOPE).contains("0");
@@ -31,11 +32,16 @@ final class SlowDisk implements AutoCloseable {
     }
 
     static SlowDisk at(TestNode node) throws IOException {
+        return at(node, Duration.ofMillis(100));
+    }
+
+    /** Delays by this time until the result is closed. */
+    public static SlowDisk at(TestNode node, Duration delay) throws IOException {
         return new SlowDisk(new ProcessBuilder(
                         "strace",
                         "--output=/dev/null",
                         "--trace=fsync,fdatasync",
-                        "--inject=fsync,fdatasync:delay_enter=100ms",
+                        "--inject=fsync,fdatasync:delay_enter=" + delay.toMillis() + "ms",
                         "--attach=" + writerThread(node))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start());

@@ -95,7 +95,12 @@ public final class AdminClient {
 
     /** Transfers the leadership to this member, or to the most suitable one if it is null. Returns the id of the new leader. */
     public long handOver(@Nullable Long memberId) {
-        return post("leadership", new LeadershipRequest(memberId))
+        return handOver(memberId, false);
+    }
+
+    /** The same; an immediate handover waits for no checkpoint. Nodes of earlier releases refuse it. */
+    public long handOver(@Nullable Long memberId, boolean isImmediate) {
+        return post("leadership", new LeadershipRequest(memberId, isImmediate ? Boolean.TRUE : null))
                 .path("leader")
                 .asLong();
     }

@@ -123,7 +123,7 @@ public class AdminRoutes {
                 router,
                 "leadership",
                 LeadershipRequest.class,
-                (admin, body) -> admin.membership.handOver(body.memberId()));
+                (admin, body) -> admin.membership.handOver(body.memberId(), Boolean.TRUE.equals(body.immediate())));
         post(
                 router,
                 "drain",

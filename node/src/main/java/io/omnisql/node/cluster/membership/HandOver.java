@@ -23,8 +23,12 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
 
     /** The part of replication that a transfer needs. */
     public interface Primaries {
-        /** Starts the handover on the leader, to this member or the best one. Returns false if no such member can run the primary. */
-        boolean handOver(@Nullable NodeId to);
+        /**
+         * Starts the handover on the leader, to this member or the best one. Returns false if no such member can run the primary.
+         *
+         * @param isImmediate whether the primary stops without a checkpoint
+         */
+        boolean handOver(@Nullable NodeId to, boolean isImmediate);
 
         /** The node whose primary admits clients according to this node's log; null if there is none. */
         @Nullable
@@ -32,7 +36,7 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
     }
 
     /** Returns when the given member admits clients, or any other member than before if {@code memberId} is null. */
-    public Reply order(@Nullable Long memberId, Duration timeout) throws InterruptedException {
+    public Reply order(@Nullable Long memberId, boolean isImmediate, Duration timeout) throws InterruptedException {
         NodeId to = memberId == null ? null : new NodeId(memberId);
         Optional<Status> led = watch.await(status -> status.leader() != null, timeout);
         if (led.isEmpty()) {
@@ -51,14 +55,14 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
                 return new Reply.Done(Map.of("leader", leader.value()));
             }
             if (leader != null && (to == null ? leader.equals(before) : !leader.equals(to))) {
-                ask(now, leader, to);
+                ask(now, leader, to, isImmediate);
             }
             var _ = watch.await(status -> isReached(status, before, to), ATTEMPT);
         }
         return Reply.unavailable(
                 "not_handed_over",
                 "no member with a usable PostgreSQL took over the leadership within " + timeout.toSeconds()
-                        + " s; if the leader still runs a checkpoint, the handover follows after it");
+                        + " s; if the leader still runs a checkpoint, the handover follows after it, or at once if you ask for an immediate one");
     }
 
     private boolean isReached(Status status, @Nullable NodeId before, @Nullable NodeId to) {
@@ -69,13 +73,14 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
         return to == null ? !leader.equals(before) : leader.equals(to);
     }
 
-    private void ask(Status status, NodeId leader, @Nullable NodeId to) {
+    private void ask(Status status, NodeId leader, @Nullable NodeId to, boolean isImmediate) {
         if (leader.equals(status.node())) {
-            boolean _ = primaries.handOver(to);
+            boolean _ = primaries.handOver(to, isImmediate);
             return;
         }
-        byte[] request = ByteBuffer.allocate(Long.BYTES)
+        byte[] request = ByteBuffer.allocate(Long.BYTES + 1)
                 .putLong(to == null ? 0 : to.value())
+                .put((byte) (isImmediate ? 1 : 0)) // Earlier releases neither send nor read it.
                 .array();
         var _ = peers.call(leader, PeerCalls.Kind.HAND_OVER, request, ATTEMPT).whenComplete((answer, failure) -> {
             if (failure != null) {
@@ -92,10 +97,10 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
         boolean canLeave =
                 status.isLeading() && status.configuration().replicas().size() > 1;
         if (canLeave
-                && watch.await(now -> !now.isLeading() || primaries.handOver(null), ATTEMPT)
+                && watch.await(now -> !now.isLeading() || primaries.handOver(null, false), ATTEMPT)
                         .filter(Status::isLeading)
                         .isPresent()
-                && order(null, timeout) instanceof Reply.Refused refused) {
+                && order(null, false, timeout) instanceof Reply.Refused refused) {
             LOG.warnf(
                     "The leadership was not transferred, which is normal if the other nodes stop too: cause=%s",
                     refused.message());
@@ -105,7 +110,8 @@ public record HandOver(StatusWatch watch, PeerCalls peers, Primaries primaries) 
     /** Answers a peer's request to transfer the leadership of this node. */
     public byte[] answer(byte[] request) {
         long to = ByteBuffer.wrap(request).getLong();
-        boolean _ = primaries.handOver(to == 0 ? null : new NodeId(to));
+        boolean _ = primaries.handOver(
+                to == 0 ? null : new NodeId(to), request.length > Long.BYTES && request[Long.BYTES] != 0);
         return new byte[0];
     }
 }

@@ -18,8 +18,8 @@ public interface MembershipAdmin {
     /** Changes the members of the cluster. */
     Reply reconfigure(ReconfigureRequest order);
 
-    /** Transfers the leadership to this member, or to the most suitable one if {@code memberId} is null. */
-    Reply handOver(@Nullable Long memberId);
+    /** Transfers the leadership to this member, or to the most suitable one if {@code memberId} is null. An immediate one needs no checkpoint. */
+    Reply handOver(@Nullable Long memberId, boolean isImmediate);
 
     /** Changes the priority of a member; the members stay the same. */
     Reply prioritise(long memberId, int priority);

@@ -42,6 +42,7 @@ final class Leadership {
     private final RoleMachine machine;
     private final StandbyReports reports;
     private final CollationCheck collations;
+    private final Resignation resignation;
     private final long startNanos = System.nanoTime();
     private volatile boolean isLeaving;
 
@@ -56,13 +57,15 @@ final class Leadership {
             LocalDatabase database,
             RoleMachine machine,
             StandbyReports reports,
-            CollationCheck collations) {
+            CollationCheck collations,
+            Resignation resignation) {
         this.parts = parts;
         this.log = log;
         this.database = database;
         this.machine = machine;
         this.reports = reports;
         this.collations = collations;
+        this.resignation = resignation;
     }
 
     /** This node is about to stop, so it must not be chosen as a successor. */
@@ -104,6 +107,7 @@ final class Leadership {
             LOG.infof("This node does not run the primary now, it hands the leadership on: to=%s", successor.get());
             log.transferLeadership(successor.get());
         }
+        resignation.tick(status, point.end(), now);
         report(status, point, canLead && !isLeaving, isHealthy);
         RunningPrimary primary = database.running();
         if (primary != null) {
@@ -132,7 +136,7 @@ final class Leadership {
                     position,
                     source == null ? 0 : source.xmin(),
                     database.slots().report(source == null ? 0 : source.catalogXmin()),
-                    null);
+                    resignation.fitness(status, System.nanoTime()));
             var _ = parts.peers()
                     .call(leader, PeerCalls.Kind.STANDBY_REPORT, report.encode(), REPORT_MAX)
                     .thenAccept(collations::received); // After a failure the next report follows soon.

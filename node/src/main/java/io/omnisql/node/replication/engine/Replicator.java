@@ -3,6 +3,7 @@ package io.omnisql.node.replication.engine;
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.base.concurrent.Timers;
+import io.omnisql.base.health.Warning;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.cluster.time.MemberClocks;
 import io.omnisql.node.cluster.transport.PeerCalls;
@@ -93,6 +94,8 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private final RoleMachine machine;
     private final BackgroundChecks checks;
     private final ReplicationReport report;
+    private final ImmediateHandover immediate;
+    private final Resignation resignation;
     private final Leadership leadership;
     private final Reads reads;
     private final LeaderContact contact;
@@ -165,7 +168,10 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                 System.nanoTime());
         this.checks = new BackgroundChecks(parts, log, database, machine);
         this.report = new ReplicationReport(parts, machine, database, progress, writes, checks);
-        this.leadership = new Leadership(parts, log, database, machine, reports, checks.collations());
+        this.immediate = new ImmediateHandover(
+                log, database, primary -> Objects.requireNonNull(sessions).hold(primary));
+        this.resignation = new Resignation(parts, database, machine, immediate, reports);
+        this.leadership = new Leadership(parts, log, database, machine, reports, checks.collations(), resignation);
         this.reads = new Reads(parts.replica, appliedIndex, parts.peers, parts.askedMembers, WAITERS_MAX);
         this.contact = new LeaderContact(parts.electionTimeout, reads::probe, System.nanoTime());
         this.visibleReads = new VisibleReads(reads, appliedIndex, database);
@@ -457,9 +463,9 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     }
 
     /** Starts a planned handover to this member, or to the best one. Returns false if no such member can run the primary. */
-    public boolean handOver(@Nullable NodeId to) {
+    public boolean handOver(@Nullable NodeId to, boolean isImmediate) {
         Optional<NodeId> successor = log.successor(to).filter(member -> !repairsAnchor(member));
-        successor.ifPresent(machine::handOver);
+        successor.ifPresent(isImmediate ? immediate::begin : machine::handOver);
         wake();
         return successor.isPresent();
     }
@@ -467,6 +473,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     /** A planned handover waits for such a member, because it would lose slots. */
     private boolean repairsAnchor(NodeId member) {
         return slots().exist() && reports.lacksAnchor(member);
+    }
+
+    /** Why this leader should hand over but cannot. Never blocks. */
+    public List<Warning> leadershipWarnings() {
+        return resignation.warnings();
     }
 
     /** This node is about to stop, so no other node should hand the leadership to it. */

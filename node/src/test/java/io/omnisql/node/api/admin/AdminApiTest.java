@@ -121,6 +121,8 @@ class AdminApiTest {
         assertThat(requests.last).isEqualTo(new ReconfigureRequest(2, CONFIGURATION.members(), 1, null));
         post("leadership", "{\"memberId\":2}");
         assertThat(requests.last).isEqualTo("transfer 2");
+        post("leadership", "{\"memberId\":2,\"immediate\":true}");
+        assertThat(requests.last).isEqualTo("transfer 2 at once");
         post("leadership", "");
         assertThat(requests.last).isEqualTo("transfer null");
         post("priorities", "{\"memberId\":2,\"priority\":-5}");
@@ -306,8 +308,8 @@ class AdminApiTest {
         }
 
         @Override
-        public Reply handOver(@Nullable Long memberId) {
-            return record("transfer " + memberId);
+        public Reply handOver(@Nullable Long memberId, boolean isImmediate) {
+            return record("transfer " + memberId + (isImmediate ? " at once" : ""));
         }
 
         @Override
