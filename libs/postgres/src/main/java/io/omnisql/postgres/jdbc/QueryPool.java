@@ -4,6 +4,7 @@ import io.agroal.api.AgroalDataSource;
 import io.agroal.api.cache.ConnectionCache;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import io.agroal.api.security.NamePrincipal;
+import io.omnisql.postgres.client.SessionDefaults;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
@@ -43,7 +44,7 @@ public final class QueryPool implements Queries, AutoCloseable {
     private final Map<String, String> settings;
     private final AgroalDataSource pool;
 
-    /** Opens no session yet. The settings override those of the role and the database. */
+    /** Opens no session yet. Its sessions have these settings, and none of the role or the database. */
     public QueryPool(Path socket, String role, String database, Map<String, String> settings) throws IOException {
         this.socket = socket;
         this.role = role;
@@ -58,6 +59,7 @@ public final class QueryPool implements Queries, AutoCloseable {
                 .exceptionSorter(QueryPool::endsSession)
                 .connectionFactoryConfiguration()
                 .connectionProviderClass(Driver.class)
+                .initialSql(SessionDefaults.IGNORE)
                 .principal(new NamePrincipal(role))
                 .jdbcUrl(url(database));
         driverProperties(STATEMENT_MAX).forEach(factory::jdbcProperty);
@@ -145,10 +147,18 @@ public final class QueryPool implements Queries, AutoCloseable {
         var properties = new Properties();
         properties.putAll(driverProperties(timeout));
         properties.setProperty("user", role);
+        JdbcSession session;
         try {
-            return new JdbcSession(Objects.requireNonNull(new Driver().connect(url(database), properties)));
+            session = new JdbcSession(Objects.requireNonNull(new Driver().connect(url(database), properties)));
         } catch (SQLException e) {
             throw JdbcSession.translate(e);
+        }
+        try {
+            session.execute(SessionDefaults.IGNORE);
+            return session;
+        } catch (IOException e) {
+            session.close();
+            throw e;
         }
     }
 

@@ -159,12 +159,12 @@ public final class PostgresServer implements AutoCloseable {
     public PostgresSession session(Duration timeout) throws IOException {
         var options = new HashMap<>(Superuser.SETTINGS);
         options.putAll(Map.of("application_name", "omnisql", "synchronous_commit", "local", "lock_timeout", "0"));
-        return PostgresSession.open(socketAddress(), Names.SUPERUSER, Names.MAINTENANCE_DATABASE, options, timeout);
+        return Superuser.open(socketAddress(), Names.MAINTENANCE_DATABASE, options, timeout);
     }
 
     /** The same in a client's database, with {@link Superuser#SETTINGS}. Its commits wait for the log. */
     public PostgresSession session(String database, Duration timeout) throws IOException {
-        return PostgresSession.open(socketAddress(), Names.SUPERUSER, database, Superuser.SETTINGS, timeout);
+        return Superuser.open(socketAddress(), database, Superuser.SETTINGS, timeout);
     }
 
     /** The settings of the last start or of the last call of {@link #tune}. */

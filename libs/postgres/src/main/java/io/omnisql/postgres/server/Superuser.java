@@ -1,11 +1,17 @@
 package io.omnisql.postgres.server;
 
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.client.SessionDefaults;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
  * The startup parameters of the node's own sessions. They override the server's parameters, also after a reload, and what a client has set
  * for a database or role. So no default can end such a session, change what it reads, or make the superuser run a client's code.
+ * {@link SessionDefaults} removes all other defaults after the login.
  */
 public final class Superuser {
     /** For every session, also one of replication or with an administrator's statements. */
@@ -63,6 +69,21 @@ public final class Superuser {
     /** {@link #SETTINGS} with further or other values. */
     public static Map<String, String> with(Map<String, String> changes) {
         return union(SETTINGS, changes);
+    }
+
+    /** Opens a session with these startup parameters, in which no other setting of a database or role applies. */
+    public static PostgresSession open(
+            SocketAddress address, String database, Map<String, String> options, Duration timeout) throws IOException {
+        PostgresSession session = PostgresSession.open(address, Names.SUPERUSER, database, options, timeout);
+        try {
+            session.deadline(timeout);
+            session.execute(SessionDefaults.IGNORE);
+            session.deadline(null);
+            return session;
+        } catch (IOException | RuntimeException e) {
+            session.close();
+            throw e;
+        }
     }
 
     private static Map<String, String> union(Map<String, String> base, Map<String, String> changes) {

@@ -65,6 +65,35 @@ class QueryPoolTest {
     }
 
     @Test
+    void ownSessionsIgnoreEverySettingOfADatabase() throws IOException {
+        try (PostgresSession owner = postgres.session()) {
+            owner.execute("CREATE DATABASE tuned");
+            owner.execute("""
+                    DO $$ DECLARE s record; BEGIN
+                      FOR s IN SELECT name, CASE vartype WHEN 'bool' THEN (NOT boot_val::bool)::text WHEN 'real' THEN max_val
+                                   WHEN 'integer' THEN min_val ELSE enumvals[cardinality(enumvals)] END AS value
+                               FROM pg_settings WHERE context = 'user' AND vartype <> 'string' AND name !~ '^debug_print' LOOP
+                        BEGIN
+                          EXECUTE format('ALTER DATABASE tuned SET %I = %L', s.name, s.value);
+                        EXCEPTION WHEN OTHERS THEN NULL; -- This build or this transaction refuses the value.
+                        END;
+                      END LOOP;
+                    END $$""");
+            assertThat(owner.single("SELECT max(cardinality(setconfig)) > 100 FROM pg_db_role_setting"))
+                    .isEqualTo("t");
+        }
+        String leftOver = """
+                SELECT coalesce(string_agg(name, ' '), '') FROM pg_settings JOIN pg_database ON datname = 'tuned' JOIN pg_am ON amname = 'heap'
+                WHERE source = 'database' AND setting <> boot_val""";
+
+        try (JdbcSession pooled = pool.open("tuned", SOON);
+                PostgresSession own = postgres.server().session("tuned", SOON)) {
+            assertThat(value(pooled, leftOver)).isEmpty();
+            assertThat(own.single(leftOver)).isEmpty();
+        }
+    }
+
+    @Test
     void loginsBehindARenameLeaveNoBackends() throws IOException {
         try (PostgresSession owner = postgres.session()) {
             owner.execute("CREATE DATABASE renamed");
