@@ -64,6 +64,11 @@ public final class Damage {
         }
     }
 
+    /** Changes the first page of a file of pages, as a torn write would. */
+    public static void tear(Path file) throws IOException {
+        write(file, 4000, new byte[] {-1, -2, -3, -4});
+    }
+
     private static void write(Path file, int offset, byte[] bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.wrap(bytes), offset);
@@ -84,9 +89,13 @@ public final class Damage {
 
     /** Returns how often the node has logged damage, in all its runs. */
     public static long timesLogged(TestNode node) throws IOException {
+        return timesLogged(node, "This node's copy of the database is damaged");
+    }
+
+    /** Returns how many lines of the node's log contain this text. */
+    public static long timesLogged(TestNode node, String text) throws IOException {
         try (Stream<String> lines = Files.lines(node.logFile(), StandardCharsets.ISO_8859_1)) {
-            return lines.filter(line -> line.contains("This node's copy of the database is damaged"))
-                    .count();
+            return lines.filter(line -> line.contains(text)).count();
         }
     }
 }

@@ -82,6 +82,63 @@ class DamageIT {
         follower.kill(); // In the other tests, damage must stay unnoticed for a while.
     }
 
+    @Test
+    void majorityKeepsItsCopiesAgainstOneMemberWithMorePages() throws Exception {
+        cluster.execute("CREATE TABLE empty (id int) WITH (autovacuum_enabled = off)");
+        cluster.awaitReady();
+        TestNode leader = cluster.leader();
+        TestNode odd = cluster.followers().getFirst();
+        List<ReplicationSteps> steps =
+                cluster.running().stream().map(ReplicationSteps::new).toList();
+        Files.write(Damage.file(odd, "empty"), Files.readAllBytes(Damage.file(odd, "item")));
+
+        for (TestNode node : List.of(leader, cluster.followers().getLast())) {
+            assertThat(Damage.verify(node).path("message").asText()).contains("[" + odd.id() + "]", "a majority lacks");
+            assertThat(node.get("/v1/status")).contains("copies_differ");
+            assertThat(node.isReady()).isTrue();
+        }
+
+        assertThat(leader.queryPostgres("SELECT count(*) FROM empty")).containsExactly("0");
+        cluster.execute("DROP TABLE empty");
+        assertThat(Damage.verify(leader).path("state").asText()).isEqualTo("intact");
+        assertThat(leader.get("/v1/status")).doesNotContain("copies_differ");
+        assertThat(steps).allSatisfy(ofNode -> assertThat(ofNode.names()).isEmpty());
+    }
+
+    @Test
+    void shortFileWaitsForASecondWitnessAndStaysOnDiskAfterItsReplacement() throws Exception {
+        TestNode damaged = cluster.followers().getFirst();
+        var steps = new ReplicationSteps(damaged);
+        Path file = damaged.postgresData().relativize(Damage.file(damaged, "item"));
+        cluster.followers().getLast().kill();
+        Damage.shorten(damaged, "item");
+
+        assertThat(Damage.verify(damaged).path("message").asText()).contains("the other members must run");
+        assertThat(damaged.isReady()).isFalse();
+        assertThat(damaged.order("/admin/v1/snapshot", "{}").body()).contains("may have a damaged copy");
+        assertThat(steps.names()).isEmpty();
+
+        cluster.recover();
+        awaitHealed(steps);
+    }
+
+    /** PostgreSQL's backup objects to both pages. */
+    @Test
+    void tornMapAndInvalidPageOfAnOrphanAreNoDamageAndPreventNoSnapshot() throws Exception {
+        TestNode leader = cluster.leader();
+        Path file = Damage.file(leader, "item");
+        Path orphan = Files.copy(file, file.resolveSibling("4000000001"), StandardCopyOption.COPY_ATTRIBUTES);
+        Damage.tear(orphan);
+        Damage.tear(file.resolveSibling(file.getFileName() + "_fsm"));
+        long taken = Damage.timesLogged(leader, "Snapshot taken");
+
+        assertThat(Damage.verify(leader).path("state").asText()).isEqualTo("intact");
+        assertThat(leader.order("/admin/v1/snapshot", "{}").statusCode()).isEqualTo(200);
+
+        Awaitility.await().atMost(TIMEOUT).until(() -> Damage.timesLogged(leader, "Snapshot taken") > taken);
+        Files.delete(orphan);
+    }
+
     /** The third node is down, so only the target of the rewind has the pages. */
     @Test
     void rewindDoesNotCopyAShortFile() throws Exception {

@@ -59,6 +59,11 @@ record Blocks(String file, int from, int until) {
         return !file.contains("_") && hasPages(file);
     }
 
+    /** Whether the file is a map of free space or of visibility. A crash may tear its pages, and PostgreSQL reads those as empty. */
+    static boolean isMap(String file) {
+        return file.contains("_fsm") || file.contains("_vm");
+    }
+
     /** The first file of the relation to which this file belongs. Any other file stands for itself. */
     static String relationOf(String file) {
         Matcher name = FILE.matcher(file);

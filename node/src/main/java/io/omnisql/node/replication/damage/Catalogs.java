@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +25,14 @@ import org.jspecify.annotations.Nullable;
  * to dropped tables, or were left by a crash. Each read logs in again, because a kept session would answer from its caches.
  */
 final class Catalogs {
+    private static final Logger LOG = Logger.getLogger(Catalogs.class);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
-    private static final Pattern CORRUPTION = Pattern.compile("XX...|58P01|58030");
+    private static final Pattern CORRUPTION = Pattern.compile("XX001|XX002");
+
+    /** Damage can cause these errors, but so can a missing locale or a setting. XX000 is the state of any error that names none. */
+    private static final Pattern SUSPICIOUS = Pattern.compile("XX...|58P01|58030");
+
+    private static final Pattern NAMED_FILE = Pattern.compile("file \"((?:global|base/\\d{1,10})/\\w[\\w.]{0,40})\"");
     private static final long FIRST_USER_OID = 16_384;
     private static final long TRANSACTIONS_PER_FILE = 1 << 20;
     private static final long TRANSACTIONS_PER_BYTE = 4;
@@ -47,6 +55,7 @@ final class Catalogs {
     private final Map<String, Long> commitLog = new HashMap<>();
     private final List<Finding> errors = new ArrayList<>();
     private boolean hasChecksumFailure;
+    private @Nullable PostgresError failure;
 
     private Catalogs(PostgresServer server) {
         this.server = server;
@@ -58,9 +67,11 @@ final class Catalogs {
         try {
             catalogs.readDatabases(folders);
         } catch (PostgresError e) {
-            if (!catalogs.noteCorruption("global", e)) {
+            if (!SUSPICIOUS.matcher(e.sqlState()).matches()) {
                 throw e;
             }
+            catalogs.failure = e;
+            catalogs.note("global", e);
         }
         return catalogs;
     }
@@ -87,7 +98,8 @@ final class Catalogs {
             boolean isChosen =
                     folders.test(folder) || (name.equals(Names.MAINTENANCE_DATABASE) && folders.test("global"));
             if (isChosen && !("t".equals(row[3]) && readRelations(folder, name))) {
-                unreadFolders.add(folder);
+                unreadFolders.addAll(
+                        name.equals(Names.MAINTENANCE_DATABASE) ? List.of(folder, "global") : List.of(folder));
             }
         }
         for (int back = 1; back > 0 && back <= age; ) {
@@ -106,25 +118,37 @@ final class Catalogs {
             session.rows(RELATIONS).forEach(row -> files.add(Objects.requireNonNull(row[0])));
             return true;
         } catch (PostgresError e) {
-            boolean _ = noteCorruption(folder, e);
+            note(folder, e);
             return false;
         }
     }
 
-    /** No code of a client runs in these sessions, so their errors are PostgreSQL's own. */
-    private boolean noteCorruption(String folder, PostgresError error) {
-        return CORRUPTION.matcher(error.sqlState()).matches()
-                && errors.add(new Finding(Finding.Kind.UNREADABLE, folder, String.valueOf(error.getMessage())));
+    /** No code of a client runs in these sessions, so a report of corruption is PostgreSQL's own. Any other error needs evidence in a file. */
+    private void note(String folder, PostgresError error) throws IOException {
+        String message = String.valueOf(error.getMessage());
+        if (CORRUPTION.matcher(error.sqlState()).matches() || namesBrokenFile(error.sqlState(), message)) {
+            errors.add(new Finding(Finding.Kind.UNREADABLE, folder, message));
+        } else {
+            LOG.debugf("A check cannot read the catalogs of a database: folder=%s cause=%s", folder, message);
+        }
+    }
+
+    private boolean namesBrokenFile(String sqlState, String message) throws IOException {
+        var data = new DataFiles(server.files());
+        Matcher named = NAMED_FILE.matcher(message);
+        return named.find()
+                && (sqlState.equals("58P01") ? data.size(named.group(1)) < 0 : data.isInvalidMapping(named.group(1)));
     }
 
     private PostgresSession open(String database) throws IOException {
-        var options = new HashMap<>(Superuser.SETTINGS);
-        options.put("application_name", "omnisql");
-        options.put("session_preload_libraries", ""); // A missing library has the SQLSTATE of a missing table file.
-        options.put("max_parallel_workers_per_gather", "0");
-        options.put("jit", "off");
-        PostgresSession session =
-                PostgresSession.open(server.socketAddress(), Names.SUPERUSER, database, options, ANSWER_MAX);
+        Map<String, String> options = Superuser.with(Map.of(
+                "application_name",
+                "omnisql",
+                "session_preload_libraries",
+                "",
+                "max_parallel_workers_per_gather",
+                "0"));
+        PostgresSession session = Superuser.open(server.socketAddress(), database, options, ANSWER_MAX);
         session.deadline(ANSWER_MAX);
         return session;
     }
@@ -139,8 +163,22 @@ final class Catalogs {
         String relation = Blocks.relationOf(blocks.file());
         String folder = folderOf(relation);
         return files.contains(relation)
-                || (unreadFolders.contains(folder)
-                        && Long.parseLong(relation.substring(folder.length() + 1)) < FIRST_USER_OID);
+                || (isUnread(folder) && Long.parseLong(relation.substring(folder.length() + 1)) < FIRST_USER_OID);
+    }
+
+    /** The same, but every file of a database that admits no session counts. */
+    boolean mayUse(Blocks blocks) {
+        return uses(blocks) || isUnread(folderOf(blocks.file()));
+    }
+
+    private boolean isUnread(String folder) {
+        return failure != null || unreadFolders.contains(folder);
+    }
+
+    /** Why not even the list of databases could be read. A check may then still find damage, but cannot call the copy intact. */
+    @Nullable
+    PostgresError failure() {
+        return failure;
     }
 
     /** The least sizes of the files with the status of transactions, from the oldest unfrozen one to the last checkpoint. */

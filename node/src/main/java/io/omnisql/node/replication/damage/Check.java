@@ -13,14 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides once whether this node's copy is damaged. PostgreSQL changes its files meanwhile, so one observation is only a suspicion.
  *
  * <p>A suspicion must still hold after a pause. One about pages must also outlast a checkpoint that began after it. That checkpoint
  * overwrites pages that a crash or a base backup has torn, and a member that has replayed it has executed every earlier truncation.
+ * Pages that only other members have also need a {@link Vote}.
  */
 final class Check {
     private static final Logger LOG = Logger.getLogger(Check.class);
@@ -30,13 +33,16 @@ final class Check {
     private final DataFiles files;
     private final Comparison comparison;
     private final Depth depth;
+    private final @Nullable Disagreement known;
     private final Set<String> folders = new HashSet<>();
     private Map<String, Long> largerElsewhere = Map.of();
 
     // The suspicions that have held so far.
     private final Map<Blocks, Finding> invalidPages = new HashMap<>();
     private final Set<Finding> ofFiles = new HashSet<>();
-    private Map<Gap, NodeId> lostPages = new HashMap<>();
+    private Map<Gap, Set<NodeId>> lostPages = new HashMap<>();
+    private @Nullable Disagreement disagreement;
+    private @Nullable IOException catalogFailure;
 
     /** What a check does without a suspicion. Each level includes the one before. */
     enum Depth {
@@ -48,10 +54,12 @@ final class Check {
         CHECKPOINT
     }
 
-    /** The confirmed damage, the members that took part, and the number of this node's files. */
-    record Result(List<Finding> findings, Set<NodeId> compared, int fileCount) {}
+    /** The confirmed damage, a difference without proof, the members that took part, and the number of this node's files. */
+    record Result(List<Finding> findings, @Nullable Disagreement disagreement, Set<NodeId> compared, int fileCount) {}
 
-    Check(Witness own, DamageCalls calls, Depth depth) {
+    /** @param known the result of an earlier check, which this one examines again */
+    Check(Witness own, DamageCalls calls, Depth depth, @Nullable Disagreement known) {
+        this.known = known;
         this.own = own;
         this.files = own.files();
         this.comparison = new Comparison(own, calls);
@@ -63,6 +71,9 @@ final class Check {
         int fileCount = files.names().size();
         largerElsewhere = comparison.largerFiles(fileCount);
         List<Blocks> blocks = new ArrayList<>(chosen);
+        if (known != null) {
+            blocks.addAll(known.blocks());
+        }
         for (Map.Entry<String, Long> file : largerElsewhere.entrySet()) {
             long size = files.size(file.getKey());
             if (size < 0) {
@@ -73,8 +84,7 @@ final class Check {
             }
         }
         if (depth != Depth.FILES || !folders.isEmpty()) {
-            ofFiles.addAll(fileProblems(
-                    Catalogs.read(own.server(), folder -> depth != Depth.FILES || folders.contains(folder))));
+            ofFiles.addAll(fileProblems(readCatalogs(folder -> depth != Depth.FILES || folders.contains(folder))));
         }
         boolean needsCheckpoint = depth == Depth.CHECKPOINT
                 && !blocks.isEmpty()
@@ -82,9 +92,18 @@ final class Check {
         Set<NodeId> unwritten = needsCheckpoint ? checkpointEverywhere() : Set.of();
         observe(blocks);
         List<Finding> findings = confirmed();
+        if (findings.isEmpty() && catalogFailure != null) {
+            throw catalogFailure;
+        }
         Set<NodeId> compared = new HashSet<>(comparison.members());
         compared.removeAll(unwritten);
-        return new Result(findings, compared, fileCount);
+        return new Result(findings, disagreement, compared, fileCount);
+    }
+
+    private Catalogs readCatalogs(Predicate<String> chosen) throws IOException {
+        Catalogs catalogs = Catalogs.read(own.server(), chosen);
+        catalogFailure = catalogs.failure();
+        return catalogs;
     }
 
     /** Returns the members that may have unwritten pages. The check goes on without a leader, which may need its result first. */
@@ -122,17 +141,75 @@ final class Check {
         if (!ofFiles.isEmpty()) {
             return List.copyOf(ofFiles);
         }
-        if (!invalidPages.isEmpty() && catalogs.hasChecksumFailure()) {
-            return List.copyOf(invalidPages.values());
+        if (known != null && depth != Depth.CHECKPOINT && known.isRepeatedBy(lostPages, comparison.members())) {
+            disagreement = known;
+            lostPages.clear();
         }
-        if (!suspicions().isEmpty()) {
-            LOG.infof(
-                    "A check of this node's copy needs a checkpoint: suspicion=%s",
-                    suspicions().getFirst());
+        if (suspicions().isEmpty()) {
+            return List.of();
+        }
+        LOG.infof(
+                "A check of this node's copy needs a checkpoint: suspicion=%s",
+                suspicions().getFirst());
+        try {
             comparison.checkpoint();
-            var _ = observeAgain();
+        } catch (IOException e) {
+            // PostgreSQL's count does not say which page has failed, so it replaces only a checkpoint that cannot be
+            // had.
+            if (!invalidPages.isEmpty() && catalogs.hasChecksumFailure()) {
+                return List.copyOf(invalidPages.values());
+            }
+            throw e;
+        }
+        var _ = observeAgain();
+        if (invalidPages.isEmpty() && !lostPages.isEmpty() && !hasEnoughWitnesses()) {
+            poll();
         }
         return suspicions();
+    }
+
+    private boolean hasEnoughWitnesses() {
+        return lostPages.values().stream().anyMatch(having -> vote(having, Set.of()) == Vote.Outcome.LOST);
+    }
+
+    private Vote.Outcome vote(Set<NodeId> having, Set<NodeId> lacking) {
+        int self = own.node().isMember() ? 1 : 0;
+        return new Vote(own.node().otherMembers().size() + self, having.size(), lacking.size() + self).outcome();
+    }
+
+    /**
+     * Finds out which members lack the pages too, and moves the gaps without proof from the suspicions to the disagreement. A member
+     * certainly lacks them if it serves, has written its changed pages, and has no page of any age there.
+     */
+    private void poll() throws IOException {
+        Set<NodeId> unwritten = comparison.checkpointEverywhere();
+        var _ = observeAgain();
+        Map<Gap, Set<NodeId>> ofAnyAge =
+                comparison.filled(lostPages.keySet().stream().map(Gap::ofAnyAge).toList());
+        Map<NodeId, Question.Condition> conditions = comparison.conditions();
+        Set<NodeId> voters = new HashSet<>(conditions.keySet());
+        Map<Gap, Set<NodeId>> unproven = new HashMap<>();
+        boolean isOpen = false;
+        for (Map.Entry<Gap, Set<NodeId>> gap : lostPages.entrySet()) {
+            Set<NodeId> having = gap.getValue();
+            Set<NodeId> lacking = new HashSet<>(conditions.keySet());
+            lacking.removeIf(member -> conditions.get(member) != Question.Condition.INTACT);
+            lacking.removeAll(unwritten);
+            lacking.removeAll(having);
+            lacking.removeAll(ofAnyAge.getOrDefault(gap.getKey().ofAnyAge(), Set.of()));
+            voters.removeIf(member -> !having.contains(member) && !lacking.contains(member));
+            Vote.Outcome outcome = vote(having, lacking);
+            // Such witnesses provide no snapshot, so their pages cannot spread, and a rewind from this node would
+            // destroy them.
+            boolean areUnusable =
+                    having.stream().allMatch(member -> conditions.get(member) == Question.Condition.UNUSABLE);
+            if (outcome == Vote.Outcome.WITH_MAJORITY || (outcome == Vote.Outcome.OPEN && !areUnusable)) {
+                unproven.put(gap.getKey(), having);
+                isOpen |= outcome == Vote.Outcome.OPEN;
+            }
+        }
+        lostPages.keySet().removeAll(unproven.keySet());
+        disagreement = unproven.isEmpty() ? null : new Disagreement(unproven, voters, isOpen);
     }
 
     /** Drops the suspicions that no longer hold. Reads the catalogs last: PostgreSQL commits a drop before it removes the files. */
@@ -148,7 +225,8 @@ final class Check {
             Stream.concat(scan.zeros().stream(), scan.absent().stream())
                     .forEach(still -> gaps.add(new Gap(still, gap.positionMax())));
         }
-        Set<NodeId> witnesses = Set.copyOf(lostPages.values());
+        List<NodeId> witnesses =
+                lostPages.values().stream().flatMap(Set::stream).toList();
         lostPages = comparison.filled(gaps);
         if (lostPages.isEmpty() && !comparison.members().containsAll(witnesses)) {
             throw new IOException("A member that had more pages than this node no longer answers");
@@ -159,10 +237,11 @@ final class Check {
                             ? suspicion.file()
                             : Catalogs.folderOf(suspicion.file()));
         }
-        Catalogs catalogs = Catalogs.read(own.server(), folders::contains);
+        Catalogs catalogs = readCatalogs(folders::contains);
         ofFiles.retainAll(fileProblems(catalogs));
         if (catalogs.errors().isEmpty()) {
             lostPages.keySet().removeIf(gap -> !catalogs.uses(gap.blocks()));
+            invalidPages.keySet().removeIf(blocks -> !catalogs.mayUse(blocks));
         }
         return catalogs;
     }
@@ -186,11 +265,12 @@ final class Check {
     private List<Finding> suspicions() {
         List<Finding> all = new ArrayList<>(ofFiles);
         all.addAll(invalidPages.values());
-        lostPages.forEach((gap, member) -> all.add(new Finding(
+        lostPages.forEach((gap, members) -> all.add(new Finding(
                 Finding.Kind.LOST_PAGES,
                 gap.blocks().file(),
                 "blocks " + gap.blocks().from() + " to " + (gap.blocks().until() - 1)
-                        + " are missing or zeros, but not at member " + member.value())));
+                        + " are missing or zeros, but not at the members "
+                        + members.stream().map(NodeId::value).sorted().toList())));
         return all;
     }
 }

@@ -52,17 +52,24 @@ final class Comparison {
         return larger;
     }
 
-    /** The gaps that a member fills although it has replayed as far as this node, each with such a member. */
-    Map<Gap, NodeId> filled(List<Gap> gaps) {
+    /** The gaps that a member fills although it has replayed as far as this node, each with all such members. */
+    Map<Gap, Set<NodeId>> filled(List<Gap> gaps) {
         long index = Math.max(checkpointIndex, own.node().progress().applied().index());
-        Map<Gap, NodeId> filled = new HashMap<>();
+        Map<Gap, Set<NodeId>> filled = new HashMap<>();
         for (int from = 0; from < gaps.size(); from += GAPS_PER_CALL) {
             var question =
                     new Question.FindPages(index, gaps.subList(from, Math.min(gaps.size(), from + GAPS_PER_CALL)));
             ask(question, Question.Filled.class, Witness.REPLAY_MAX.plus(ANSWER_MAX))
-                    .forEach((member, answer) -> answer.gaps().forEach(gap -> filled.put(gap, member)));
+                    .forEach((member, answer) -> answer.gaps()
+                            .forEach(gap -> filled.computeIfAbsent(gap, _ -> new HashSet<>())
+                                    .add(member)));
         }
         return filled;
+    }
+
+    /** Whether each member could take this node's place. */
+    Map<NodeId, Question.Condition> conditions() {
+        return ask(new Question.GetCondition(), Question.Condition.class, ANSWER_MAX);
     }
 
     /** Has the primary run a checkpoint, and waits until this node has written its pages for it. */

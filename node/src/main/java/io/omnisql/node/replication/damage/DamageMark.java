@@ -1,18 +1,24 @@
 package io.omnisql.node.replication.damage;
 
 import io.omnisql.base.file.DurableFile;
+import io.omnisql.base.health.Warning;
 import io.omnisql.node.cluster.membership.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
-/** The confirmed damage of this node's copy. A file keeps it across restarts. Thread-safe; only changes wait for the disk. */
+/**
+ * What the checks know about this node's copy. A file keeps confirmed damage across restarts; a {@link Disagreement} is found again.
+ * Thread-safe; only changes wait for the disk.
+ */
 public final class DamageMark {
     static final int FINDINGS_MAX = 20;
 
@@ -22,6 +28,7 @@ public final class DamageMark {
     private final AtomicLong timesFound = new AtomicLong();
     private volatile List<Finding> findings = List.of();
     private volatile boolean isLastCopy;
+    private volatile @Nullable Disagreement disagreement;
     private boolean isStored = true; // Guarded by this.
 
     /** The contents of the file. */
@@ -58,7 +65,35 @@ public final class DamageMark {
     public Optional<String> problem() {
         return needsReplacement()
                 ? Optional.of("the copy of the database is damaged; the node replaces it")
-                : Optional.empty();
+                : openDisagreement().map(open -> "the copy of the database may be damaged: " + open.text());
+    }
+
+    private Optional<Disagreement> openDisagreement() {
+        return Optional.ofNullable(disagreement).filter(Disagreement::isOpen);
+    }
+
+    /** The warning that the members' copies differ, if they do. */
+    public List<Warning> warnings() {
+        Disagreement known = disagreement;
+        return known == null ? List.of() : List.of(new Warning("copies_differ", known.text()));
+    }
+
+    @Nullable
+    Disagreement disagreement() {
+        return disagreement;
+    }
+
+    /** Does nothing if another check has changed it since this one began with {@code known}. */
+    synchronized void changeDisagreement(@Nullable Disagreement known, @Nullable Disagreement found) {
+        if (!Objects.equals(known, disagreement)) {
+            return;
+        }
+        disagreement = found;
+        if (found != null && (known == null || !known.text().equals(found.text()))) {
+            LOG.warnf("The members' copies differ, and all are kept: difference=%s", found.text());
+        } else if (found == null && known != null) {
+            LOG.info("The members' copies no longer differ");
+        }
     }
 
     /** How often this run of the node has found its copy damaged. */
@@ -66,11 +101,16 @@ public final class DamageMark {
         return timesFound.get();
     }
 
-    /** Throws {@link IOException} if the copy is damaged. */
+    /** Throws {@link IOException} if the copy is damaged, or a vote on that is open. */
     public void requireIntact() throws IOException {
         List<Finding> known = findings;
         if (!known.isEmpty()) {
             throw new IOException("The source has a damaged copy: " + known.getFirst());
+        }
+        Optional<Disagreement> open = openDisagreement();
+        if (open.isPresent()) {
+            throw new IOException(
+                    "The source may have a damaged copy: " + open.get().text());
         }
     }
 
@@ -120,6 +160,7 @@ public final class DamageMark {
             LOG.info("This node's copy of the database is no longer damaged");
         }
         findings = List.of();
+        disagreement = null;
         isLastCopy = false;
         isStored = true;
     }

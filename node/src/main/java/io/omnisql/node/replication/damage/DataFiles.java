@@ -3,6 +3,9 @@ package io.omnisql.node.replication.damage;
 import io.omnisql.node.replication.wal.Lsn;
 import io.omnisql.postgres.server.DataFolder;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -22,13 +25,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 
 /** Reads PostgreSQL's files while it runs, so any of them may change or vanish at any time. Thread-safe. */
 record DataFiles(DataFolder folder) {
     static final String COMMIT_LOG = "pg_xact";
 
+    /** The file that says where the basic catalogs are. */
+    private static final String MAPPING = "pg_filenode.map";
+
     /** The files of a database that are no relations. */
-    static final List<String> OF_EACH_DATABASE = List.of("PG_VERSION", "pg_filenode.map");
+    static final List<String> OF_EACH_DATABASE = List.of("PG_VERSION", MAPPING);
+
+    private static final int MAPPING_BYTES_MAX = 4096;
 
     private static final String UNLOGGED = "_init";
     private static final int SAMPLES_MAX = 16;
@@ -117,10 +126,24 @@ record DataFiles(DataFolder folder) {
         }
     }
 
+    /** Whether this is a mapping of catalogs to files that does not end with its CRC-32C. PostgreSQL replaces it atomically. */
+    boolean isInvalidMapping(String file) throws IOException {
+        if (!file.endsWith("/" + MAPPING) || size(file) < Integer.BYTES) {
+            return false;
+        }
+        try (InputStream in = Files.newInputStream(folder.data().resolve(file), LinkOption.NOFOLLOW_LINKS)) {
+            ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(MAPPING_BYTES_MAX)).order(ByteOrder.LITTLE_ENDIAN);
+            int checked = bytes.limit() - Integer.BYTES;
+            var checksum = new CRC32C();
+            checksum.update(bytes.slice(0, checked));
+            return (int) checksum.getValue() != bytes.getInt(checked);
+        }
+    }
+
     /** Reads the blocks. A page that PostgreSQL writes at the same moment can appear invalid. */
     Scan scan(Blocks blocks, boolean hasChecksums) throws IOException {
         try (FileChannel file = open(blocks)) {
-            return scan(file, blocks, hasChecksums);
+            return scan(file, blocks, hasChecksums && !Blocks.isMap(blocks.file()));
         } catch (NoSuchFileException missing) {
             return new Scan(Optional.empty(), List.of(), Optional.of(blocks));
         }

@@ -28,12 +28,22 @@ final class Verdicts {
 
     /** See {@link Check#run}. The result counts only if this run of PostgreSQL outlasts the check. */
     Check.Result check(Object run, Check.Depth depth, Collection<Blocks> blocks) throws IOException {
-        Check.Result result = new Check(own, calls, depth).run(blocks);
+        Disagreement known = mark.disagreement();
+        Check.Result result = new Check(own, calls, depth, known).run(blocks);
         own.require(run);
         if (!result.findings().isEmpty()) {
             found(result.findings());
+        } else if (known == null || result.disagreement() != null || hasHeardWitnesses(known, result)) {
+            mark.changeDisagreement(known, result.disagreement());
         }
         return result;
+    }
+
+    /** A disagreement does not end because a member that has the pages is away. */
+    private boolean hasHeardWitnesses(Disagreement known, Check.Result result) {
+        return own.node().otherMembers().stream()
+                .filter(known.witnesses()::contains)
+                .allMatch(result.compared()::contains);
     }
 
     /** Asks the members first, so that the last copy keeps running. */
@@ -57,19 +67,22 @@ final class Verdicts {
     boolean refutesMark(Check.Result result) {
         return mark.isSet()
                 && result.findings().isEmpty()
+                && result.disagreement() == null
                 && (result.compared().containsAll(own.node().otherMembers())
                         || mark.findings().stream().noneMatch(this::needsComparison));
     }
 
     private boolean needsComparison(Finding finding) {
         try {
-            return finding.isSilent()
-                    && (!Blocks.hasPages(finding.file())
-                            || Catalogs.read(own.server(), Catalogs.folderOf(finding.file())::equals)
-                                    .uses(new Blocks(finding.file(), 0, 0)));
+            return finding.isSilent() && (!Blocks.hasPages(finding.file()) || isInUse(finding.file()));
         } catch (IOException unknown) {
             return true;
         }
+    }
+
+    private boolean isInUse(String file) throws IOException {
+        Catalogs catalogs = Catalogs.read(own.server(), Catalogs.folderOf(file)::equals);
+        return catalogs.failure() != null || catalogs.uses(new Blocks(file, 0, 0));
     }
 
     /** A member that does not serve may have an intact copy. A majority goes on without it only if the damage causes no wrong results. */

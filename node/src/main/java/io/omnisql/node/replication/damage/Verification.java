@@ -61,7 +61,7 @@ public final class Verification {
             finish(check(bytesMax));
         } catch (IOException | RuntimeException e) {
             if (own.mark().needsReplacement()) { // Another check has stopped PostgreSQL.
-                finish(new Check.Result(List.of(), Set.of(), 0));
+                finish(new Check.Result(List.of(), null, Set.of(), 0));
             } else {
                 result.completeExceptionally(e);
             }
@@ -69,7 +69,8 @@ public final class Verification {
     }
 
     private void finish(Check.Result last) {
-        result.complete(new Check.Result(own.mark().findings(), last.compared(), last.fileCount()));
+        result.complete(
+                new Check.Result(own.mark().findings(), own.mark().disagreement(), last.compared(), last.fileCount()));
     }
 
     private Check.Result check(long bytesMax) throws IOException {
@@ -105,10 +106,10 @@ public final class Verification {
         return !result.isDone();
     }
 
-    /** Completes at the end, with true if the copy is intact. */
+    /** Completes at the end, with true if the copy is intact and no member has more pages, which a rewind would destroy. */
     public CompletionStage<Boolean> isIntact() {
         return result.handle(
-                (found, failure) -> failure == null && found.findings().isEmpty());
+                (found, failure) -> failure == null && found.findings().isEmpty() && found.disagreement() == null);
     }
 
     /**
@@ -153,6 +154,10 @@ public final class Verification {
         Check.Result found = result.resultNow();
         List<Long> members =
                 found.compared().stream().map(NodeId::value).sorted().toList();
+        Disagreement disagreement = found.disagreement();
+        if (found.findings().isEmpty() && disagreement != null) {
+            return new Report("failed", doneBytes.get(), totalBytes, members, List.of(), disagreement.text());
+        }
         return new Report(
                 found.findings().isEmpty() ? "intact" : "damaged",
                 doneBytes.get(),

@@ -49,8 +49,7 @@ record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
         DataFiles files = files();
         Map<String, Long> sizes = new HashMap<>();
         for (String file : files.names()) {
-            boolean isMap = file.contains("_fsm") || file.contains("_vm");
-            long size = !isMap && Math.floorMod(file.hashCode(), parts) == part ? files.size(file) : 0;
+            long size = !Blocks.isMap(file) && Math.floorMod(file.hashCode(), parts) == part ? files.size(file) : 0;
             if (size > 0) {
                 sizes.put(file, size);
             }

@@ -47,6 +47,7 @@ public final class ReplicationReport {
     /** The conditions of replication that need a person, although the node serves. Never blocks. */
     public List<Warning> warnings() {
         List<Warning> all = new ArrayList<>();
+        all.addAll(database.damage().warnings());
         return all;
     }
 

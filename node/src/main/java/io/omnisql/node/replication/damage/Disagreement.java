@@ -1,0 +1,50 @@
+package io.omnisql.node.replication.damage;
+
+import io.omnisql.omnipaxos.NodeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Some members have pages that this node lacks, and no copy is provably damaged.
+ *
+ * @param pages this node's gaps, each with the members that fill it; not empty
+ * @param voters the other members that certainly have or lack the pages
+ * @param isOpen whether further answers could prove this node's copy damaged; otherwise a majority is like it
+ */
+record Disagreement(Map<Gap, Set<NodeId>> pages, Set<NodeId> voters, boolean isOpen) {
+    /** The blocks that each later check must compare again. */
+    List<Blocks> blocks() {
+        return pages.keySet().stream().map(Gap::blocks).distinct().toList();
+    }
+
+    /** The members that have the pages. */
+    Set<NodeId> witnesses() {
+        return pages.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+    }
+
+    /** Whether a check that has seen these pages at these members would come to the same result, so that it needs no checkpoint. */
+    boolean isRepeatedBy(Map<Gap, Set<NodeId>> seen, Set<NodeId> members) {
+        return voters.equals(members) && byFile(pages).equals(byFile(seen));
+    }
+
+    private static Set<Map.Entry<String, Set<NodeId>>> byFile(Map<Gap, Set<NodeId>> pages) {
+        return pages.entrySet().stream()
+                .map(gap -> Map.entry(gap.getKey().blocks().file(), gap.getValue()))
+                .collect(Collectors.toSet());
+    }
+
+    /** What differs, for a person. */
+    String text() {
+        String file = blocks().stream()
+                .map(Blocks::file)
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        return "the members " + witnesses().stream().map(NodeId::value).sorted().toList() + " have pages of " + file
+                + (isOpen
+                        ? " that this node lacks; the other members must run to decide which copy is damaged"
+                        : " that a majority lacks; compare the table at the nodes, and replace the wrong copy");
+    }
+}
