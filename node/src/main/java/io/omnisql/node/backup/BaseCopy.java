@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.omnisql.backup.archive.BackupWriter;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.leader.Task;
+import io.omnisql.node.replication.damage.DamageChecks;
+import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
@@ -29,6 +31,8 @@ final class BaseCopy {
 
     private OutputStream file = OutputStream.nullOutputStream();
     private boolean isManifest;
+    private boolean hasAllData;
+    private boolean hasInvalidPages;
     private long estimatedBytes;
     private long tarBytes;
 
@@ -37,8 +41,8 @@ final class BaseCopy {
         this.progress = progress;
     }
 
-    /** Returns when all files are in the store. An interrupt cancels it. */
-    Task.Copy run(PostgresServer server) throws IOException {
+    /** Returns when all files are in the store. After a wrong checksum the node must prove intact. An interrupt cancels it. */
+    Task.Copy run(PostgresServer server, DamageChecks checks) throws IOException {
         try (PostgresSession session = server.replicationSession("omnisql-backup", START_MAX)) {
             session.deadline(CHECKPOINT_MAX);
             session.query("BASE_BACKUP (LABEL 'omnisql', CHECKPOINT 'fast', PROGRESS, WAIT false, MANIFEST 'yes')");
@@ -46,11 +50,15 @@ final class BaseCopy {
                 switch (reply.type()) {
                     case 'd' -> takeData(reply.body());
                     case 'D' -> rows.add(reply.row());
-                    case 'E' -> throw reply.error();
+                    case 'c' -> hasAllData = true;
+                    case 'E' -> takeError(reply.error());
                     default -> {} // Descriptions and completions are not needed.
                 }
                 session.deadline(SILENCE_MAX);
             }
+        }
+        if (hasInvalidPages) { // They are in files that no query needs, or newer than the first verification.
+            checks.verify(DamageChecks.Purpose.BACKUP).awaitIntact();
         }
         return new Task.Copy(
                 Integer.parseInt(requireNonNull(rows.getFirst()[1])),
@@ -58,6 +66,14 @@ final class BaseCopy {
                 WalPosition.parse(requireNonNull(rows.getLast()[0])),
                 tarBytes,
                 writer.finish());
+    }
+
+    /** PostgreSQL reports wrong checksums after the end of the backup. */
+    private void takeError(PostgresError error) throws PostgresError {
+        if (!hasAllData || !error.sqlState().equals("XX001")) {
+            throw error;
+        }
+        hasInvalidPages = true;
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // The body is a slice of the session's array.

@@ -142,7 +142,8 @@ final class Worker implements AutoCloseable {
             report("checking", 0, 0);
             parts.replicator().damage().verify(DamageChecks.Purpose.BACKUP).awaitIntact();
             try (BackupWriter writer = archive.writeBackup(task.id())) {
-                return new BaseCopy(writer, this).run(parts.server());
+                return new BaseCopy(writer, this)
+                        .run(parts.server(), parts.replicator().damage());
             }
         }
     }

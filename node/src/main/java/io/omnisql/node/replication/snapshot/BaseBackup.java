@@ -1,6 +1,7 @@
 package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.node.replication.wal.Lsn;
+import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
@@ -27,6 +28,16 @@ final class BaseBackup {
     private int archives;
 
     private @Nullable String lastPosition;
+    private boolean hasAllData;
+    private boolean hasInvalidPages;
+
+    /**
+     * A complete backup.
+     *
+     * @param end a position up to which it has the WAL
+     * @param hasInvalidPages whether PostgreSQL has met a wrong checksum, perhaps in a file that no query needs
+     */
+    record Written(long end, boolean hasInvalidPages) {}
 
     /** Takes the bytes of the archive. */
     interface Sink {
@@ -39,8 +50,8 @@ final class BaseBackup {
         this.tar = tar;
     }
 
-    /** Writes the complete backup to {@code tar}. Returns a position up to which the backup has the WAL. */
-    static long write(PostgresServer server, int rateKib, Sink tar) throws IOException {
+    /** Writes the complete backup to {@code tar}. */
+    static Written write(PostgresServer server, int rateKib, Sink tar) throws IOException {
         // The backup of a standby ends at its recovery point, which moves to the replayed position only when no
         // restartpoint is due.
         try (PostgresSession session = server.session(START_MAX)) {
@@ -55,7 +66,7 @@ final class BaseBackup {
             session.execute("CREATE_REPLICATION_SLOT snapshot_" + session.pid() + " TEMPORARY PHYSICAL (RESERVE_WAL)");
             var backup = new BaseBackup(session, tar);
             backup.run(rateKib);
-            return Lsn.parse(backup.lastPosition);
+            return new Written(Lsn.parse(backup.lastPosition), backup.hasInvalidPages);
         }
     }
 
@@ -67,7 +78,8 @@ final class BaseBackup {
             switch (reply.type()) {
                 case 'd' -> takeData(reply.body());
                 case 'D' -> lastPosition = reply.row()[0]; // The last row is the end of the backup.
-                case 'E' -> throw reply.error();
+                case 'c' -> hasAllData = true;
+                case 'E' -> takeError(reply.error());
                 default -> {} // Descriptions and completions are not needed.
             }
             session.deadline(SILENCE_MAX);
@@ -75,6 +87,14 @@ final class BaseBackup {
         if (archives != 1) {
             throw new IOException("PostgreSQL's data have tablespaces, which a snapshot cannot hold");
         }
+    }
+
+    /** PostgreSQL reports wrong checksums after the end of the backup. */
+    private void takeError(PostgresError error) throws PostgresError {
+        if (!hasAllData || !error.sqlState().equals("XX001")) {
+            throw error;
+        }
+        hasInvalidPages = true;
     }
 
     private void takeData(ByteBuffer body) throws IOException {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.regex.Pattern;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
@@ -19,13 +20,18 @@ final class SnapshotArchive {
     /** A large file passes through the page cache in such steps, so that it reuses the same memory and displaces nothing. */
     private static final int EVICT_BYTES = 64 * WRITE_BYTES;
 
+    private static final Pattern SEGMENT = Pattern.compile("(\\./)?pg_wal/[0-9A-F]{24}");
+
     private SnapshotArchive() {}
 
-    /** Does not close the stream. */
-    static void extract(InputStream archive, Path target) throws IOException {
+    /** Does not close the stream. Calls {@code walBegins} at each segment of the WAL, which follows all other files. */
+    static void extract(InputStream archive, Path target, Runnable walBegins) throws IOException {
         var tar = new TarArchiveInputStream(archive);
         var buffer = new byte[WRITE_BYTES];
         for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+            if (SEGMENT.matcher(entry.getName()).matches()) {
+                walBegins.run();
+            }
             extract(tar, entry, target, buffer);
         }
     }

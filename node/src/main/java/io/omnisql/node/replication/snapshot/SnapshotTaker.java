@@ -58,16 +58,23 @@ final class SnapshotTaker {
     private SnapshotContents taken() throws IOException {
         var applied = new AppliedPoints(upload.point());
         Optional<Verification> verification = source.verification().get();
-        LogPoint point;
+        BaseBackup.Written backup;
         try (var sampling = new Periodic()) {
             sampling.start("snapshot-points", SAMPLE_PERIOD, () -> sample(applied));
+            sampling.start("snapshot-stall", StalledBackup.PERIOD, new StalledBackup(source.server(), upload)::check);
             checkSource(verification);
-            point = applied.coveredBy(BaseBackup.write(
-                            source.server(), source.currentRateKib(), bytes -> send(bytes, verification)))
-                    .orElseThrow(() -> new IOException("The backup ends before the applied position: take it again"));
+            backup = BaseBackup.write(source.server(), source.currentRateKib(), bytes -> send(bytes, verification));
         }
+        LogPoint point = applied.coveredBy(backup.end())
+                .orElseThrow(() -> new IOException("The backup ends before the applied position: take it again"));
         if (verification.isPresent()) {
             verification.get().awaitIntact(); // No peer installs a snapshot before it is complete.
+        }
+        if (backup.hasInvalidPages()) { // They are harmless, or newer than the first verification.
+            source.verification()
+                    .get()
+                    .orElseThrow(() -> new IOException("A page has a wrong checksum"))
+                    .awaitIntact();
         }
         SnapshotMark mark = Blocking.await(source.mark().apply(point.slot()), MARK_MAX, "The replica returned no mark")
                 .orElseThrow(() -> new IOException("The configuration changed meanwhile: take it again"));

@@ -82,7 +82,7 @@ public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
             current.open(); // Only now: deleting the files of an earlier attempt may take longer than the peer waits.
             try (var periodic = new Periodic()) {
                 periodic.start("snapshot-writeback", WRITEBACK_PAUSE, () -> writeBack(current, target));
-                SnapshotArchive.extract(current, staged);
+                SnapshotArchive.extract(current, staged, () -> {});
                 current.verify();
             }
         });
