@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.omnisql.node.replication.role.Discard;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
@@ -117,9 +118,16 @@ class DamageIT {
         assertThat(damaged.isReady()).isFalse();
         assertThat(damaged.order("/admin/v1/snapshot", "{}").body()).contains("may have a damaged copy");
         assertThat(steps.names()).isEmpty();
+        long discarded = Damage.timesLogged(damaged, Discard.LINE + "damaged");
 
         cluster.recover();
+
         awaitHealed(steps);
+        assertThat(Damage.timesLogged(damaged, Discard.LINE + "damaged")).isEqualTo(discarded + 1);
+        if (folder.toFile().getUsableSpace() > folder.toFile().getTotalSpace() / 4) {
+            assertThat(damaged.folder().resolve("postgresql/pgdata.replaced").resolve(file))
+                    .hasSize(10 * 8192);
+        }
     }
 
     /** PostgreSQL's backup objects to both pages. */

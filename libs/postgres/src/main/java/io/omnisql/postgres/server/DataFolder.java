@@ -5,6 +5,7 @@ import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.base.settings.SettingException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -41,6 +42,7 @@ public final class DataFolder {
 
     private final Path folder;
     private final ProcessUser user;
+    private long replacedBytes = -1; // Guarded by this; negative while unknown.
 
     /** Writes PostgreSQL's files into an empty folder. */
     @FunctionalInterface
@@ -321,8 +323,11 @@ public final class DataFolder {
         DurableFile.force(folder);
     }
 
-    void setAside() throws IOException {
-        if (Files.exists(data(), LinkOption.NOFOLLOW_LINKS)) {
+    /** Data that PostgreSQL has not started on since their snapshot or rewind tell less than those that they have replaced. */
+    synchronized void setAside() throws IOException {
+        if (hasReplaced() && Files.exists(data().resolve("backup_label"), LinkOption.NOFOLLOW_LINKS)) {
+            Folders.delete(data());
+        } else if (Files.exists(data(), LinkOption.NOFOLLOW_LINKS)) {
             deleteReplaced();
             Files.move(data(), replaced(), StandardCopyOption.ATOMIC_MOVE);
         }
@@ -340,8 +345,21 @@ public final class DataFolder {
         return Files.exists(replaced());
     }
 
+    /** The size of the replaced data, which must exist. Only the first call for them reads the disk. */
+    public synchronized long replacedBytes() throws IOException {
+        if (replacedBytes < 0) {
+            try (Stream<Path> all = Files.find(replaced(), Integer.MAX_VALUE, (_, found) -> found.isRegularFile())) {
+                replacedBytes = all.mapToLong(file -> file.toFile().length()).sum();
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            }
+        }
+        return replacedBytes;
+    }
+
     /** Deletes the replaced data, if there are any. */
-    public void deleteReplaced() throws IOException {
+    public synchronized void deleteReplaced() throws IOException {
+        replacedBytes = -1;
         Folders.delete(replaced());
     }
 }

@@ -38,6 +38,7 @@ final class LogFilter {
     private volatile Consumer<String> corruptionListener = message -> {};
     private volatile String lastFailure = "";
     private volatile String endCause = "";
+    private volatile boolean endPointsToData;
     private volatile WalRetries walRetries = WalRetries.NONE;
     private boolean isDropping;
 
@@ -67,6 +68,7 @@ final class LogFilter {
             if (endCause.isEmpty()
                     && (level.equals("PANIC") || ENDS_SERVER.matcher(line).lookingAt())) {
                 endCause = message;
+                endPointsToData = DataFailures.pointsToData(hasOrigin ? origin.group(1) : "", state, message);
             }
             if (!level.equals("LOG") && reportsCorruption(state, message)) {
                 corruptionListener.accept(message);
@@ -116,7 +118,12 @@ final class LogFilter {
         return walRetries;
     }
 
+    boolean endPointsToData() {
+        return endPointsToData;
+    }
+
     void forgetFailures() {
+        endPointsToData = false;
         lastFailure = "";
         endCause = "";
     }

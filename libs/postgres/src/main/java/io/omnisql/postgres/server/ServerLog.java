@@ -141,6 +141,12 @@ public final class ServerLog implements AutoCloseable {
         return endCause.isEmpty() ? "It has logged no error, and may have been killed or stopped" : endCause;
     }
 
+    /** Whether the server has ended with an error that another copy of its data could prevent. */
+    public boolean endPointsToData() throws IOException {
+        passOn();
+        return filter.endPointsToData();
+    }
+
     /** Forgets the failures of the server's previous run. */
     void restart() throws IOException {
         passOn();

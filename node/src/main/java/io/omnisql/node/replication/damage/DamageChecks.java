@@ -48,6 +48,8 @@ public final class DamageChecks {
         periodic.start("damage-scrub", Scrubber.STEP, scrubber::step);
         periodic.start("damage-check", BackgroundChecks.STEP, background::step);
         periodic.start("damage-review", Duration.ofSeconds(1), verdicts::review);
+        var replaced = new ReplacedCopy(own.server().files(), () -> own.node().run() != null);
+        periodic.start("replaced-copy", ReplacedCopy.PERIOD, replaced::check);
     }
 
     /** What the checks have found. */

@@ -11,6 +11,7 @@ import io.omnisql.node.replication.primary.DivergedWal;
 import io.omnisql.node.replication.primary.RunningPrimary;
 import io.omnisql.node.replication.role.Copy;
 import io.omnisql.node.replication.role.Database;
+import io.omnisql.node.replication.role.Discard;
 import io.omnisql.node.replication.slots.LogicalSlots;
 import io.omnisql.node.replication.snapshot.SnapshotContents;
 import io.omnisql.node.replication.snapshot.Snapshots;
@@ -27,6 +28,8 @@ import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.PrimaryTuning;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -235,18 +238,28 @@ final class LocalDatabase implements Database {
             throw new IOException("The standby restarts to load the leader's anchor slot");
         }
         if (standby != null && server.files().control().isInProduction()) {
+            Discard.OTHER_HISTORY.log("the standby was promoted by hand");
             record(Copy.MISSING);
             throw new IOException("The standby was promoted by hand, so its data no longer follow the log");
         }
         RunningPrimary current = running;
         IOException failure = current == null ? null : current.failure();
         if (failure instanceof DivergedWal) {
+            Discard.OTHER_HISTORY.log(String.valueOf(failure.getMessage()));
             record(Copy.MISSING);
             throw failure;
         }
         if (failure != null) {
             throw new IOException("A session of the node on its primary has ended: " + failure.getMessage(), failure);
         }
+    }
+
+    @Override
+    public boolean pointsToData(IOException failure) throws IOException {
+        Path data = server.files().data();
+        return failure instanceof NoSuchFileException missing
+                ? data.resolve(missing.getFile()).startsWith(data)
+                : server.log().endPointsToData();
     }
 
     @Override
@@ -327,7 +340,6 @@ final class LocalDatabase implements Database {
         hasAcceptedSessions = true;
         listener.offerChanged();
         slots.standbyOpened();
-        server.files().deleteReplaced();
         return true;
     }
 

@@ -47,6 +47,9 @@ public interface Database {
     /** Throws {@link IOException} with the cause if PostgreSQL, or the stream of its WAL, has ended. */
     void checkRunning() throws IOException;
 
+    /** Whether another copy of the data could prevent this failure of a step, as opposed to one of the machine or the settings. */
+    boolean pointsToData(IOException failure) throws IOException;
+
     /** Ends all sessions of clients, then stops PostgreSQL as in a crash. */
     void kill() throws IOException;
 

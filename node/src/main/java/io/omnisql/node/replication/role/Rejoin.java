@@ -9,12 +9,9 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jboss.logging.Logger;
 
 /** Makes the data of a stopped PostgreSQL fit for a standby: directly, by a rewind, or by a snapshot. */
 final class Rejoin {
-    private static final Logger LOG = Logger.getLogger(Rejoin.class);
-
     /** A source that stays unreachable must not keep the node from a snapshot, which any member can provide. */
     private static final int REWIND_ATTEMPTS_MAX = 4;
 
@@ -54,13 +51,13 @@ final class Rejoin {
         switch (copy.kind()) {
             case MISSING, AWAITED -> {
                 if (!point.timelines().isEmpty()) {
-                    boolean _ = replaceBySnapshot();
+                    boolean _ = installSnapshot(() -> {});
                 }
             }
             case FOREIGN -> {
                 switch (point.covers(database.walEnd())) {
                     case DECIDED -> becomeStandby(point);
-                    case DIVERGED -> giveUp("its source was deposed before its end was decided");
+                    case DIVERGED -> giveUp(Discard.UNDECIDED_WAL, "its source was deposed before its end was decided");
                     case PENDING -> {}
                 }
             }
@@ -74,7 +71,7 @@ final class Rejoin {
             // Another promotion may have chosen the same timeline id, and pg_rewind could not tell the two apart.
             // Right after a restart the log may not have reached the promotion yet.
             if (point.end() > Objects.requireNonNull(copy.promotedAt()).position()) {
-                giveUp("its timeline was never decided");
+                giveUp(Discard.UNDECIDED_WAL, "its timeline was never decided");
             }
             return;
         }
@@ -116,7 +113,7 @@ final class Rejoin {
     private void rewind(Status status) throws IOException {
         Term term = log.progress().decided().point().term();
         if (!database.canRewind()) {
-            giveUp("it needs a rewind, and pg_rewind is not installed");
+            giveUp(Discard.UNDECIDED_WAL, "it needs a rewind, and pg_rewind is not installed");
         } else if (term != null && isOfOtherLeader(term, status)) {
             Copy before = database.copy();
             int attempt = rewindAttempts + 1;
@@ -126,10 +123,12 @@ final class Rejoin {
             isCopying = true;
             try {
                 database.rewind(term.node());
-            } catch (Database.RewindNotBegun e) {
-                if (attempt < REWIND_ATTEMPTS_MAX) {
+            } catch (IOException e) {
+                if (e instanceof Database.RewindNotBegun && attempt < REWIND_ATTEMPTS_MAX) {
                     rewindAttempts = attempt;
                     database.record(before);
+                } else {
+                    Discard.REWIND_FAILED.log(String.valueOf(e.getMessage()));
                 }
                 throw e;
             } finally {
@@ -159,9 +158,9 @@ final class Rejoin {
         return true;
     }
 
-    /** Declares the data useless. They stay on disk until a snapshot has replaced them. */
-    void giveUp(String cause) throws IOException {
-        LOG.warnf("This node's copy of the database cannot be used, it needs a snapshot: cause=%s", cause);
+    /** Declares the data useless. They stay on disk. */
+    void giveUp(Discard reason, String cause) throws IOException {
+        reason.log(cause);
         database.record(Copy.MISSING);
     }
 
@@ -169,7 +168,16 @@ final class Rejoin {
      * Returns false if no peer has provided a snapshot. A standby keeps running until one is here. The log skips entries only after the
      * data that replace them are durable.
      */
-    boolean replaceBySnapshot() throws IOException {
+    boolean replaceBySnapshot(Discard reason, String cause) throws IOException {
+        Copy.Kind kind = database.copy().kind();
+        return installSnapshot(() -> {
+            if (kind != Copy.Kind.MISSING && kind != Copy.Kind.AWAITED) {
+                reason.log(cause);
+            }
+        });
+    }
+
+    private boolean installSnapshot(Runnable beforeReplacement) throws IOException {
         isCopying = true;
         try {
             long minimumIndex = Math.max(
@@ -178,6 +186,7 @@ final class Rejoin {
                 return false;
             }
             steps.accept(Step.SNAPSHOT_FETCHED);
+            beforeReplacement.run();
             database.kill();
             database.record(Copy.MISSING);
             database.replaceData();

@@ -36,13 +36,15 @@ public final class RoleMachine {
     /** A PostgreSQL that has run for this long has overcome its earlier failures. */
     private static final long STABLE_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /** After this many failures in a row the standby's data may be damaged, so the node tries a snapshot. */
+    /** After this many failures in a row the node tries a snapshot, if the last one points to the standby's data. */
     private static final int STANDBY_FAILURES_MAX = 6;
 
     /** How long a former primary waits for the result of an election before it becomes a standby, and for a successor to take over. */
     private static final long ELECTION_NANOS = Duration.ofSeconds(3).toNanos();
 
     private static final long TRANSFER_RETRY_NANOS = Duration.ofMillis(100).toNanos();
+
+    private static final String TRIMMED = "it needs entries that the other members have trimmed";
 
     private final Consensus log;
     private final Database database;
@@ -57,6 +59,7 @@ public final class RoleMachine {
     private volatile boolean yields;
     private int failures;
     private long failedNanos;
+    private boolean hasFailedAtData;
     private boolean hasReplacedFailingData;
 
     private sealed interface State {}
@@ -169,7 +172,7 @@ public final class RoleMachine {
         }
         if (database.needsReplacement()) {
             // The record of the copy stays, because the data may turn out to be the last usable ones.
-            boolean _ = rejoin.replaceBySnapshot();
+            boolean _ = rejoin.replaceBySnapshot(Discard.DAMAGED, "a check has found damage");
             return;
         }
         if (rejoin.undoUnfinishedPromotion()) {
@@ -178,7 +181,7 @@ public final class RoleMachine {
         Copy copy = database.copy();
         boolean leads = Epochs.isCurrentLeader(status, decided);
         if (rejoin.logNeedsSnapshot(status)) {
-            boolean _ = rejoin.replaceBySnapshot();
+            boolean _ = rejoin.replaceBySnapshot(Discard.LOG_TRIMMED, TRIMMED);
         } else if (copy.equals(Copy.STANDBY)) {
             startStandby();
         } else if (copy.mayContinue(decided.point())
@@ -199,7 +202,10 @@ public final class RoleMachine {
 
     /** If a snapshot does not end a series of failures, their cause is another, so the series gets no second one. */
     private void startStandby() throws IOException {
-        if (failures >= STANDBY_FAILURES_MAX && !hasReplacedFailingData && rejoin.replaceBySnapshot()) {
+        if (failures >= STANDBY_FAILURES_MAX
+                && hasFailedAtData
+                && !hasReplacedFailingData
+                && rejoin.replaceBySnapshot(Discard.RECOVERY_FAILS, String.valueOf(failure))) {
             hasReplacedFailingData = true;
             return;
         }
@@ -229,10 +235,14 @@ public final class RoleMachine {
     private void follow(Status status, WalProgress.Stage decided, LongSupplier clock) throws IOException {
         if (database.lacksWal()) {
             stop(clock);
-            rejoin.giveUp("it needs WAL that this node's log no longer has");
-        } else if (rejoin.logNeedsSnapshot(status) || database.rejectsWal()) {
+            rejoin.giveUp(Discard.LOG_TRIMMED, "it needs WAL that this node's log no longer has");
+        } else if (rejoin.logNeedsSnapshot(status)) {
+            if (rejoin.replaceBySnapshot(Discard.LOG_TRIMMED, TRIMMED)) {
+                stop(clock);
+            }
+        } else if (database.rejectsWal()) {
             // A restart is no remedy for rejected WAL: it could pass the position, and keep the changes of other WAL.
-            if (rejoin.replaceBySnapshot()) {
+            if (rejoin.replaceBySnapshot(Discard.OTHER_HISTORY, "the standby rejects the decided WAL")) {
                 stop(clock);
             }
         } else if (Epochs.isCurrentLeader(status, decided) && !yields && epochs.holds(status, decided)) {
@@ -360,8 +370,10 @@ public final class RoleMachine {
         epochs.forget();
         long retry = now + (PAUSE_MIN_NANOS << Math.min(failures - 1, PAUSE_DOUBLINGS_MAX));
         state = new Stopped(now, retry, null);
+        hasFailedAtData = false;
         try {
             database.kill();
+            hasFailedAtData = database.pointsToData(cause);
         } catch (IOException e) {
             LOG.warnf("PostgreSQL could not be stopped: cause=%s", e.getMessage());
         }

@@ -66,7 +66,8 @@ final class Timelines {
                 || primary.timeline() != timelines.getLast().id()
                 || primary.systemId() != timelines.getFirst().systemId()) {
             database.kill();
-            rejoin.giveUp("its history is " + primary.history() + ", that of the log " + history);
+            rejoin.giveUp(
+                    Discard.OTHER_HISTORY, "its history is " + primary.history() + ", that of the log " + history);
             throw new IOException("PostgreSQL's timeline does not begin at the end of the log");
         }
         if (isNew) {

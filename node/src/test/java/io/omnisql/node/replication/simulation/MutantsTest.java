@@ -246,8 +246,8 @@ class MutantsTest {
                 new Mutant(
                         "a standby that rejects the decided WAL is never replaced",
                         "role/RoleMachine",
-                        "|| database.rejectsWal()",
-                        ""),
+                        "database.rejectsWal()",
+                        "false"),
                 new Mutant(
                         "a damaged standby is never replaced",
                         "role/RoleMachine",

@@ -439,6 +439,11 @@ final class SimulatedDatabase implements Database {
     }
 
     @Override
+    public boolean pointsToData(IOException failure) {
+        return node.folder != null && folder().isDamaged;
+    }
+
+    @Override
     public void replaceData() throws IOException {
         change(() -> {
             check(run == null, "The data of %s are replaced while PostgreSQL runs", node);
