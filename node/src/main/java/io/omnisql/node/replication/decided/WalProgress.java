@@ -26,6 +26,7 @@ public final class WalProgress {
     private volatile Stage applied;
     private volatile Stage flushed;
     private volatile LogPoint base;
+    private volatile boolean mayHaveServed;
 
     // Guarded by this.
     private final Deque<Stage> notDurable = new ArrayDeque<>();
@@ -66,6 +67,7 @@ public final class WalProgress {
         this.version = version;
         this.events = events;
         this.base = base;
+        this.mayHaveServed = !base.timelines().isEmpty();
         this.wal = new DecidedWal(version, base, new Forwarder());
         this.decided = new Stage(base.slot(), base, base.end());
         this.durable = decided;
@@ -141,6 +143,7 @@ public final class WalProgress {
     public synchronized void skipTo(LogPoint point) {
         if (point.slot() > wal.index()) {
             events.skipped();
+            mayHaveServed = true;
             wal = new DecidedWal(version, point, new Forwarder());
             notDurable.clear();
             notApplied.clear();
@@ -195,6 +198,14 @@ public final class WalProgress {
         return wal.announcingEpoch() == epoch;
     }
 
+    /**
+     * Whether this node has seen the log from before its first timeline, and no term in it. A point alone cannot tell, because it forgets
+     * the term when another leader begins an epoch.
+     */
+    public boolean isBeforeFirstTerm() {
+        return !mayHaveServed;
+    }
+
     /** The point from which this node keeps its log. */
     public LogPoint base() {
         return base;
@@ -224,6 +235,7 @@ public final class WalProgress {
 
         @Override
         public void opened(Term term) {
+            mayHaveServed = true;
             events.opened(term);
         }
 

@@ -416,8 +416,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     /** Before the first term the data are new, and clients wait for a second copy. */
     private boolean hasOnlyFirstCopy() {
-        LogPoint point = progress.decided().point();
-        return point.term() == null && point.timelines().size() == 1;
+        return progress.isBeforeFirstTerm();
     }
 
     private Optional<Verification> verifyForSnapshot() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.omnisql.base.settings.PostgresVersion;
+import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.simulation.WalWriter;
 import io.omnisql.omnipaxos.Configuration;
 import io.omnisql.omnipaxos.Entry;
@@ -31,6 +32,27 @@ class WalProgressTest implements WalProgress.Events {
         for (int slot = 0; slot < log.entries.size(); slot++) {
             progress.add(slot, log.entries.subList(slot, slot + 1));
         }
+    }
+
+    @Test
+    void theFirstFailoverDoesNotMakeAClusterNewAgain() {
+        log.commit(5);
+        addOneByOne();
+        assertThat(progress.isBeforeFirstTerm()).isTrue();
+
+        log.add(new LogEntry.Open(1, new Term(LogBuilder.LEADER, 7)));
+        log.add(new LogEntry.Epoch(2, new NodeId(2)));
+        addOneByOne();
+
+        LogPoint point = progress.decided().point();
+        assertThat(point.term()).isNull();
+        assertThat(progress.isBeforeFirstTerm()).isFalse();
+        assertThat(new WalProgress(PostgresVersion.DEFAULT, point, this).isBeforeFirstTerm())
+                .as("after a restart")
+                .isFalse();
+        var joined = new WalProgress(PostgresVersion.DEFAULT, LogPoint.ORIGIN, this);
+        joined.skipTo(point);
+        assertThat(joined.isBeforeFirstTerm()).as("after a snapshot").isFalse();
     }
 
     @Test
