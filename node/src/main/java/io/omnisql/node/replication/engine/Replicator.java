@@ -194,6 +194,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
                         () -> log.progress().decided().point().end(),
                         parts.server().files()::writeBack));
         reads.start(periodic);
+        snapshots.requestHolds(periodic, log::status);
         clocks.start(periodic);
         new NewPrimaryStatistics(parts.server, database).start(periodic);
         checks.start(this::catalogVersion, idleness);
@@ -502,7 +503,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
      * @param slotMin except for that in the entries before this slot
      */
     public long storeApplied(long neededPosition, long slotMin) {
-        return log.storeApplied(neededPosition, slotMin);
+        return Math.min(log.storeApplied(neededPosition, slotMin), snapshots.keptFrom());
     }
 
     /** How far the log is decided, durable and applied. Callers only read it. */

@@ -31,7 +31,16 @@ final class SnapshotCodec {
     record Opened(long id, Algorithm algorithm) {}
 
     /** Requests the part of a snapshot that starts at {@code offset}, in bytes. */
-    record ReadRequest(long id, long offset) {}
+    record ReadRequest(long id, long offset) {
+        /** Asks the peer to keep its log from this index on. A peer of release aec149ce answers that it has no such snapshot. */
+        static ReadRequest hold(long index) {
+            return new ReadRequest(0, index);
+        }
+
+        boolean isHold() {
+            return id == 0;
+        }
+    }
 
     /** The response of a peer to a {@link ReadRequest}. */
     sealed interface ReadAnswer {
@@ -81,6 +90,15 @@ final class SnapshotCodec {
     static ReadRequest decodeRequest(byte[] bytes) throws IOException {
         ByteBuffer in = opened(ByteBuffer.wrap(bytes), 2 * Long.BYTES);
         return new ReadRequest(in.getLong(), in.getLong());
+    }
+
+    /** The answer to a hold: the number of decided entries. */
+    static byte[] encodeIndex(long index) {
+        return checked(Long.BYTES, out -> out.putLong(index));
+    }
+
+    static long decodeIndex(byte[] bytes) throws IOException {
+        return opened(ByteBuffer.wrap(bytes), Long.BYTES).getLong();
     }
 
     static byte[] encode(ReadAnswer answer) {

@@ -37,6 +37,11 @@ record SnapshotFolder(Path folder) {
         return folder.toFile().getUsableSpace() >= SPARE_BYTES_MIN;
     }
 
+    /** Whether a tenth of the disk is free, so that the log may exceed its limit. */
+    boolean hasRoomForLog() {
+        return hasSpace() && folder.toFile().getUsableSpace() >= folder.toFile().getTotalSpace() / 10;
+    }
+
     /** Throws {@link IOException} if the disk is nearly full: the log and PostgreSQL need the rest. */
     void requireSpace() throws IOException {
         if (!hasSpace()) {

@@ -136,7 +136,7 @@ final class SnapshotServer implements PeerCalls.Handler, AutoCloseable {
             throw new IOException("This node stops");
         }
         drop();
-        long id = random.nextLong();
+        long id = random.nextLong() | 1; // 0 marks a hold.
         var upload = new Upload(
                 id, point, algorithm, new SendBuffer(folder.head(id), HEAD_BYTES, RING_BYTES), System::nanoTime);
         current = upload;

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,9 @@ public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
     private final SnapshotFolder folder;
     private final SnapshotServer server;
     private final PeerCalls peers;
+    private final CatchUp catchUp = new CatchUp();
+    private final LogHolds holds;
+    private final LogKeeping keeping;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Download download;
     private Duration pause = PAUSE_MIN;
@@ -45,6 +50,18 @@ public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
         this.folder = SnapshotFolder.open(folder);
         this.server = new SnapshotServer(this.folder, source);
         this.peers = peers;
+        this.holds = new LogHolds(this.folder::hasRoomForLog, System::nanoTime);
+        this.keeping = new LogKeeping(peers, catchUp, holds);
+    }
+
+    /** Until {@code periodic} is closed, asks the members to keep the entries that this node needs after a snapshot. */
+    public void requestHolds(Periodic periodic, Supplier<Status> status) {
+        periodic.start("snapshot-hold", CatchUp.ROUND, () -> keeping.round(status.get()));
+    }
+
+    /** The log should keep the entries from this index on for the receivers of snapshots. Asks the disk. */
+    public long keptFrom() {
+        return holds.keptFrom();
     }
 
     /**
@@ -60,6 +77,7 @@ public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
                 } catch (InterruptedIOException nodeStops) {
                     return Optional.empty();
                 } catch (IOException e) {
+                    catchUp.failed();
                     problems.add(peer + ": " + e.getMessage());
                 }
             }
@@ -82,11 +100,12 @@ public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
             current.open(); // Only now: deleting the files of an earlier attempt may take longer than the peer waits.
             try (var periodic = new Periodic()) {
                 periodic.start("snapshot-writeback", WRITEBACK_PAUSE, () -> writeBack(current, target));
-                SnapshotArchive.extract(current, staged, () -> {});
+                SnapshotArchive.extract(current, staged, catchUp::walBegins);
                 current.verify();
             }
         });
         SnapshotContents contents = current.contents();
+        catchUp.fetched(contents.mark().index());
         LOG.infof(
                 "Snapshot fetched: peer=%s bytes=%d index=%d",
                 peer, contents.bytes(), contents.mark().index());
@@ -138,7 +157,14 @@ public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
 
     @Override
     public CompletionStage<byte[]> handle(NodeId from, PeerCalls.Kind kind, byte[] payload) {
-        return server.handle(from, kind, payload);
+        try {
+            Optional<byte[]> held = keeping.answer(from, kind, payload);
+            return held.isPresent()
+                    ? CompletableFuture.completedFuture(held.get())
+                    : server.handle(from, kind, payload);
+        } catch (IOException malformed) {
+            return CompletableFuture.failedFuture(malformed);
+        }
     }
 
     /** Starts to take a snapshot, unless one exists that covers all entries applied so far. */
