@@ -952,9 +952,10 @@ spec:
                         \ 'max_pred_locks_per_page', 'max_pred_locks_per_relation',\
                         \ 'max_pred_locks_per_transaction', 'max_prepared_transactions',\
                         \ 'max_repack_replication_slots', 'max_replication_slots',\
-                        \ 'max_slot_wal_keep_size', 'max_stack_depth', 'max_sync_workers_per_subscription',\
-                        \ 'max_wal_senders', 'max_wal_size', 'max_worker_processes',\
-                        \ 'md5_password_warnings', 'min_dynamic_shared_memory', 'min_eager_agg_group_size',\
+                        \ 'max_slot_wal_keep_size', 'max_stack_depth', 'max_standby_streaming_delay',\
+                        \ 'max_sync_workers_per_subscription', 'max_wal_senders',\
+                        \ 'max_wal_size', 'max_worker_processes', 'md5_password_warnings',\
+                        \ 'min_dynamic_shared_memory', 'min_eager_agg_group_size',\
                         \ 'min_parallel_index_scan_size', 'min_parallel_table_scan_size',\
                         \ 'min_wal_size', 'multixact_member_buffers', 'multixact_offset_buffers',\
                         \ 'notify_buffers', 'output_plugin_libraries', 'parallel_leader_participation',\

@@ -116,14 +116,11 @@ final class HotStandby {
         return state.promotion() == Promotion.NONE ? delay : Duration.ZERO;
     }
 
-    private Map<String, String> settings(Duration applyDelay) {
-        String conflictDelay = "max_standby_streaming_delay";
+    private static Map<String, String> settings(Duration applyDelay) {
         return Map.ofEntries(
                 Map.entry("recovery_min_apply_delay", applyDelay.toMillis() + "ms"),
                 Map.entry("wal_receiver_timeout", "0"), // The sender is silent while it waits for the store.
-                Map.entry("wal_retrieve_retry_interval", "1s"),
-                // PostgreSQL's default. The source gets no feedback, so conflicts are common.
-                Map.entry(conflictDelay, server.parameters().getOrDefault(conflictDelay, "30s")));
+                Map.entry("wal_retrieve_retry_interval", "1s"));
     }
 
     private boolean needsRestart() throws IOException {

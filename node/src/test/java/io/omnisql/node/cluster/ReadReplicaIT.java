@@ -7,6 +7,7 @@ import io.omnisql.admin.MembershipView;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyOut;
 
 /** Three members and a read replica, node 4, during several failures. The tests depend on their order. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -216,6 +219,37 @@ class ReadReplicaIT {
         assertThat(read.statusCode()).as(read.body()).isEqualTo(200);
         assertThat(cluster.node(READER).order("/admin/v1/leadership", "{}").body())
                 .contains("read_replica");
+    }
+
+    /** A member would end it after a second, and call a standstill of ten seconds a failure. */
+    @Test
+    @Order(4)
+    void reportMayHoldUpTheReplayAlsoWhileItsClientDoesNotRead() throws SQLException {
+        TestNode reader = cluster.node(READER);
+        cluster.execute("CREATE TABLE queue (n int)");
+        try (Connection report = cluster.connect(READER, "linearizable")) {
+            TestCluster.execute(report, "BEGIN READ ONLY", "TABLE queue");
+            CopyOut rows = report.unwrap(PGConnection.class)
+                    .getCopyAPI()
+                    .copyOut("COPY (SELECT repeat('x', 100000) FROM generate_series(1, 1000)) TO STDOUT");
+            reader.awaitInPostgres("count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'ClientWrite'");
+
+            cluster.execute("TRUNCATE queue");
+
+            reader.awaitInPostgres("count(*) = 1 FROM pg_locks WHERE NOT granted");
+            Awaitility.await()
+                    .during(Duration.ofSeconds(13))
+                    .atMost(TIMEOUT)
+                    .failFast(() -> !isReady())
+                    .until(() -> true);
+            int count = 0;
+            while (rows.readFromCopy() != null) {
+                count++;
+            }
+            assertThat(count).isEqualTo(1000);
+            TestCluster.execute(report, "COMMIT");
+        }
+        assertHasAll(1);
     }
 
     private static Connection connect(String key, String value) throws SQLException {

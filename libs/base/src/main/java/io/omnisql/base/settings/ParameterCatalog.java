@@ -58,7 +58,7 @@ public final class ParameterCatalog {
             log_temp_files log_timezone log_transaction_sample_rate logical_decoding_work_mem maintenance_io_concurrency
             maintenance_work_mem max_parallel_apply_workers_per_subscription max_parallel_maintenance_workers max_parallel_workers
             max_parallel_workers_per_gather max_pred_locks_per_page max_pred_locks_per_relation max_slot_wal_keep_size
-            max_stack_depth max_sync_workers_per_subscription max_wal_size min_parallel_index_scan_size
+            max_stack_depth max_standby_streaming_delay max_sync_workers_per_subscription max_wal_size min_parallel_index_scan_size
             min_parallel_table_scan_size min_wal_size output_plugin_libraries parallel_leader_participation parallel_setup_cost
             parallel_tuple_cost plan_cache_mode random_page_cost recovery_init_sync_method recovery_prefetch
             recursive_worktable_factor scram_iterations seq_page_cost stats_fetch_consistency tcp_keepalives_count

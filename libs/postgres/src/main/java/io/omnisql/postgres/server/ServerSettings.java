@@ -145,8 +145,6 @@ record ServerSettings(
         values.put("wal_retrieve_retry_interval", "20ms");
         values.put("wal_receiver_status_interval", "1s");
         values.put("hot_standby_feedback", "on");
-        values.put("max_standby_streaming_delay", "1s");
-        values.put("max_standby_archive_delay", "1s");
     }
 
     /** {@link ServerLog} depends on these. */

@@ -2,6 +2,7 @@ package io.omnisql.node.replication.engine;
 
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.postgres.guard.LibraryCheck;
+import io.omnisql.node.postgres.guard.ReplayGuard;
 import io.omnisql.node.replication.Activity;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.primary.RunningPrimary;
@@ -120,6 +121,9 @@ final class HealthCheck {
                 && replayed == lastReplayed
                 && replayed < progress.durable().point().end();
         checksWithoutReplay = isStuck ? checksWithoutReplay + 1 : 0;
+        if (checksWithoutReplay >= CHECKS_WITHOUT_REPLAY_MAX && mayWaitForQuery()) {
+            checksWithoutReplay = 0;
+        }
         lastReplayed = replayed;
         checksWithoutSource = isSourceUnreachable() ? checksWithoutSource + 1 : 0;
         if (checksWithoutSource >= CHECKS_WITHOUT_SOURCE_MAX) {
@@ -131,6 +135,18 @@ final class HealthCheck {
         return checksWithoutReplay >= CHECKS_WITHOUT_REPLAY_MAX
                 ? Optional.of("PostgreSQL has stopped replaying")
                 : Optional.empty();
+    }
+
+    /** Whether the replay of a read replica waits for a query, as its parameters demand. */
+    private boolean mayWaitForQuery() {
+        try {
+            return database.isReadReplica()
+                    && database.standby() != null
+                    && ReplayGuard.waitsForQuery(server.queries());
+        } catch (IOException e) {
+            LOG.debugf("The replay could not be checked: cause=%s", e.getMessage());
+            return false;
+        }
     }
 
     /** A missing connection is not enough: a standby that starts first replays its own files, which may take minutes. */

@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +51,10 @@ final class LocalDatabase implements Database {
     private static final Duration SHUTDOWN_POLL = Duration.ofSeconds(1);
     private static final int SHUTDOWN_POLLS_MAX = 45;
     private static final int POLLS_WITHOUT_MAJORITY_MAX = 4;
+
+    /** Commits and failovers wait for the replay of members, so no query may hold it up for longer, whatever is configured. */
+    private static final Map<String, String> OF_MEMBER =
+            Map.of("max_standby_streaming_delay", "1s", "max_standby_archive_delay", "1s");
 
     private final Replicator.Parts parts;
     private final PostgresServer server;
@@ -148,6 +153,10 @@ final class LocalDatabase implements Database {
     @Nullable
     WalSource source() {
         return source;
+    }
+
+    boolean isReadReplica() {
+        return parts.askedMembers() != null;
     }
 
     /** Whether PostgreSQL has accepted sessions since its start, so that it must still answer. */
@@ -298,7 +307,7 @@ final class LocalDatabase implements Database {
         deleteIncompleteTimeline();
         rejectedWal = new RejectedWal();
         source = WalSource.start(server, log.progress(), parts.log()::read, listener::replayed);
-        server.startStandby();
+        server.startStandby(isReadReplica() ? Map.of() : OF_MEMBER);
     }
 
     private void deleteIncompleteTimeline() throws IOException {
