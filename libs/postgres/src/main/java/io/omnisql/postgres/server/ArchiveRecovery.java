@@ -17,7 +17,7 @@ public final class ArchiveRecovery implements AutoCloseable {
     private static final Duration STATEMENT_MAX = Duration.ofMinutes(5);
     private static final Duration SHUTDOWN_MAX = Duration.ofHours(1);
 
-    /** Without hot standby the replay is faster, and needs none of the origin's limits. */
+    /** Without hot standby the replay is faster, and PostgreSQL does not compare its limits with the origin's. */
     private static final Map<String, String> SETTINGS = Map.ofEntries(
             Map.entry("restore_command", WalSpool.RESTORE_COMMAND),
             Map.entry("recovery_target_action", "promote"),
@@ -28,6 +28,7 @@ public final class ArchiveRecovery implements AutoCloseable {
 
     private final PostgresServer server;
     private final WalSpool spool;
+    private Map<String, String> lastTarget = Map.of();
 
     /** What PostgreSQL does. */
     public enum State {
@@ -57,17 +58,25 @@ public final class ArchiveRecovery implements AutoCloseable {
      */
     public void start(Map<String, String> target) throws IOException {
         server.kill();
+        lastTarget = Map.copyOf(target);
         var settings = new HashMap<>(SETTINGS);
         settings.putAll(target);
         server.startRecovery(settings);
     }
 
-    /** Does not wait. */
+    /** Does not wait. Restarts a PostgreSQL that has ended at a limit; it has kept the segments that it took from the spool. */
     public State state() throws IOException {
         if (server.acceptsSessions()) {
             return State.RECOVERED;
         }
-        return server.isRunning() ? State.RECOVERING : State.FAILED;
+        if (server.isRunning()) {
+            return State.RECOVERING;
+        }
+        if (!server.hasEndedAtALimit()) {
+            return State.FAILED;
+        }
+        start(lastTarget);
+        return State.RECOVERING;
     }
 
     /** The position, in PostgreSQL's text form, at which the finished recovery has ended. */

@@ -52,7 +52,7 @@ public final class PostgresServer implements AutoCloseable {
     private final ConfigurationCheck check;
     private final ServerLog log;
     private final QueryPool queries;
-    private final StandbyLimits standbyLimits;
+    private final ReplayLimits limits;
     private volatile ServerSettings settings;
     private Map<String, String> writtenOverrides = Map.of(); // Guarded by this.
     private volatile PrimaryTuning tuning = PrimaryTuning.NONE;
@@ -79,7 +79,7 @@ public final class PostgresServer implements AutoCloseable {
                 chosen.clientConnectionsMax,
                 programs instanceof SidecarPrograms,
                 Map.copyOf(chosen.parameters));
-        this.standbyLimits = new StandbyLimits(settings.values());
+        this.limits = new ReplayLimits(programs.version(), files, settings.values());
         if (socket(PORT).toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
             throw new IOException("The path of PostgreSQL's socket is longer than 107 bytes: " + socket(PORT));
         }
@@ -254,8 +254,13 @@ public final class PostgresServer implements AutoCloseable {
     /** The same with settings that already apply to its recovery. */
     public void startPrimary(PrimaryTuning initial) throws IOException {
         files.delete("standby.signal");
-        standbyLimits.release();
-        start(AS_PRIMARY, initial);
+        startOnOwnTimeline(AS_PRIMARY, initial);
+    }
+
+    private void startOnOwnTimeline(Map<String, String> own, PrimaryTuning initial) throws IOException {
+        var overrides = new HashMap<>(limits.forPrimary(endCause()));
+        overrides.putAll(own);
+        start(overrides, initial);
     }
 
     /** Starts PostgreSQL as a standby of {@link #SOURCE_PORT}; returns before it accepts sessions. */
@@ -267,21 +272,34 @@ public final class PostgresServer implements AutoCloseable {
     public void startStandby(Map<String, String> own) throws IOException {
         files.deleteSlots();
         files.write("standby.signal", "");
-        var overrides = new HashMap<>(standbyLimits.raiseTo(files.control()));
+        var overrides = new HashMap<>(limits.forStandby(endCause()));
         overrides.putAll(own);
         start(overrides, PrimaryTuning.NONE);
     }
 
-    /** Throws {@link IOException} if the standby has stopped replaying because the primary has raised a limit. A restart mends that. */
+    /** Throws {@link IOException} if the standby must restart with other {@link #limits}. */
     public void checkStandbyLimits() throws IOException {
-        standbyLimits.check(files);
+        limits.check();
+        if (hasEndedAtALimit()) {
+            throw new IOException("The WAL has more replication origins than the standby allows, so it must restart");
+        }
+    }
+
+    /** Whether PostgreSQL has ended, and its next start raises the limit that was the cause. */
+    boolean hasEndedAtALimit() throws IOException {
+        return !isRunning() && limits.canMend(endCause());
+    }
+
+    /** The parameters that follow the data. */
+    public ReplayLimits limits() {
+        return limits;
     }
 
     /** Starts PostgreSQL in archive recovery, which these settings describe; returns at once. */
     void startRecovery(Map<String, String> recovery) throws IOException {
         files.delete("standby.signal");
         files.write("recovery.signal", "");
-        var overrides = new HashMap<>(standbyLimits.raiseTo(files.control()));
+        var overrides = new HashMap<>(limits.forStandby(endCause()));
         overrides.putAll(WITHOUT_WORKERS);
         overrides.putAll(recovery);
         start(overrides, PrimaryTuning.NONE);
@@ -342,7 +360,7 @@ public final class PostgresServer implements AutoCloseable {
 
     /** Requests the promotion of the standby, as pg_ctl does. It works even if the standby refuses sessions. */
     public void promote() throws IOException {
-        var overrides = new HashMap<>(standbyLimits.raised());
+        var overrides = new HashMap<>(limits.overrides());
         overrides.putAll(AS_PRIMARY);
         writeSettings(overrides); // PostgreSQL reads them when it is told to.
         files.write("promote", "");
@@ -377,7 +395,7 @@ public final class PostgresServer implements AutoCloseable {
     /** Runs pg_rewind against {@link #REWIND_PORT}. After a failure the data may be useless. PostgreSQL must not run. */
     public void rewind() throws IOException {
         // pg_rewind would run the crash recovery in single-user mode, which fails for a user without a name.
-        start(WITHOUT_WORKERS, PrimaryTuning.UNDECIDED);
+        startOnOwnTimeline(WITHOUT_WORKERS, PrimaryTuning.UNDECIDED);
         awaitSessions(RECOVERY_MAX);
         if (!shutDown(RECOVERY_MAX)) {
             throw new IOException("PostgreSQL did not stop after its crash recovery");
