@@ -27,6 +27,7 @@ import io.omnisql.node.log.storage.WriteAheadLog;
 import io.omnisql.node.migration.Migration;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.engine.Bootstrap;
+import io.omnisql.node.replication.engine.LimitCalls;
 import io.omnisql.node.replication.engine.Replicator;
 import io.omnisql.node.replication.engine.StoredReplication;
 import io.omnisql.node.runtime.settings.ClusterSettings;
@@ -289,7 +290,9 @@ final class NodeRuntime implements AutoCloseable {
                 () -> replicator.primary() != null || replicator.standby() != null,
                 closing(new Periodic()));
         built.backups.ifPresent(backups -> closing(backups).start());
-        PeerCalls.Handler calls = replicator.damage().answering(parts.console().answering(built));
+        PeerCalls.Handler calls = LimitCalls.answering(
+                built.postgres.limits(),
+                replicator.damage().answering(parts.console().answering(built)));
         components = built;
         transport.start(
                 cluster.directory(built.configuration.current()),

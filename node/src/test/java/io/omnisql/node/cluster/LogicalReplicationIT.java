@@ -369,7 +369,7 @@ class LogicalReplicationIT {
     }
 
     @Test
-    void nodeWithoutAPreloadedLibrarySaysSoAndStandbysFollowAHigherLimit() throws SQLException {
+    void nodeWithoutAPreloadedLibrarySaysSoAndAllNodesFollowALimitUpAndDown() throws SQLException {
         TestNode changed = cluster.followers().getFirst();
         changed.stop();
         changed.set(LIBRARIES, "pg_stat_statements,absent");
@@ -390,7 +390,19 @@ class LogicalReplicationIT {
         for (TestNode follower : cluster.followers()) {
             assertThat(follower.queryPostgres("SHOW max_worker_processes")).containsExactly("11");
             assertThat(follower.logFile()).content().contains("name=max_worker_processes configured=8 used=11");
+            assertThat(follower.get("/v1/status")).contains("limit_raised");
         }
+
+        changed.stop(); // Its successor is promoted with the higher value.
+        changed.set(PARAMETER + "MAX_WORKER_PROCESSES", "8");
+        cluster.recover();
+        for (TestNode node : cluster.running()) {
+            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+                assertThat(node.queryPostgres("SHOW max_worker_processes")).containsExactly("8");
+                assertThat(node.get("/v1/status")).doesNotContain("limit_raised");
+            });
+        }
+        cluster.awaitReady();
     }
 
     /** The path of the library is relative to each node's data. */

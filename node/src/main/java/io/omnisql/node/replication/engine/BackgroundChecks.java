@@ -25,6 +25,7 @@ final class BackgroundChecks implements AutoCloseable {
     private final ClientGuards clientGuards;
     private final CollationCheck collations;
     private final Periodic.Task granting;
+    private final LimitsCheck limits;
     private final DamageChecks damage;
 
     BackgroundChecks(Replicator.Parts parts, NodeLog log, LocalDatabase database, RoleMachine machine) {
@@ -37,6 +38,7 @@ final class BackgroundChecks implements AutoCloseable {
                 () -> log.status().configuration().replicas().size() > 1);
         var grants = new SettingGrants(parts.server().queries());
         this.granting = () -> grants.complete(database.primary());
+        this.limits = new LimitsCheck(parts, log, database, machine);
         this.damage = new DamageChecks(
                 new NodeUnderCheck(parts, log, database),
                 parts.server(),
@@ -49,6 +51,7 @@ final class BackgroundChecks implements AutoCloseable {
         health.start(periodic, catalogVersion);
         collations.start(periodic, catalogVersion);
         periodic.start("setting-grants", GRANTS_PERIOD, granting);
+        limits.start(periodic);
         damage.start(periodic);
         guards.start(periodic, idleness);
         clientGuards.start(periodic);

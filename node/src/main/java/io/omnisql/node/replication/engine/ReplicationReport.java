@@ -48,6 +48,7 @@ public final class ReplicationReport {
     public List<Warning> warnings() {
         List<Warning> all = new ArrayList<>();
         all.addAll(database.damage().warnings());
+        all.addAll(parts.server().limits().warnings());
         return all;
     }
 

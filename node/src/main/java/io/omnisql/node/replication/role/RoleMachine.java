@@ -134,6 +134,11 @@ public final class RoleMachine {
         handOverTo.set(to);
     }
 
+    /** Requests a planned restart of the primary on this node. A handover takes precedence. */
+    public void restartPrimary() {
+        handOverTo.compareAndSet(null, log.status().node());
+    }
+
     /** Takes the next action, if one is due. It may block for as long as a rewind or a snapshot takes. */
     public void step(LongSupplier clock) {
         NodeId successor = handOverTo.updateAndGet(to -> activity() == Activity.PRIMARY ? to : null);
@@ -339,9 +344,11 @@ public final class RoleMachine {
     private void handOver(NodeId successor, LongSupplier clock) throws IOException {
         database.shutDown();
         stop(clock);
-        steps.accept(Step.HANDOVER_STOPPED);
-        long now = clock.getAsLong();
-        transferLeadership(successor, now, now);
+        if (!successor.equals(log.status().node())) {
+            steps.accept(Step.HANDOVER_STOPPED);
+            long now = clock.getAsLong();
+            transferLeadership(successor, now, now);
+        }
     }
 
     /** The request is repeated, because it may be lost or find the successor out of step with the log. */

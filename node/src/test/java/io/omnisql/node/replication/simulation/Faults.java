@@ -161,7 +161,11 @@ final class Faults {
     }
 
     private void handOver(NodeProcess leader) {
-        leader.log.successor(null).ifPresent(leader.machine::handOver);
+        if (cluster.random.nextInt(4) == 0) {
+            leader.machine.restartPrimary();
+        } else {
+            leader.log.successor(null).ifPresent(leader.machine::handOver);
+        }
     }
 
     /** Adds or removes one node, whatever the state of its data. */

@@ -145,11 +145,12 @@ final class LivenessChecker {
     private void probe() {
         Optional<NodeId> successor = leader().log.successor(null);
         if (successor.isPresent()) {
-            switch (cluster.random.nextInt(8)) {
+            switch (cluster.random.nextInt(9)) {
                 case 0 -> commitsWaitForLaggingStandbys();
                 case 1 -> vacuumWaitsForQueriesOfStandbys();
                 case 2, 3 -> termSurvivesChangeOfMembers();
                 case 4 -> isolatedLeaderKeepsItsPrimary();
+                case 5 -> restartKeepsLeaderAndTimeline();
                 default -> handoverNeedsNoCopy(successor.get());
             }
         }
@@ -204,6 +205,21 @@ final class LivenessChecker {
         check(
                 !cluster.scenario.canRewind() || !leader.steps.contains(Step.SNAPSHOT_FETCHED),
                 "A former primary is not rewound");
+    }
+
+    private void restartKeepsLeaderAndTimeline() {
+        NodeProcess leader = leader();
+        Term before = term();
+        int timeline = cluster.checker.timeline();
+        leader.steps.clear();
+        leader.machine.restartPrimary();
+        check(
+                scheduler.await(REACTION_MILLIS_MAX, () -> leader.steps.contains(Step.TERM_OPENED)),
+                "The primary does not restart");
+        awaitRecovery();
+        check(
+                term().node().equals(before.node()) && cluster.checker.timeline() == timeline,
+                "A restart of the primary causes a failover");
     }
 
     private void handoverNeedsNoCopy(NodeId successor) {
