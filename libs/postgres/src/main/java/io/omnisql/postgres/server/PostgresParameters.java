@@ -1,6 +1,7 @@
 package io.omnisql.postgres.server;
 
 import io.omnisql.base.settings.ParameterCatalog;
+import io.omnisql.base.settings.ParameterValue;
 import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.postgres.scram.ScramVerifier;
 import java.util.Comparator;
@@ -92,21 +93,22 @@ public final class PostgresParameters {
                 };
     }
 
-    /** Returns the settings sorted by name. Throws {@link IllegalArgumentException} with the key's name if one is not allowed. */
+    /**
+     * Returns the settings sorted by name, without the quotes and comments of postgresql.conf. Throws {@link IllegalArgumentException} with
+     * the key's name if one is not allowed.
+     */
     public static Map<String, String> checked(Map<String, String> chosen) {
         var flat = new TreeMap<String, String>();
         // The name of an environment variable arrives with dots for its underscores. The exact spelling sorts last, and
         // wins.
         new TreeMap<>(chosen)
                 .forEach((name, value) -> flat.put(name.replace('.', '_').toLowerCase(Locale.ROOT), value));
+        String listed = flat.getOrDefault(LIBRARIES, "");
+        String libraries = ParameterValue.decoded(LIBRARIES, listed).orElse(listed);
         var parameters = new TreeMap<String, String>();
-        flat.forEach((given, value) -> {
-            String name = ParameterCatalog.names().contains(given)
-                    ? given
-                    : ofLibrary(given, flat.getOrDefault(LIBRARIES, ""));
-            if (value.isEmpty() || value.chars().anyMatch(Character::isISOControl)) {
-                throw new IllegalArgumentException(KEY + name + ": a value is one line, and not empty");
-            }
+        flat.forEach((given, written) -> {
+            String name = ParameterCatalog.names().contains(given) ? given : ofLibrary(given, libraries);
+            String value = ParameterValue.decoded(name, written).orElseGet(() -> literal(name, written));
             Rule rule = RULES.get(name);
             if (rule != null && !rule.accepts.test(value)) {
                 throw new IllegalArgumentException(KEY + name + ": expected " + rule.expected + ", got " + value);
@@ -114,6 +116,14 @@ public final class PostgresParameters {
             parameters.put(name, value);
         });
         return parameters;
+    }
+
+    private static String literal(String name, String value) {
+        if (value.isEmpty() || value.chars().anyMatch(Character::isISOControl)) {
+            throw new IllegalArgumentException(
+                    KEY + name + ": a value is one line, and not empty; an empty text is ''");
+        }
+        return value;
     }
 
     /** Puts the dot after the name of a library. Some, such as pg_cron, call their settings without the pg_. */

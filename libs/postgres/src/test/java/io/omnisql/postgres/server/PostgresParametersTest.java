@@ -27,6 +27,24 @@ class PostgresParametersTest {
     }
 
     @Test
+    void nodeReadsItsOwnParametersWithoutTheirQuotes() {
+        var given = Map.of(
+                "shared_preload_libraries", "'auto_explain, pg_cron' # needs a restart",
+                "cron.database_name", "'shop'",
+                "max_connections", "50 # small machine",
+                "wal_level", "'logical'",
+                "cluster_name", "''");
+
+        assertThat(PostgresParameters.checked(given))
+                .isEqualTo(Map.of(
+                        "shared_preload_libraries", "auto_explain, pg_cron",
+                        "cron.database_name", "shop",
+                        "max_connections", "50",
+                        "wal_level", "logical",
+                        "cluster_name", ""));
+    }
+
+    @Test
     void acceptsValuesWithinTheNodesLimits() {
         var chosen = Map.of("scram_iterations", "1000000", "output_plugin_libraries", "wal2json, pgoutput");
 
