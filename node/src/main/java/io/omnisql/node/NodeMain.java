@@ -9,6 +9,7 @@ import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.runtime.settings.EffectiveConfig;
 import io.omnisql.node.runtime.settings.Exposure;
+import io.omnisql.node.runtime.settings.SettingsReview;
 import io.omnisql.node.upgrade.Installation;
 import io.omnisql.node.upgrade.UpgradeFile;
 import io.omnisql.postgres.server.Posix;
@@ -72,7 +73,9 @@ public final class NodeMain implements QuarkusApplication {
 
     private static void printConfig() {
         try {
-            System.out.print(EffectiveConfig.print(ConfigProvider.getConfig()));
+            SmallRyeConfig config = ConfigProvider.getConfig().unwrap(SmallRyeConfig.class);
+            System.out.print(EffectiveConfig.print(config));
+            SettingsReview.of(config).forEach(warning -> System.err.println("Warning: " + warning.message()));
         } catch (ConfigurationException refused) {
             System.err.println(refused.getMessage());
             ApplicationLifecycleManager.getDefaultExitCodeHandler().accept(NodeLifecycle.REFUSED, refused);

@@ -1,8 +1,11 @@
 package io.omnisql.router;
 
+import io.omnisql.base.file.SettingsLine;
+import io.omnisql.base.file.TextFile;
 import io.omnisql.router.adoption.NotAdoptable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.logging.ConsoleHandler;
 import java.util.logging.Level;
 import java.util.stream.Stream;
@@ -34,6 +37,18 @@ public final class RouterMain {
         root.setLevel(Level.INFO);
     }
 
+    private static void warnOfMistakes(Path file) throws IOException {
+        List<SettingsLine> lines = SettingsLine.allOf(TextFile.read(file));
+        for (SettingsLine line : lines) {
+            line.contradictionIn(lines)
+                    .or(line::mistakeInValue)
+                    .ifPresent(mistake -> Logger.getLogger(RouterMain.class)
+                            .warnf(
+                                    "Check the settings: line=%d key=%s message=%s",
+                                    line.number(), line.key(), mistake));
+        }
+    }
+
     private static int run(String[] arguments) {
         RouterSettings settings;
         try {
@@ -46,6 +61,7 @@ public final class RouterMain {
             return WRONG_SETTINGS;
         }
         try {
+            warnOfMistakes(Path.of(arguments[0]));
             Router.run(Path.of(arguments[0]), settings);
         } catch (NotAdoptable e) {
             System.err.println("The router cannot start: " + e.getMessage());

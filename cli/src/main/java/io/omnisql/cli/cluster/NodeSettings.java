@@ -57,7 +57,10 @@ public final class NodeSettings {
 
     /** The value as it must stand in a file. */
     public static String escape(String value) {
-        return value.replace("\\", "\\\\").replace("\n", "\\n").replace("$", "\\\\$");
+        String escaped = value.replace("\\", "\\\\").replace("\n", "\\n").replace("$", "\\\\$");
+        // A node leaves the backslashes after a bare quote to PostgreSQL, and warns of what looks like a comment.
+        String text = escaped.replaceAll("(?<= )[#;/]", "\\\\$0");
+        return text.startsWith("'") && text.contains("\\") ? "\\" + text : text;
     }
 
     /** Whether {@code init} or {@code join} has set the node up. */

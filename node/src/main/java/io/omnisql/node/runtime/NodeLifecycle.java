@@ -47,7 +47,6 @@ public final class NodeLifecycle implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
     private static final Duration ASK_MAX = Duration.ofSeconds(2);
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(10);
-    private static final Duration WARNINGS_PERIOD = Duration.ofSeconds(2);
     private static final int FAILED = 1;
 
     private final NodeParts parts;
@@ -108,7 +107,7 @@ public final class NodeLifecycle implements AutoCloseable {
                         new NodeLogAdmin(node),
                         parts.config().admin().tokenFile(),
                         parts.folder());
-        periodic.start("warnings", WARNINGS_PERIOD, parts.view().warnings()::publish);
+        new ProcessWarnings(parts, this, upgrade).start(periodic);
         upgrade.steps().start();
     }
 

@@ -1,10 +1,13 @@
 package io.omnisql.node.runtime;
 
 import io.omnisql.base.concurrent.Periodic;
+import io.omnisql.base.health.Warning;
 import io.omnisql.base.settings.ParameterCatalog;
 import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.runtime.settings.NodeConfig;
-import io.omnisql.node.runtime.settings.ParameterSources;
+import io.omnisql.node.runtime.settings.SettingsReview;
+import io.omnisql.node.runtime.settings.SettingsSources;
+import io.omnisql.node.runtime.settings.SettingsWatch;
 import io.omnisql.postgres.server.PostgresParameters;
 import io.omnisql.postgres.server.PostgresServer;
 import io.smallrye.config.SmallRyeConfig;
@@ -27,11 +30,23 @@ final class ParameterChanges {
     private static final Duration RETRY_PAUSE_MAX = Duration.ofSeconds(8);
     private static final Duration STEP_MAX = Duration.ofSeconds(15);
 
+    /** PostgreSQL starts with a wrong or unknown parameter of a library, and only logs it. */
+    private static final String NOT_APPLIED = """
+            SELECT DISTINCT lower(name) FROM pg_file_settings
+             WHERE name LIKE '%.%' AND (error IS NOT NULL OR lower(name) NOT IN (SELECT lower(name) FROM pg_settings))
+             ORDER BY 1""";
+
     private final PostgresServer server;
     private final NodeConfig config;
 
     /** A change that waits until PostgreSQL runs. Only the watching thread uses it. */
     private @Nullable Map<String, String> pending;
+
+    /** The parameters for which {@link #ofLibraries} holds. Only the watching thread uses them. */
+    private Map<String, String> examined = Map.of();
+
+    private volatile List<Warning> ofChange = List.of();
+    private volatile List<Warning> ofLibraries = List.of();
 
     ParameterChanges(PostgresServer server, NodeConfig config) {
         this.server = server;
@@ -47,15 +62,20 @@ final class ParameterChanges {
         }
     }
 
+    /** The differences between the parameters in the files and those in force. Never blocks. */
+    List<Warning> warnings() {
+        return Stream.concat(ofChange.stream(), ofLibraries.stream()).toList();
+    }
+
     /** Starts to follow the files. */
     void watch(Periodic periodic) {
-        var sources = new ParameterSources(ConfigProvider.getConfig().unwrap(SmallRyeConfig.class));
+        var sources = new SettingsSources(ConfigProvider.getConfig().unwrap(SmallRyeConfig.class));
         periodic.startWithBackoff("parameters", PERIOD, RETRY_PAUSE_MAX, () -> follow(sources));
     }
 
-    private void follow(ParameterSources sources) throws IOException {
+    private void follow(SettingsSources sources) throws IOException {
         try {
-            pending = sources.poll().orElse(pending);
+            pending = sources.poll() ? sources.parameters() : pending;
             if (pending != null) {
                 apply(accepted(pending));
             }
@@ -63,8 +83,36 @@ final class ParameterChanges {
             LOG.errorf(
                     "Parameters refused, the previous ones stay in force. Correct them before the node restarts: cause=%s",
                     refused.getMessage());
+            ofChange = List.of(new Warning(
+                    "parameters_refused",
+                    "The changed parameters were refused. The previous ones stay in force, and the node would not become"
+                            + " ready after a restart. Its log has the cause"));
         }
         pending = null;
+        examineLibraries();
+    }
+
+    private void examineLibraries() {
+        Map<String, String> current = server.parameters();
+        if (current.equals(examined)) {
+            return;
+        }
+        try {
+            List<String> names = current.keySet().stream().anyMatch(name -> name.contains("."))
+                    ? server.queries().list(NOT_APPLIED, row -> row.getString(1))
+                    : List.of();
+            ofLibraries = warning(
+                    SettingsReview.IGNORED,
+                    "PostgreSQL ignores these parameters. Check their names, their values and shared_preload_libraries",
+                    names);
+            examined = current;
+        } catch (IOException e) { // Replication reports a PostgreSQL that does not run.
+            LOG.debugf("The parameters of libraries are examined later: cause=%s", e.getMessage());
+        }
+    }
+
+    private static List<Warning> warning(String kind, String text, List<String> names) {
+        return names.isEmpty() ? List.of() : List.of(new Warning(kind, text + ": " + String.join(", ", names)));
     }
 
     private Map<String, String> accepted(Map<String, String> given) throws IOException {
@@ -89,6 +137,10 @@ final class ParameterChanges {
         if (!next.equals(wanted)) {
             LOG.warnf("Parameters take effect when the node restarts: names=%s", needRestart(wanted));
         }
+        ofChange = warning(
+                SettingsWatch.RESTART_PENDING,
+                "These parameters take effect when the node restarts",
+                needRestart(wanted));
     }
 
     private List<String> needRestart(Map<String, String> wanted) {

@@ -10,11 +10,14 @@ import io.omnisql.postgres.server.PostgresServer;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a restore with the node's health, metrics and ports. */
 final class RestoringNode implements RestoreHost, AutoCloseable {
+    private static final String WARNINGS_PART = "parameters of the standby";
+
     private final NodeParts parts;
     private final ClientPorts ports;
     private final BooleanSupplier isOver;
@@ -49,6 +52,7 @@ final class RestoringNode implements RestoreHost, AutoCloseable {
             http.close();
             sql.stop(Duration.ZERO);
             periodic.close();
+            parts.view().warnings().add(WARNINGS_PART, List::of);
         };
         try {
             ports.listen(sql, loops);
@@ -57,7 +61,9 @@ final class RestoringNode implements RestoreHost, AutoCloseable {
             throw e;
         }
         parts.sqlApi().serve(http);
-        new ParameterChanges(server, parts.config()).watch(periodic);
+        var parameters = new ParameterChanges(server, parts.config());
+        parameters.watch(periodic);
+        parts.view().warnings().add(WARNINGS_PART, parameters::warnings);
         return ending;
     }
 

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.omnisql.admin.Readiness;
 import io.omnisql.node.TestCertificate;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
@@ -81,6 +83,52 @@ class SavedSettingsIT {
         } finally {
             node.kill();
         }
+    }
+
+    @Test
+    void statusShowsEachDifferenceBetweenTheFilesAndTheNode() throws Exception {
+        TestCertificate tls = TestCertificate.of(temporary, "sql", "localhost");
+        Path file = temporary.resolve("node.properties");
+        String clean = """
+                omnisql.sql.tls-configuration-name=sql
+                quarkus.tls.sql.key-store.pem.0.cert=%s
+                quarkus.tls.sql.key-store.pem.0.key=%s
+                quarkus.tls.sql.reload-period=2s
+                omnisql.postgres.parameters.search_path = '"$user", public'  # as in postgresql.conf
+                omnisql.postgres.parameters.shared_preload_libraries = 'auto_explain'
+                """.formatted(tls.certFile(), tls.keyFile());
+        String mistakes = """
+                omnisq.backup.location=/backups
+                omnisql.postgres.parameters.auto_explain.log_min_duraton=1s
+                omnisql.postgres.parameters.auto_explain.log_format=jason
+                """;
+        Files.writeString(file, clean + mistakes);
+
+        try (var cluster = TestCluster.start(temporary, 1, Map.of("SMALLRYE_CONFIG_LOCATIONS", file.toString()))) {
+            TestNode node = cluster.leader();
+            assertThat(cluster.query("SHOW search_path")).containsExactly("\"$user\", public");
+            awaitWarnings(node, "line 7 is ignored", "auto_explain.log_format, auto_explain.log_min_duraton");
+
+            String certificate = Files.readString(tls.certFile());
+            Files.writeString(tls.certFile(), "no certificate");
+            Files.writeString(file, clean + "omnisql.postgres.parameters.shared_buffers=48MB\nomnisql.sql.timeout=9s");
+            awaitWarnings(node, "certificate_refused", "restarts: shared_buffers", "restarts: omnisql.sql.timeout");
+            assertThat(node.get("/q/metrics")).contains("omnisql_warnings{kind=\"restart_pending\"} 2.0");
+
+            Files.writeString(tls.certFile(), certificate);
+            Files.writeString(file, clean + "omnisql.postgres.parameters.work_mem=much\nomnisql.sql.timout=9s");
+            awaitWarnings(node, "parameters_refused", "settings_refused");
+            assertThat(node.isReady()).isTrue();
+        }
+    }
+
+    /** Waits until the node has exactly one warning with each of these texts. */
+    private static void awaitWarnings(TestNode node, String... texts) {
+        Awaitility.await().atMost(TestCluster.TIMEOUT).untilAsserted(() -> {
+            var warnings = Readiness.of(new ObjectMapper().readTree(node.get(Readiness.PATH)))
+                    .warnings();
+            assertThat(warnings).hasSameSizeAs(texts).asString().contains(texts);
+        });
     }
 
     private static void assertCity(TestNode node) throws SQLException {

@@ -39,13 +39,17 @@ public final class SettingsFile {
 
     /** Like {@link #parse}, for a loader that also records the numbers of the lines. */
     public static void load(String text, Loader loader) throws IOException {
-        // SmallRye Config loses lines that end with a carriage return alone.
-        String lines = text.replaceAll("\r\n?", "\n");
         try {
-            loader.load(new StringReader(AFTER_CONTINUATION.matcher(lines).replaceAll("")));
+            loader.load(new StringReader(normalized(text)));
         } catch (IllegalArgumentException malformed) {
             throw new IOException(malformed.getMessage() + " Write a backslash as \\\\", malformed);
         }
+    }
+
+    /** The same lines, each ended by a line feed, and without spaces after a backslash that continues one. */
+    public static String normalized(String text) {
+        // SmallRye Config loses lines that end with a carriage return alone.
+        return AFTER_CONTINUATION.matcher(text.replaceAll("\r\n?", "\n")).replaceAll("");
     }
 
     /** Removes the spaces around a value, also no-break spaces, which come with text that was copied from a web page. */

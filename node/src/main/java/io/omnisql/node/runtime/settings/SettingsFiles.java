@@ -3,7 +3,10 @@ package io.omnisql.node.runtime.settings;
 import static io.smallrye.config.SmallRyeConfig.SMALLRYE_CONFIG_LOCATIONS;
 
 import io.omnisql.base.file.SettingsFile;
+import io.omnisql.base.file.SettingsLine;
 import io.omnisql.base.file.TextFile;
+import io.omnisql.base.settings.ParameterCatalog;
+import io.omnisql.base.settings.ParameterValue;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.smallrye.config.AbstractLocationConfigSourceFactory;
 import io.smallrye.config.ConfigSourceContext;
@@ -22,7 +25,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +46,12 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
 
     /** A location with a scheme, or a path in which special characters are percent-encoded already. */
     private static final Pattern URI_FORM = Pattern.compile("(file|jar|https?):.*|\\S*%\\p{XDigit}{2}\\S*");
+
+    /** A line that gives a parameter a value in PostgreSQL's quotes, and does not continue another line. */
+    private static final Pattern QUOTED_PARAMETER = Pattern.compile(
+            "(?<!\\\\\\n)^([ \\t]*(?:%\\S+?\\.)?" + Pattern.quote(ParameterCatalog.KEY_PREFIX)
+                    + "[\\w.\"]++[ \\t]*+[=:]?\\h*+)" + ParameterValue.QUOTED + "$",
+            Pattern.MULTILINE | Pattern.UNIX_LINES);
 
     /** Hides the locations from SmallRye Config's own loader, and from Quarkus, which would parse them as URIs too. */
     public static final class Locations implements ConfigSourceInterceptor {
@@ -59,10 +72,21 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
         private static final long serialVersionUID = 1;
 
         private final String text;
+        private final transient List<SettingsLine> lines;
 
-        Source(String name, String text, Map<String, ConfigValue> values, int ordinal) {
+        Source(String name, String text, List<SettingsLine> lines, Map<String, ConfigValue> values, int ordinal) {
             super(name, values, ordinal);
             this.text = text;
+            this.lines = lines;
+        }
+
+        List<SettingsLine> lines() {
+            return lines;
+        }
+
+        /** Without the rest of the URL, which can have a password. */
+        String fileName() {
+            return getName().replaceFirst("\\?.*", "").replaceFirst(".*/", "").replace("%20", " ");
         }
 
         /** The same object if the file is unchanged or not local; otherwise its new settings. */
@@ -71,6 +95,18 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
                     getName().startsWith("file:") ? read(URI.create(getName()).toURL()) : text;
             return current.equals(text) ? this : parse(getName(), current, getOrdinal());
         }
+    }
+
+    /** The files among the sources of these settings. */
+    static Stream<Source> of(Config config) {
+        return StreamSupport.stream(config.getConfigSources().spliterator(), false)
+                .filter(Source.class::isInstance)
+                .map(Source.class::cast);
+    }
+
+    /** The key without a beginning such as {@code %prod.} */
+    static String withoutProfile(String key) {
+        return key.replaceFirst("^%[^.]+\\.", "");
     }
 
     /** Throws {@link ConfigurationException} if a file cannot be read, or if none of the named files exists. */
@@ -134,8 +170,11 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
 
     private static Source parse(String name, String text, int ordinal) throws IOException {
         var values = new ConfigValueProperties(name, ordinal);
+        List<SettingsLine> lines;
         try {
-            SettingsFile.load(text, values::load);
+            String properties = asProperties(text);
+            SettingsFile.load(properties, values::load);
+            lines = SettingsLine.allOf(properties);
         } catch (IOException malformed) {
             throw new IOException(name + ": " + malformed.getMessage(), malformed);
         }
@@ -143,7 +182,15 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
         ConfigValue chosen = values.remove(ConfigSource.CONFIG_ORDINAL);
         int rank = chosen == null ? ordinal : ordinal(chosen);
         values.replaceAll((key, value) -> value.withConfigSourceOrdinal(rank));
-        return new Source(name, text, values, rank);
+        return new Source(name, text, lines, values, rank);
+    }
+
+    /** Within PostgreSQL's quotes a backslash is PostgreSQL's, and the comment after them is no expression. */
+    private static String asProperties(String text) {
+        return QUOTED_PARAMETER
+                .matcher(SettingsFile.normalized(text))
+                .replaceAll(line ->
+                        Matcher.quoteReplacement(line.group(1) + line.group(2).replace("\\", "\\\\")));
     }
 
     private static int ordinal(ConfigValue given) throws IOException {

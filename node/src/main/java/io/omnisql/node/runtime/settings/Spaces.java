@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Removes white space around the values of files and environment variables. Secrets and formats of log lines keep theirs. */
 public final class Spaces implements ConfigSourceInterceptor {
     private static final long serialVersionUID = 1;
-    private static final String DATA_FOLDER = "omnisql.node.data-folder";
+    static final String DATA_FOLDER = "omnisql.node.data-folder";
     private static final Pattern LOG_FORMAT = Pattern.compile(".*\\.(log.line.prefix|format|record.delimiter)");
 
     @Override

@@ -1,5 +1,6 @@
 package io.omnisql.node.runtime.tls;
 
+import io.omnisql.base.health.Warning;
 import io.omnisql.node.runtime.settings.NodeConfig;
 import io.omnisql.node.session.Encryption;
 import io.quarkus.tls.CertificateUpdatedEvent;
@@ -11,9 +12,11 @@ import io.vertx.core.net.SSLOptions;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
 
 /** The certificates of the TLS configurations ({@code quarkus.tls.NAME...}), reloaded when their files change. Thread-safe. */
@@ -25,6 +28,7 @@ public class Certificates {
     private final TlsConfigurationRegistry registry;
     private final Vertx vertx;
     private final Map<String, ReloadableCertificate> inUse = new ConcurrentHashMap<>();
+    private final ReloadWatch reloads = new ReloadWatch(ConfigProvider.getConfig(), System::nanoTime);
 
     @Inject
     Certificates(NodeConfig config, TlsConfigurationRegistry registry, Vertx vertx) {
@@ -79,6 +83,11 @@ public class Certificates {
         });
     }
 
+    /** A warning for each TLS configuration whose present files are not in use. Never blocks. */
+    public List<Warning> warnings() {
+        return reloads.warnings();
+    }
+
     private ReloadableCertificate named(String name) {
         return inUse.computeIfAbsent(name, missing -> {
             TlsConfiguration found = registry.get(missing)
@@ -97,14 +106,12 @@ public class Certificates {
 
     void updated(@Observes CertificateUpdatedEvent event) {
         ReloadableCertificate certificate = inUse.get(event.name());
-        if (certificate == null) {
-            return;
-        }
         try {
-            if (certificate.renew(
-                    event.tlsConfiguration(), vertx)) { // Quarkus sends the event after every read, changed or not.
+            // Quarkus sends the event after every read, changed or not. It renews the certificates of HTTP itself.
+            if (certificate != null && certificate.renew(event.tlsConfiguration(), vertx)) {
                 LOG.infof("Certificate renewed: configuration=%s", event.name());
             }
+            reloads.loaded(event.name());
         } catch (Exception unusable) {
             LOG.errorf(
                     unusable,
