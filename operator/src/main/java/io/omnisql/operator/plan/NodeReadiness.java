@@ -1,5 +1,6 @@
 package io.omnisql.operator.plan;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param space of its volume; null if the node has not started, or is of an earlier release
  * @param standby null unless the node is a standby cluster
  * @param lacksLeader it is unready only because it reaches no leader with a majority
+ * @param warnings conditions that need a person, as sentences
  */
 public record NodeReadiness(
         Engine engine,
@@ -17,16 +19,17 @@ public record NodeReadiness(
         boolean takesWrites,
         @Nullable DiskSpace space,
         @Nullable StandbyView standby,
-        boolean lacksLeader) {
+        boolean lacksLeader,
+        List<String> warnings) {
 
-    /** A node that does not report a missing leader. */
+    /** A node that does not report a missing leader or a warning. */
     public NodeReadiness(
             Engine engine,
             @Nullable String problem,
             boolean takesWrites,
             @Nullable DiskSpace space,
             @Nullable StandbyView standby) {
-        this(engine, problem, takesWrites, space, standby, false);
+        this(engine, problem, takesWrites, space, standby, false, List.of());
     }
     /** A node that was not asked, does not answer, or has not started far enough to tell. */
     public static final NodeReadiness UNKNOWN = new NodeReadiness(Engine.UNKNOWN, null, false, null, null);

@@ -21,11 +21,18 @@ final class ReadinessAnswers {
         String problem = Objects.requireNonNullElse(answer.problem(), "").replaceAll("\\p{Cntrl}+", " ");
         return new NodeReadiness(
                 engine(answer, problem),
-                problem.isEmpty() ? null : problem.substring(0, Math.min(problem.length(), PROBLEM_LENGTH_MAX)),
+                problem.isEmpty() ? null : shortened(problem),
                 takesWrites(answer),
                 disk == null ? null : new DiskSpace(disk.sizeBytes(), disk.freeBytes()),
                 standby(answer.standby()),
-                answer.waitsForLeader());
+                answer.waitsForLeader(),
+                answer.warnings().stream()
+                        .map(warning -> shortened(warning.message()))
+                        .toList());
+    }
+
+    private static String shortened(String text) {
+        return text.substring(0, Math.min(text.length(), PROBLEM_LENGTH_MAX));
     }
 
     /** A node of the old engine reports no activity: each of its servers executes the writes. */

@@ -11,6 +11,7 @@ import io.omnisql.operator.plan.MonitoringStatus;
 import io.omnisql.operator.plan.NameConflict;
 import io.omnisql.operator.plan.ObstacleStatus;
 import io.omnisql.operator.plan.Obstacles;
+import io.omnisql.operator.plan.PodView;
 import io.omnisql.operator.plan.PrimaryStatus;
 import io.omnisql.operator.plan.ReadersStatus;
 import io.omnisql.operator.plan.RestoreStatus;
@@ -20,6 +21,8 @@ import io.omnisql.operator.plan.StatusContext;
 import io.omnisql.operator.plan.StatusPlan;
 import io.omnisql.operator.plan.UpgradeProgress;
 import io.omnisql.operator.plan.VolumeStatus;
+import io.omnisql.operator.plan.WarningStatus;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the status of a cluster. Each stage adds conditions, or overrides those of earlier stages. Pure. */
@@ -45,10 +48,19 @@ record StatusStages(Reconciliation planned, StepOutcome outcome, Obstacles obsta
         var status = beforeImport();
         status = imported == null ? status : imported.in(status, context);
         status = backup == null ? status : BackupStatus.in(status, backup, planned.backups(), context);
-        status = withResources(status);
+        status = withWarnings(withResources(status));
         var refusal = outcome.refusal();
         status = refusal == null ? status : FailureStatus.in(status, context, refusal.reason(), refusal.message());
         return NameConflict.in(status, outcome.foreign(), context);
+    }
+
+    private OmniSqlClusterStatus withWarnings(OmniSqlClusterStatus status) {
+        var observation = planned.observation();
+        var warnings = observation.view().pods().stream()
+                .collect(Collectors.toMap(
+                        PodView::name,
+                        pod -> observation.readinessOf(pod.ordinal()).warnings()));
+        return WarningStatus.in(status, warnings, context);
     }
 
     private OmniSqlClusterStatus withResources(OmniSqlClusterStatus before) {
