@@ -207,7 +207,10 @@ class ChangeFeedIT {
     @Order(7)
     void slotIsReleasedAndATermOpensWhileTheTableOfSlotsCannotBeWritten() throws SQLException {
         cluster.recover();
-        cluster.execute("ROLLBACK PREPARED 'open'", "SELECT pg_create_logical_replication_slot('last', 'pgoutput')");
+        for (String open : cluster.query("SELECT gid FROM pg_prepared_xacts")) {
+            cluster.execute("ROLLBACK PREPARED '" + open + "'");
+        }
+        cluster.execute("SELECT pg_create_logical_replication_slot('last', 'pgoutput')");
         cluster.running().forEach(node -> node.awaitInPostgres("count(*) = 1" + ANCHOR));
         TestNode leader = cluster.leader();
         try (Connection direct = leader.connectToPostgres("postgres")) {

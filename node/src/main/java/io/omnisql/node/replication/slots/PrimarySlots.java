@@ -358,9 +358,7 @@ final class PrimarySlots implements SlotRole {
     private SlotState observe(List<SlotState.Loss> losses) throws IOException {
         long walEnd = server.queries().single("SELECT pg_current_wal_flush_lsn() - '0/0'", row -> row.getLong(1));
         List<Found> found = server.queries().list(SLOTS, PrimarySlots::found, Names.ANCHOR_SLOT);
-        boolean needsAnchors = !found.isEmpty()
-                || System.nanoTime() - expectedUntilNanos < 0
-                || (state.needsAnchors() && server.queries().single(HAS_CONSUMER, row -> row.getBoolean(1)));
+        boolean needsAnchors = !found.isEmpty() || expectsSlot();
         long floor = found.stream().mapToLong(each -> each.slot.position()).reduce(walEnd, Math::min);
         List<SlotState.Slot> slots =
                 found.stream().filter(Found::isFinished).map(Found::slot).toList();
@@ -368,6 +366,13 @@ final class PrimarySlots implements SlotRole {
                 needsAnchors ? floor : 0,
                 slots,
                 Stream.concat(losses.stream(), invalidated(slots).stream()).toList());
+    }
+
+    /** Members learn of an expectation only from the table. Without it, a consumer that reconnects would keep just this anchor. */
+    private boolean expectsSlot() throws IOException {
+        return !recorder.isFailing()
+                && (System.nanoTime() - expectedUntilNanos < 0
+                        || (state.needsAnchors() && server.queries().single(HAS_CONSUMER, row -> row.getBoolean(1))));
     }
 
     /** The recorded slots that PostgreSQL has invalidated. They stay at this primary, so that their consumers get its error. */
@@ -409,7 +414,7 @@ final class PrimarySlots implements SlotRole {
         newLosses.removeAll(losses);
         writeNanos = System.nanoTime() + WRITE_PERIOD.toNanos();
         if (recorder.isFailing()) {
-            expectedUntilNanos = System.nanoTime(); // No member learns of the expectation.
+            expectedUntilNanos = System.nanoTime(); // Otherwise it would cause the next failure.
         }
     }
 

@@ -193,7 +193,7 @@ class PrimarySlotsTest {
         TransactionIdLimit.reach(postgres);
 
         request(primary, "SELECT pg_drop_replication_slot('feed')");
-        primary.refresh();
+        primary.prepare(); // Its consumer connects again.
 
         assertThat(session.rows("TABLE pg_replication_slots")).isEmpty();
         assertThat(viewOfMembers().needsAnchors()).isFalse();
