@@ -220,6 +220,7 @@ class ChangeFeedIT {
         cluster.execute("SELECT pg_drop_replication_slot('last')");
 
         cluster.running().forEach(node -> node.awaitInPostgres("count(catalog_xmin) = 0 FROM pg_replication_slots"));
+        assertThat(leader.get("/v1/status")).contains("slots_not_recorded");
         leader.kill();
         cluster.awaitLeaderOtherThan(leader.id());
         cluster.execute("INSERT INTO other DEFAULT VALUES");

@@ -49,6 +49,7 @@ public final class ReplicationReport {
         List<Warning> all = new ArrayList<>();
         all.addAll(database.damage().warnings());
         all.addAll(parts.server().limits().warnings());
+        all.addAll(checks.logicalReplicationWarnings());
         return all;
     }
 
