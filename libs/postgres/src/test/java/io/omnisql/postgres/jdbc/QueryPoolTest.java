@@ -65,7 +65,7 @@ class QueryPoolTest {
     }
 
     @Test
-    void ownSessionsIgnoreEverySettingOfADatabase() throws IOException {
+    void ownSessionsIgnoreEverySettingOfADatabaseButTheSizeOfItsStatistics() throws IOException {
         try (PostgresSession owner = postgres.session()) {
             owner.execute("CREATE DATABASE tuned");
             owner.execute("""
@@ -88,8 +88,8 @@ class QueryPoolTest {
 
         try (JdbcSession pooled = pool.open("tuned", SOON);
                 PostgresSession own = postgres.server().session("tuned", SOON)) {
-            assertThat(value(pooled, leftOver)).isEmpty();
-            assertThat(own.single(leftOver)).isEmpty();
+            assertThat(value(pooled, leftOver)).isEqualTo("default_statistics_target");
+            assertThat(own.single(leftOver)).isEqualTo("default_statistics_target");
         }
     }
 
