@@ -35,7 +35,8 @@ public final class SettingsWatch {
     private final Supplier<Map<String, String>> stored;
     private SmallRyeConfig current;
     private List<Warning> ofText;
-    private @Nullable String unreadableCause;
+    private boolean isRefused;
+    private @Nullable String loggedCause;
     private volatile List<Warning> warnings = List.of();
 
     /**
@@ -63,20 +64,18 @@ public final class SettingsWatch {
     public void check() {
         List<Warning> found = new ArrayList<>();
         try {
-            if (sources.poll()) {
+            // The remedy for a refusal can be outside the text, such as a file that a setting names.
+            if (sources.poll() || isRefused) {
                 current = sources.values();
                 ofText = Stream.concat(differences(), SettingsReview.of(current).stream())
                         .toList();
             }
-            unreadableCause = null;
+            loggedCause = isRefused ? loggedCause : null;
+            found.addAll(ofText);
         } catch (IOException e) {
-            if (!e.toString().equals(unreadableCause)) {
-                LOG.errorf("A settings file cannot be read: cause=%s", e);
-            }
-            unreadableCause = e.toString();
-            found.add(refusal("A settings file cannot be read"));
+            found.add(refusal("A settings file cannot be read", e.toString()));
         }
-        found.addAll(ofText);
+
         startFiles
                 .changed()
                 .forEach(key -> found.add(new Warning(
@@ -103,9 +102,10 @@ public final class SettingsWatch {
                 .toList();
         try {
             validation.accept(sources.mapped());
+            isRefused = false;
         } catch (ConfigValidationException | IllegalArgumentException refused) {
-            LOG.errorf("Settings refused. Correct them before the node restarts: cause=%s", refused.getMessage());
-            return Stream.of(refusal("The changed settings are invalid"));
+            isRefused = true;
+            return Stream.of(refusal("The changed settings are invalid", String.valueOf(refused.getMessage())));
         }
         List<String> pending = changed.stream().filter(this::needsRestart).toList();
         return pending.isEmpty()
@@ -136,7 +136,11 @@ public final class SettingsWatch {
     }
 
     /** The cause can contain any value, so only the log has it. */
-    private static Warning refusal(String fact) {
+    private Warning refusal(String fact, String cause) {
+        if (!cause.equals(loggedCause)) {
+            LOG.errorf("Settings refused. Correct them before the node restarts: cause=%s", cause);
+            loggedCause = cause;
+        }
         return new Warning("settings_refused", fact + ", so the node would not start again. Its log has the cause");
     }
 

@@ -9,6 +9,7 @@ import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -211,6 +212,18 @@ class SettingsWatchTest {
 
         save("");
         assertThat(warnings(watch)).isEmpty();
+    }
+
+    @Test
+    void refusalEndsWhenTheFileThatASettingNamesIsRight() throws IOException {
+        Path token = Files.writeString(folder.resolve("token"), "-----BEGIN X", StandardCharsets.UTF_16);
+        SettingsWatch watch = start("");
+        save("omnisql.admin.token-file=" + token);
+        assertThat(warnings(watch)).singleElement().asString().startsWith("settings_refused");
+
+        Files.writeString(token, "right");
+
+        assertThat(warnings(watch)).singleElement().asString().startsWith("restart_pending");
     }
 
     @Test
