@@ -2,7 +2,9 @@ package io.omnisql.node.runtime;
 
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.api.http.SqlService;
+import io.omnisql.node.postgres.guard.CollationVersions;
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.Standby;
 import io.omnisql.node.restore.RestoreHost;
 import io.omnisql.node.restore.StandbyState;
 import io.omnisql.node.session.PgServer;
@@ -17,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** Connects a restore with the node's health, metrics and ports. */
 final class RestoringNode implements RestoreHost, AutoCloseable {
     private static final String WARNINGS_PART = "parameters of the standby";
+
+    private static final String COLLATIONS = "collations";
+    private static final Duration COLLATIONS_PERIOD = Duration.ofSeconds(1);
 
     private final NodeParts parts;
     private final ClientPorts ports;
@@ -52,6 +57,7 @@ final class RestoringNode implements RestoreHost, AutoCloseable {
             http.close();
             sql.stop(Duration.ZERO);
             periodic.close();
+            parts.view().warnings().add(COLLATIONS, List::of);
             parts.view().warnings().add(WARNINGS_PART, List::of);
         };
         try {
@@ -64,7 +70,20 @@ final class RestoringNode implements RestoreHost, AutoCloseable {
         var parameters = new ParameterChanges(server, parts.config());
         parameters.watch(periodic);
         parts.view().warnings().add(WARNINGS_PART, parameters::warnings);
+        watchCollations(server, replication, periodic);
         return ending;
+    }
+
+    /** The source cluster may have other libraries than this machine. */
+    private void watchCollations(PostgresServer server, Replication replication, Periodic periodic) {
+        var versions = new CollationVersions(server);
+        periodic.start("collation-scan", COLLATIONS_PERIOD, () -> {
+            Standby standby = replication.standby();
+            if (standby != null) {
+                versions.run(standby, replication.catalogVersion());
+            }
+        });
+        parts.view().warnings().add(COLLATIONS, versions::warnings);
     }
 
     @Override

@@ -50,6 +50,7 @@ public final class ReplicationReport {
         all.addAll(database.damage().warnings());
         all.addAll(parts.server().limits().warnings());
         all.addAll(checks.logicalReplicationWarnings());
+        all.addAll(checks.collations().warnings());
         return all;
     }
 
