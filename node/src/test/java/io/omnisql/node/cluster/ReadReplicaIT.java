@@ -240,7 +240,7 @@ class ReadReplicaIT {
             Awaitility.await()
                     .during(Duration.ofSeconds(13))
                     .atMost(TIMEOUT)
-                    .failFast(() -> !isReady())
+                    .failFast(() -> reader.get("/v1/status").contains("stopped replaying"))
                     .until(() -> true);
             int count = 0;
             while (rows.readFromCopy() != null) {
@@ -249,6 +249,7 @@ class ReadReplicaIT {
             assertThat(count).isEqualTo(1000);
             TestCluster.execute(report, "COMMIT");
         }
+        awaitReady();
         assertHasAll(1);
     }
 
