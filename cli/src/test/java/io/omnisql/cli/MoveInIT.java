@@ -135,7 +135,7 @@ class MoveInIT {
                 at_source sql -c 'ALTER SYSTEM RESET default_transaction_read_only' -c 'SELECT pg_reload_conf()'
                 at_source sql -c 'SET default_transaction_read_only = off' -c 'CREATE DATABASE busy' \
                   -c 'ALTER DATABASE busy SET default_transaction_read_only = off'
-                at_source sql busy -c 'CREATE TABLE visit ()'""");
+                at_source sql busy -c "SELECT lo_from_bytea(0, 'x')" -c 'CREATE TABLE visit ()'""");
 
         Result strict = importDuringInsert("--require-equal-counts");
         assertThat(strict.exitCode()).as("%s", strict).isEqualTo(2);
@@ -159,17 +159,17 @@ class MoveInIT {
                 PGUSER=postgres PGPASSWORD=s3cret-of-the-superuser omnisql import --source-file uri""")).contains("must not run as superuser");
     }
 
-    /** pg_dump takes its snapshot before it locks the tables. The insert commits when pg_dump waits for that lock. */
+    /** pg_dump takes its snapshot before it reads large objects, which the check leaves out. The insert commits when it waits there. */
     private static Result importDuringInsert(String option) throws Exception {
         Started writer = start("""
                 at_source sql busy <<'SQL'
                 BEGIN;
-                LOCK visit;
+                LOCK pg_largeobject;
                 INSERT INTO visit DEFAULT VALUES;
                 \\echo locked
                 SET statement_timeout = '5min';
                 DO $$ BEGIN
-                  WHILE NOT EXISTS (SELECT FROM pg_locks WHERE relation = 'visit'::regclass AND mode = 'AccessShareLock' AND NOT granted) LOOP
+                  WHILE NOT EXISTS (SELECT FROM pg_locks WHERE relation = 'pg_largeobject'::regclass AND NOT granted) LOOP
                     PERFORM pg_sleep(0.05);
                   END LOOP;
                 END $$;
