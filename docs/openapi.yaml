@@ -628,6 +628,7 @@ components:
         attempt: {type: integer, format: int64, description: Counts the upgrades that have passed their checks.}
         detail: {type: string}
         problems: {type: array, items: {type: string}, description: Why the upgrade was refused or rolled back.}
+        warnings: {type: array, items: {type: string}, description: "What the upgrade will rebuild or leave to a person, or has left. Only the node that got the request knows them."}
         warnings: {type: array, items: {type: string}, description: "What the upgrade will rebuild, or leaves to a person."}
         reversible: {type: boolean, description: Whether this node knows of no write since the upgrade.}
     ParametersRequest:
