@@ -78,7 +78,7 @@ final class LocalDatabase implements Database {
     /** False until PostgreSQL is known to be stopped: an earlier run of the node, or a failed stop, may have left processes. */
     private boolean isKnown;
 
-    private RejectedWal rejectedWal = new RejectedWal();
+    private volatile RejectedWal rejectedWal = new RejectedWal();
     private @Nullable ClosedStandby closed;
     private @Nullable WalEnd walEnd;
     private @Nullable Identity identity;
@@ -169,10 +169,10 @@ final class LocalDatabase implements Database {
         isHung = true;
     }
 
-    /** Whether a base backup now has WAL of a decided timeline only. */
+    /** Whether a base backup now has WAL of a decided timeline only. A standby that rejects the log may have replayed other WAL. */
     boolean canServeSnapshot() {
         UUID creator = copy.creator();
-        return standby != null
+        return (standby != null && !rejectedWal.isStuck())
                 || (running != null
                         && creator != null
                         && log.progress().applied().point().hasTimelineOf(creator));

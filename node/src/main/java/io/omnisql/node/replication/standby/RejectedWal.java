@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Finds out whether one run of a standby rejects the decided WAL. It then asks for WAL again and again, although its receiver works.
  *
  * <p>A standstill alone proves nothing. But a replay that is slow, paused, or waits for a query does not ask for WAL, and one that waits
- * for the log keeps its stream. A receiver without its source or without disk space fails. Used by one thread.
+ * for the log keeps its stream. A receiver without its source or without disk space fails. One thread calls {@link #isProven}.
  */
 public final class RejectedWal {
     private static final Logger LOG = Logger.getLogger(RejectedWal.class);
@@ -23,7 +23,7 @@ public final class RejectedWal {
 
     private @Nullable Sample first;
     private @Nullable Sample lastRetry;
-    private boolean isLogged;
+    private volatile boolean isStuck;
 
     private record Sample(long replayed, WalRetries retries, long nanos) {}
 
@@ -33,6 +33,9 @@ public final class RejectedWal {
         Sample start = first;
         Sample last = lastRetry;
         boolean hasRetried = last != null && retries.count() != last.retries.count();
+        if (start != null && replayed != start.replayed) {
+            isStuck = false;
+        }
         if (start == null
                 || last == null
                 || replayed != start.replayed
@@ -48,10 +51,15 @@ public final class RejectedWal {
         lastRetry = now;
         boolean isProven = retries.count() - start.retries.count() >= RETRIES_MIN
                 && nowNanos - start.nanos >= DURATION_MIN.toNanos();
-        if (isProven && !isLogged) {
-            isLogged = true;
+        if (isProven && !isStuck) {
+            isStuck = true;
             LOG.warnf("The standby rejects the decided WAL, so it needs a snapshot: replayed=%s", Lsn.text(replayed));
         }
         return isProven;
+    }
+
+    /** Whether the rejection has been proven at the position where the replay still is. Any thread. */
+    public boolean isStuck() {
+        return isStuck;
     }
 }

@@ -26,6 +26,20 @@ class RejectedWalTest {
                 .containsExactly(5, 6, 7, 8);
     }
 
+    /** Otherwise two such standbys would give each other their data again and again. */
+    @Test
+    void proofHoldsBetweenRetriesUntilTheReplayAdvances() {
+        var rejected = new RejectedWal();
+        IntStream stuck = IntStream.range(0, 30).filter(second -> {
+            var retries = new WalRetries(50L * Math.min(second, 8), 0);
+            boolean _ = rejected.isProven(second < 20 ? 7 : 8, retries, TimeUnit.SECONDS.toNanos(second));
+            return rejected.isStuck();
+        });
+
+        assertThat(stuck)
+                .containsExactlyElementsOf(IntStream.range(5, 20).boxed().toList());
+    }
+
     @Test
     void replayThatWaitsForAQueryOrALongRecordProvesNothing() {
         assertThat(verdicts(_ -> 7, _ -> 1_000, _ -> 0)).isEmpty();
