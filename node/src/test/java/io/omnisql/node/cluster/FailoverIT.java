@@ -21,8 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
@@ -100,6 +102,14 @@ class FailoverIT {
         assertThat(followers.getLast().queryPostgres(started))
                 .as("a standby is promoted, or follows the new primary, without a restart")
                 .isEqualTo(before);
+    }
+
+    @TestFactory
+    @Tag("long")
+    List<DynamicTest> statesOfPostgresRecoveryTestsSurviveCrashes() throws Exception {
+        try (var scenarios = new RecoveryScenarios(cluster)) {
+            return scenarios.crash();
+        }
     }
 
     @Test

@@ -43,6 +43,7 @@ class StandbyIT {
     private TestCluster source;
     private TestCluster prompt;
     private TestCluster delayed;
+    private String beforeTheHandover;
 
     @BeforeAll
     void start(@TempDir Path shared) throws Exception {
@@ -115,6 +116,7 @@ class StandbyIT {
     @Order(2)
     void followsANewLeaderOfTheSourceAndSurvivesACrashOfPostgres() throws Exception {
         TestNode former = source.leader();
+        beforeTheHandover = source.query("SELECT clock_timestamp()::text").getFirst();
         await().atMost(TestCluster.TIMEOUT).until(() -> {
             var _ = former.order("/admin/v1/leadership", "{\"memberId\": " + (3 - former.id()) + "}");
             return source.awaitLeader() != former.id();
@@ -129,8 +131,22 @@ class StandbyIT {
         awaitRows(prompt.node(1), NUMBERS, "1", "2", "3");
     }
 
+    /** The segment with the target is complete only under the name of the next timeline. */
     @Test
     @Order(3)
+    void restoreReachesATimeJustBeforeAChangeOfTheLeader() throws Exception {
+        Map<String, String> settings = Map.of(
+                "OMNISQL_RESTORE_LOCATION", location.toString(), "OMNISQL_RESTORE_TARGET_TIME", beforeTheHandover);
+        awaitArchived();
+
+        TestCluster restored = configure("restored", 1, settings).startAll();
+
+        assertThat(restored.query(NUMBERS)).containsExactly("1");
+        restored.node(1).kill();
+    }
+
+    @Test
+    @Order(4)
     void promotionNeedsTheSourcesNewestArchiveAndReplaysWhatTheDelayHasHeldBack() throws Exception {
         TestNode node = delayed.node(1);
         awaitRows(node, "SELECT to_regclass('numbers') IS NULL", "t");
@@ -151,7 +167,7 @@ class StandbyIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void dataThatWerePromotedByHandAreRestoredAgain() throws Exception {
         TestNode node = prompt.node(1);
 
@@ -164,7 +180,7 @@ class StandbyIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void restartsWithoutTheStoreAndIsPromotedAtAGapOnlyByForce() throws Exception {
         TestNode node = prompt.node(1);
         node.kill();

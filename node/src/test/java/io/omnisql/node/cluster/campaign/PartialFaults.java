@@ -23,6 +23,9 @@ import java.util.Random;
 
 /** Faults of single files and processes of a PostgreSQL, which go on while its main process runs. */
 final class PartialFaults {
+    /** The other reasons to discard a copy follow from crashes and long absences. */
+    private static final List<String> ONLY_AFTER_DAMAGE = List.of("damaged", "recovery-fails", "other-history");
+
     private static final int PAGE_BYTES = 8192;
     private static final Duration HANG_MAX = Duration.ofSeconds(15);
 
@@ -83,9 +86,15 @@ final class PartialFaults {
     /** Checks that no other fault was taken for damage, and that no row of the table is lost. */
     void assertOnlyTrueAlarms() throws IOException, SQLException {
         for (TestNode node : cluster.running()) {
+            int damages = Collections.frequency(damagedNodes, node.id());
             assertThat(Damage.timesLogged(node))
                     .as("reports of damage at node %d", node.id())
-                    .isLessThanOrEqualTo(Collections.frequency(damagedNodes, node.id()));
+                    .isLessThanOrEqualTo(damages);
+            for (String reason : ONLY_AFTER_DAMAGE) {
+                assertThat(Damage.timesLogged(node, "Discarding this node's copy of the database: reason=" + reason))
+                        .as("copies that node %d has discarded for the reason %s", node.id(), reason)
+                        .isLessThanOrEqualTo(damages);
+            }
         }
         assertThat(cluster.query("SELECT count(*) FROM still")).containsExactly("10000");
     }

@@ -1,0 +1,203 @@
+package io.omnisql.node.cluster;
+
+import static io.omnisql.testkit.TestCluster.execute;
+import static io.omnisql.testkit.TestCluster.query;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.function.Executable;
+
+/**
+ * States that PostgreSQL's tests in src/test/recovery take through a crash or a promotion; the names have their numbers. Each scenario prepares
+ * its state and returns its check, so that one crash of a standby and one of the primary serve them all.
+ */
+final class RecoveryScenarios implements AutoCloseable {
+    private static final String DATABASE = "recovery";
+
+    private final TestCluster cluster;
+    private final TestNode leader;
+    private final TestNode follower;
+    private final List<Connection> sessions = new ArrayList<>();
+
+    RecoveryScenarios(TestCluster cluster) {
+        this.cluster = cluster;
+        this.leader = cluster.leader();
+        this.follower = cluster.followers().getFirst();
+    }
+
+    /** Prepares all states, crashes both servers, and returns the checks. */
+    List<DynamicTest> crash() throws Exception {
+        cluster.execute("CREATE DATABASE " + DATABASE);
+        List<DynamicTest> checks = List.of(
+                DynamicTest.dynamicTest(
+                        "032, 034: a database that reuses an OID has only its template's rows", reusedDatabase()),
+                DynamicTest.dynamicTest(
+                        "008, 036: replay passes pages that were truncated or dropped", truncatedPages()),
+                DynamicTest.dynamicTest(
+                        "009, 012, 021, 056: a prepared transaction stays invisible and whole", subtransactions()),
+                DynamicTest.dynamicTest("014, 054: an unlogged sequence begins again", unloggedSequence()),
+                DynamicTest.dynamicTest("022: temporary files are removed", temporaryFiles()),
+                DynamicTest.dynamicTest(
+                        "037: a half dropped database is no damage, and can be dropped", invalidDatabase()),
+                DynamicTest.dynamicTest(
+                        "053: standbys admit sessions after a login trigger was dropped", droppedLoginTrigger()),
+                DynamicTest.dynamicTest("060: a lost update that shared a row's lock is rolled back", sharedLock()));
+        cluster.awaitReady();
+        follower.kill();
+        cluster.recover();
+        // 013: the crash of one backend ends the whole server.
+        String backend =
+                query(open(leader, DATABASE), "SELECT pg_backend_pid()").getFirst();
+        leader.pause();
+        assertThat(ProcessHandle.of(Long.parseLong(backend)).orElseThrow().destroyForcibly())
+                .isTrue();
+        cluster.awaitLeaderOtherThan(leader.id());
+        cluster.recover();
+        return checks;
+    }
+
+    private Executable reusedDatabase() throws SQLException {
+        String create = "CREATE DATABASE reused TEMPLATE " + DATABASE + " OID 4000000000";
+        run("CREATE TABLE model AS SELECT 'template' AS text");
+        cluster.execute(create);
+        try (Connection first = connect(leader, "reused")) {
+            execute(first, "UPDATE model SET text = 'dropped'");
+        }
+        cluster.execute("DROP DATABASE reused WITH (FORCE)", create);
+        run("UPDATE model SET text = 'later'");
+        return () -> {
+            assertEverywhere("reused", "TABLE model", "template");
+            cluster.execute("DROP DATABASE reused WITH (FORCE)");
+        };
+    }
+
+    private Executable truncatedPages() throws SQLException {
+        run(
+                "CREATE TABLE shrunk AS SELECT generate_series(1, 5000) AS n",
+                "CREATE TABLE dropped AS TABLE shrunk",
+                "DELETE FROM shrunk WHERE n > 10",
+                "DELETE FROM dropped WHERE n % 2 = 0",
+                "VACUUM (TRUNCATE false) shrunk, dropped",
+                "VACUUM shrunk",
+                "DROP TABLE dropped");
+        return () -> {
+            run("INSERT INTO shrunk SELECT generate_series(1, 500)");
+            assertEverywhere(DATABASE, "SELECT count(*) FROM shrunk", "510");
+        };
+    }
+
+    /** More subtransactions than a snapshot can list. */
+    private Executable subtransactions() throws SQLException {
+        run("CREATE TABLE nested (n int)");
+        run(
+                "BEGIN",
+                "SAVEPOINT s; INSERT INTO nested VALUES (1);".repeat(80),
+                "CREATE TABLE made AS SELECT 1",
+                "PREPARE TRANSACTION 'nested'");
+        run("INSERT INTO nested VALUES (2)");
+        cluster.awaitReady();
+        try (Connection exporter = follower.connectToPostgres(DATABASE);
+                Connection importer = follower.connectToPostgres(DATABASE)) {
+            execute(exporter, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+            String snapshot = query(exporter, "SELECT pg_export_snapshot()").getFirst();
+            execute(importer, "BEGIN ISOLATION LEVEL REPEATABLE READ", "SET TRANSACTION SNAPSHOT '" + snapshot + "'");
+            assertThat(query(importer, "TABLE public.nested")).containsExactly("2");
+        }
+        return () -> {
+            assertEverywhere(DATABASE, "TABLE nested", "2");
+            run("COMMIT PREPARED 'nested'");
+            assertEverywhere(DATABASE, "SELECT count(*) FROM nested, made", "81");
+        };
+    }
+
+    private Executable unloggedSequence() throws SQLException {
+        run("CREATE UNLOGGED SEQUENCE counter", "SELECT nextval('counter')");
+        return () -> {
+            run("CREATE TABLE drawn AS SELECT nextval('counter')");
+            assertEverywhere(DATABASE, "TABLE drawn", "1");
+        };
+    }
+
+    private Executable temporaryFiles() throws SQLException {
+        String files = "SELECT count(*) > 0 FROM pg_ls_tmpdir()";
+        execute(
+                open(leader, DATABASE),
+                "SET work_mem = '64kB'",
+                "DECLARE held CURSOR WITH HOLD FOR SELECT generate_series(1, 50000)");
+        assertThat(leader.queryPostgres(files)).containsExactly("t");
+        return () -> assertThat(leader.queryPostgres(files)).containsExactly("f");
+    }
+
+    private Executable invalidDatabase() throws SQLException {
+        cluster.execute("CREATE DATABASE invalid");
+        // So an interrupted DROP DATABASE leaves it.
+        leader.executeInPostgres("UPDATE pg_database SET datconnlimit = -2 WHERE datname = 'invalid'");
+        return () -> {
+            assertThat(Damage.verify(follower).path("state").asText()).isEqualTo("intact");
+            cluster.execute("DROP DATABASE invalid");
+        };
+    }
+
+    private Executable droppedLoginTrigger() throws SQLException {
+        try (Connection superuser = leader.connectToPostgres("postgres")) {
+            execute(
+                    superuser,
+                    "CREATE FUNCTION public.greet() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END'",
+                    "CREATE EVENT TRIGGER greeting ON login EXECUTE FUNCTION public.greet()",
+                    "DROP FUNCTION public.greet CASCADE");
+        }
+        cluster.awaitReady();
+        try (Connection reader = follower.connectToPostgres("postgres")) {
+            assertThat(query(reader, "SELECT pg_is_in_recovery()")).containsExactly("t");
+        }
+        return () -> assertEverywhere("postgres", "SELECT count(*) FROM pg_event_trigger", "0");
+    }
+
+    private Executable sharedLock() throws SQLException {
+        run("CREATE TABLE shared AS SELECT 'first' AS text");
+        execute(open(leader, DATABASE), "BEGIN", "UPDATE shared SET text = 'lost'");
+        run("BEGIN", "SELECT FROM shared FOR KEY SHARE", "PREPARE TRANSACTION 'locker'");
+        return () -> {
+            run("UPDATE shared SET text = text || ' and second'", "COMMIT PREPARED 'locker'");
+            assertEverywhere(DATABASE, "TABLE shared", "first and second");
+        };
+    }
+
+    private void run(String... statements) throws SQLException {
+        try (Connection session = connect(cluster.leader(), DATABASE)) {
+            execute(session, statements);
+        }
+    }
+
+    private void assertEverywhere(String database, String sql, String value) throws SQLException {
+        for (TestNode node : cluster.running()) {
+            try (Connection session = connect(node, database)) {
+                assertThat(query(session, sql)).as("node %d", node.id()).containsExactly(value);
+            }
+        }
+    }
+
+    /** Opens a session that lasts until the crash. */
+    private Connection open(TestNode node, String database) throws SQLException {
+        sessions.add(connect(node, database));
+        return sessions.getLast();
+    }
+
+    private static Connection connect(TestNode node, String database) throws SQLException {
+        return node.connect(TestCluster.ROLE, database, Map.of("options", "-c omnisql.read_level=linearizable"));
+    }
+
+    @Override
+    public void close() throws SQLException {
+        for (Connection session : sessions) {
+            session.close();
+        }
+    }
+}
