@@ -141,7 +141,9 @@ final class Check {
         if (!ofFiles.isEmpty()) {
             return List.copyOf(ofFiles);
         }
-        if (known != null && depth != Depth.CHECKPOINT && known.isRepeatedBy(lostPages, comparison.members())) {
+        if (known != null
+                && depth != Depth.CHECKPOINT
+                && known.isRepeatedBy(lostPages, otherMembers(), comparison.members())) {
             disagreement = known;
             lostPages.clear();
         }
@@ -168,6 +170,10 @@ final class Check {
         return suspicions();
     }
 
+    private Set<NodeId> otherMembers() {
+        return Set.copyOf(own.node().otherMembers());
+    }
+
     private boolean hasEnoughWitnesses() {
         return lostPages.values().stream().anyMatch(having -> vote(having, Set.of()) == Vote.Outcome.LOST);
     }
@@ -182,6 +188,7 @@ final class Check {
      * certainly lacks them if it serves, has written its changed pages, and has no page of any age there.
      */
     private void poll() throws IOException {
+        Set<NodeId> members = otherMembers();
         Set<NodeId> unwritten = comparison.checkpointEverywhere();
         var _ = observeAgain();
         Map<Gap, Set<NodeId>> ofAnyAge =
@@ -209,7 +216,7 @@ final class Check {
             }
         }
         lostPages.keySet().removeAll(unproven.keySet());
-        disagreement = unproven.isEmpty() ? null : new Disagreement(unproven, voters, isOpen);
+        disagreement = unproven.isEmpty() ? null : new Disagreement(unproven, members, voters, isOpen);
     }
 
     /** Drops the suspicions that no longer hold. Reads the catalogs last: PostgreSQL commits a drop before it removes the files. */

@@ -11,10 +11,11 @@ import java.util.stream.Collectors;
  * Some members have pages that this node lacks, and no copy is provably damaged.
  *
  * @param pages this node's gaps, each with the members that fill it; not empty
- * @param voters the other members that certainly have or lack the pages
+ * @param members all other members at the time of the vote
+ * @param voters those of them that certainly have or lack the pages
  * @param isOpen whether further answers could prove this node's copy damaged; otherwise a majority is like it
  */
-record Disagreement(Map<Gap, Set<NodeId>> pages, Set<NodeId> voters, boolean isOpen) {
+record Disagreement(Map<Gap, Set<NodeId>> pages, Set<NodeId> members, Set<NodeId> voters, boolean isOpen) {
     /** The blocks that each later check must compare again. */
     List<Blocks> blocks() {
         return pages.keySet().stream().map(Gap::blocks).distinct().toList();
@@ -25,9 +26,14 @@ record Disagreement(Map<Gap, Set<NodeId>> pages, Set<NodeId> voters, boolean isO
         return pages.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
     }
 
-    /** Whether a check that has seen these pages at these members would come to the same result, so that it needs no checkpoint. */
-    boolean isRepeatedBy(Map<Gap, Set<NodeId>> seen, Set<NodeId> members) {
-        return voters.equals(members) && byFile(pages).equals(byFile(seen));
+    /**
+     * Whether the result still holds for a check that has seen these pages, so that it needs no checkpoint. The word of a voter that is
+     * away still counts, but other members have another majority.
+     */
+    boolean isRepeatedBy(Map<Gap, Set<NodeId>> seen, Set<NodeId> currentMembers, Set<NodeId> answering) {
+        return members.equals(currentMembers)
+                && voters.containsAll(answering)
+                && byFile(pages).equals(byFile(seen));
     }
 
     private static Set<Map.Entry<String, Set<NodeId>>> byFile(Map<Gap, Set<NodeId>> pages) {
