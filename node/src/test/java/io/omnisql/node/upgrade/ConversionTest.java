@@ -58,6 +58,14 @@ class ConversionTest {
             ALTER INDEX by_case DEPENDS ON EXTENSION citext;
             ANALYZE city""";
 
+    /** The function is not immutable, but its index works while all clients have the same settings. */
+    private static final String WITH_SETTINGS = """
+            ; CREATE FUNCTION entry(timestamptz) RETURNS text IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN RETURN concat($1, to_tsvector('cities')); END $$;
+            CREATE TABLE visit AS SELECT timestamptz '2020-03-01 23:30 UTC' AS at;
+            CREATE INDEX by_zone ON visit (entry(at));
+            RESET ROLE; ALTER DATABASE postgres SET TimeZone = 'Asia/Tokyo'; ALTER ROLE app SET DateStyle = German;
+            ALTER DATABASE postgres SET default_text_search_config = 'public.dropped'""";
+
     private static final String FUNCTIONS =
             "SELECT pg_get_functiondef(oid) FROM pg_proc WHERE proowner = 'app'::regrole ORDER BY proname";
 
@@ -105,13 +113,14 @@ class ConversionTest {
     @Test
     void newDataHaveWorkingIndexesTheirOwnersFunctionsAndOrigins() throws IOException {
         var functions = new ArrayList<String>();
-        inOldData(FIRST_ROLE + APPLICATION, old -> {
+        inOldData(FIRST_ROLE + APPLICATION + WITH_SETTINGS, old -> {
             functions.addAll(query(old, FUNCTIONS));
             var schemas = new Schemas(old, TIMEOUT);
             assertThat(schemas.obstacles()).isEmpty();
             assertThat(schemas.forecast())
                     .map(text -> text.replaceFirst("database postgres: the \\w+ public.(\\S+) .*", "$1"))
-                    .containsExactly("city.stored", "by_path", "by_rate", "by_trigram", "by_word", "by_wrapper");
+                    .containsExactly(
+                            "city.stored", "by_path", "by_rate", "by_trigram", "by_word", "by_wrapper", "by_zone");
         });
 
         var conversion = new Conversion(host, state);
@@ -134,6 +143,11 @@ class ConversionTest {
                         "SET ROLE app; SET search_path = public; SET enable_seqscan = off",
                         "SELECT count(*) FROM city WHERE path ~ '*.Ägypten.*'"))
                 .containsExactly("2000");
+        assertThat(query(
+                        next,
+                        "SET ROLE app; SET search_path = public; SET enable_seqscan = off",
+                        "SELECT count(*) FROM visit WHERE entry(at) = $$02.03.2020 08:30:00 JST'citi':1$$"))
+                .containsExactly("1");
         assertThat(query(next, FUNCTIONS)).isEqualTo(functions);
         assertThat(query(next, "SHOW max_active_replication_origins")).containsExactly("12");
         assertThat(query(next, "SELECT to_regclass('public.by_case')")).containsExactly("public.by_case");

@@ -18,7 +18,7 @@ final class TextIndexes {
             WITH member AS (
                 SELECT classid, objid FROM pg_depend JOIN pg_extension e ON (refclassid, refobjid, deptype) = (e.tableoid, e.oid, 'e')
                  WHERE extname = 'ltree' OR (extname = 'pg_trgm' AND %1$s))
-            SELECT indexrelid::regclass::text, pg_relation_size(indexrelid)
+            SELECT indexrelid::regclass::text, pg_relation_size(indexrelid), indexrelid::bigint
               FROM pg_index JOIN pg_class c ON c.oid = indexrelid
              WHERE indexrelid >= 16384 AND indisvalid AND relkind = 'i' AND relpersistence <> 't'
                AND (EXISTS (SELECT FROM member WHERE classid = 'pg_opclass'::regclass AND objid = ANY (indclass))
@@ -39,21 +39,53 @@ final class TextIndexes {
                AND NOT attisdropped AND %s
              ORDER BY 1""".formatted(HAS_OTHER_PROVIDER);
 
+    /**
+     * Many functions are declared immutable although they format a time or parse words. So the index gets these settings as a session of
+     * its owner does: in PostgreSQL's order of precedence, and without the values that have become invalid.
+     */
+    private static final String REBUILD = """
+            DO $$
+            DECLARE
+                index CONSTANT regclass := current_setting('wanted.index')::oid;
+                chosen record;
+            BEGIN
+                FOR chosen IN
+                    SELECT name, setting FROM (
+                        SELECT name, setting, 0 AS rank FROM pg_file_settings
+                        UNION ALL
+                        SELECT option_name, option_value, 1 + (setdatabase <> 0)::int + 2 * (setrole <> 0)::int
+                          FROM pg_db_role_setting, pg_options_to_table(setconfig)
+                         WHERE setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+                           AND setrole IN (0, (SELECT relowner FROM pg_class WHERE oid = index))) AS settings
+                     WHERE lower(name) IN ('timezone', 'timezone_abbreviations', 'datestyle', 'intervalstyle', 'extra_float_digits', 'bytea_output',
+                                           'lc_monetary', 'lc_numeric', 'lc_time', 'default_text_search_config')
+                     ORDER BY rank
+                LOOP
+                    BEGIN
+                        PERFORM set_config(chosen.name, chosen.setting, true);
+                    EXCEPTION WHEN invalid_parameter_value THEN
+                        RAISE LOG 'the index % is rebuilt without an invalid setting: %', index, SQLERRM;
+                    END;
+                END LOOP;
+                EXECUTE 'REINDEX INDEX ' || index::text;
+            END $$""";
+
     /** @param name quoted, with its schema */
-    record Index(String name, long bytes) {}
+    record Index(String name, long bytes, long oid) {}
 
     private TextIndexes() {}
 
     /** The indexes that the new version could misread. */
     static List<Index> affected(Queries database) throws IOException {
-        return database.list(INDEXES, row -> new Index(row.getString(1), row.getLong(2)));
+        return database.list(INDEXES, row -> new Index(row.getString(1), row.getLong(2), row.getLong(3)));
     }
 
     /** Rebuilds them. PostgreSQL runs their expressions as the owner of the table, in a security-restricted operation. */
     static void rebuild(Queries database) throws IOException {
         for (Index index : affected(database)) {
             try {
-                database.execute("REINDEX INDEX " + index.name);
+                database.execute("SELECT set_config('wanted.index', ?, false)", Long.toString(index.oid));
+                database.execute(REBUILD);
             } catch (PostgresError e) {
                 throw new IOException(
                         "the index " + index.name + " cannot be rebuilt: "
