@@ -38,6 +38,9 @@ public final class Groups {
     private static final Duration LOGIN_MAX = Duration.ofSeconds(20);
     private static final Duration SHARED_MAX = Duration.ofSeconds(20);
 
+    /** While a group has no leader at all, few new sessions wait for its nodes that do not answer. */
+    private static final Duration SEARCH_PAUSE = Duration.ofSeconds(30);
+
     /** The longest that a session of the router itself waits for a group that sends nothing. */
     private static final Duration SILENCE_MAX = Duration.ofMinutes(30);
 
@@ -54,6 +57,7 @@ public final class Groups {
     private static final class Group {
         private final ReentrantLock lock = new ReentrantLock(true);
         private volatile int preferred;
+        private volatile long nextSearchNanos = System.nanoTime();
         private volatile long revision;
         private volatile boolean isUp = true;
         private @Nullable Backend shared;
@@ -173,6 +177,11 @@ public final class Groups {
             }
             try {
                 return work.run(session);
+            } catch (SqlFailure e) {
+                if (e.error().sqlState().equals(SqlState.CANNOT_CONNECT_NOW)) {
+                    session.close(); // Another node may have a leader.
+                }
+                throw e;
             } catch (IOException e) {
                 if (isNew || e instanceof SocketTimeoutException) {
                     throw unavailable(number, e.getMessage());
@@ -194,24 +203,52 @@ public final class Groups {
         Group group = group(number);
         int first = group.preferred;
         String cause = "this router has no address for it";
+        Backend leaderless = null; // It still answers local reads.
         for (int i = 0; i < nodes.size(); i++) {
             int position = (first + i) % nodes.size();
             try {
                 Backend session = Backend.open(() -> dial(nodes.get(position)), startup, proof);
                 prepare(session, isChecked ? number : 0, silence);
+                if (!session.greetsAsStandby()) {
+                    group.preferred = position;
+                    if (leaderless != null) {
+                        leaderless.close();
+                    }
+                    return session;
+                }
+                if (leaderless != null) {
+                    session.close();
+                    continue;
+                }
                 group.preferred = position;
-                return session;
+                leaderless = session;
+                if (!beginsSearch(group)) {
+                    break;
+                }
+                cause = "it has no leader";
             } catch (IOException e) {
                 cause = e.getMessage();
             } catch (SqlFailure e) {
-                if (!e.error().sqlState().startsWith("57")) {
+                if (leaderless == null && !e.error().sqlState().startsWith("57")) {
                     throw e;
                 }
                 cause = e.error().message();
             }
             LOG.debugf("A node takes no session: group=%d address=%s cause=%s", number, nodes.get(position), cause);
         }
-        throw unavailable(number, cause);
+        if (leaderless == null) {
+            throw unavailable(number, cause);
+        }
+        return leaderless;
+    }
+
+    private static boolean beginsSearch(Group group) {
+        long now = System.nanoTime();
+        if (now - group.nextSearchNanos < 0) {
+            return false;
+        }
+        group.nextSearchNanos = now + SEARCH_PAUSE.toNanos();
+        return true;
     }
 
     /** With a wrong address, a transaction's outcome would be looked up in the wrong group. */

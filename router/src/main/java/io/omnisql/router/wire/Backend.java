@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.omnisql.postgres.client.Greeting;
 import io.omnisql.postgres.client.QueryResult;
 import io.omnisql.postgres.client.ServerConnection;
+import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.ErrorFields;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Backend implements ServerConnection, Closeable {
     private static final Logger LOG = Logger.getLogger(Backend.class);
+    private static final Buffer STANDBY = BackendMessage.parameterStatus("in_hot_standby", "on");
 
     /** Opens connections to one server. */
     public interface Dialer {
@@ -64,6 +66,17 @@ public final class Backend implements ServerConnection, Closeable {
     /** The ParameterStatus messages of the login. */
     public Buffer greeting() {
         return greeting.parameters();
+    }
+
+    /** Whether the server has reported in_hot_standby at the login. A member does so while it has no leader. */
+    public boolean greetsAsStandby() {
+        Frames reports = Frames.of(greeting.parameters());
+        while (reports.next()) {
+            if (reports.bytes().equals(STANDBY)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The connection, for the message that {@link #next} has announced. */
