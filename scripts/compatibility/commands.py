@@ -66,9 +66,10 @@ def backups(cluster: Cluster) -> Iterator[Answer]:
 
 def command_line(cluster: Cluster) -> Iterator[Answer]:
     """The commands that change nothing."""
-    for arguments in ("status --wait", "members", "leader", "shards", "backup list"):
+    for arguments in ("status --wait", "members", "leader", "shards", "backup list", "upgrade status"):
         yield answer_of(cluster.run(f"bin/omnisql {arguments}"), "text")
         yield answer_of(cluster.run(f"bin/omnisql {arguments} --output json"), "json")
+    yield answer_of(cluster.run("bin/omnisql verify 1 --output json"), "json")
     yield answer_of(cluster.run("bin/omnisql api membership"), "json")
     yield answer_of(cluster.run("bin/omnisql psql -Atc 'SELECT current_user'"), "text")
     yield answer_of(cluster.run("bin/omnisql support-bundle bundle.zip --output json"), "json")

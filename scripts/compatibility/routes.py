@@ -31,7 +31,7 @@ def reports(cluster: Cluster) -> Iterator[Answer]:
         yield _answer("GET /v1/status", cluster.request("http", "/v1/status", node=node, anonymous=True))
         for path in ("/q/health", "/q/health/live", "/q/health/ready"):
             yield _answer(f"GET {path}", cluster.request("admin", path, node=node, anonymous=True))
-        for call in ("membership", "shards", "backups", "backups/summary"):
+        for call in ("membership", "shards", "backups", "backups/summary", "upgrade"):
             yield _answer(f"GET {ADMIN}{call}", cluster.request("admin", ADMIN + call, node=node))
         yield Answer("metrics", "node", "metrics", cluster.request("admin", "/q/metrics", node=node, anonymous=True)[1])
     yield _answer(f"GET {ADMIN}membership (no token)", cluster.request("admin", ADMIN + "membership", anonymous=True))
@@ -49,6 +49,7 @@ def reconfiguration(cluster: Cluster) -> Answer:
 def administration(cluster: Cluster) -> Iterator[Answer]:
     """The other POST calls of the admin API. Those that would change the members repeat the present state, or get their documented refusal."""
     own = cluster.wait_for(ADMIN + "membership", lambda found: found["leader"] and found["clusterUid"] and found["address"])
+    yield _answer(f"GET {ADMIN}verify", cluster.request("admin", ADMIN + "verify"))
     member = _members(cluster)[0]
     backup = cluster.wait_for(ADMIN + "backups", lambda found: [each["id"] for each in found["backups"]])["backups"][0]["id"]
     yield _answer(f"GET {ADMIN}backups/jobs/ID", cluster.request("admin", f"{ADMIN}backups/jobs/{backup}"))
@@ -70,6 +71,13 @@ def administration(cluster: Cluster) -> Iterator[Answer]:
         "drain": {"drain": False},
         "retire (member)": {},
         "recover-from-quorum-loss (other cluster)": {"clusterUid": str(uuid.uuid4())},
+        "parameters/check": {"parameters": {"work_mem": "8MB"}},
+        "promote (no standby)": {"force": False},
+        "upgrade (same version)": {"version": 17, "programsFolder": "/new", "oldProgramsFolder": "/old", "checkOnly": True, "consumerTimeoutSeconds": 1},
+        "upgrade/rollback (no upgrade)": {"force": False},
+        "upgrade/finish (no upgrade)": {},
+        "join-tokens (no authority)": {"validSeconds": 60},
+        "member-ids (no authority)": {},
         "cancel-write": {"slot": 1, "anyway": False},
         "give-up": {"slot": 1, "anyway": False},
         "trim": {},

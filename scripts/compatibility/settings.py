@@ -36,6 +36,7 @@ def of_router(cluster: Cluster) -> Iterator[Answer]:
     created = subprocess.run(openssl.split(), cwd=data, capture_output=True, text=True, timeout=COMMAND_SECONDS_MAX)
     if created.returncode != 0:
         raise CheckError(f"openssl cannot create a certificate: {created.stderr}")
+    (data / "hba").write_text("host all all all scram-sha-256\n")
     file = data / "router.properties"
     original = file.read_text()
     settings = (INPUTS / "router.properties").read_text().format(data=data, sql=cluster.port("sql"), admin=cluster.port("admin"), node=cluster.port("sql", 1))
