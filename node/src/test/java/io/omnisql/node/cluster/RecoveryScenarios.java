@@ -70,11 +70,11 @@ final class RecoveryScenarios implements AutoCloseable {
         try (Connection first = connect(leader, "reused")) {
             execute(first, "UPDATE model SET text = 'dropped'");
         }
-        cluster.execute("DROP DATABASE reused WITH (FORCE)", create);
+        cluster.execute("DROP DATABASE reused", create);
         run("UPDATE model SET text = 'later'");
         return () -> {
             assertEverywhere("reused", "TABLE model", "template");
-            cluster.execute("DROP DATABASE reused WITH (FORCE)");
+            cluster.execute("DROP DATABASE reused");
         };
     }
 

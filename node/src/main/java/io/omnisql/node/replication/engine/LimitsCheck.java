@@ -28,28 +28,8 @@ final class LimitsCheck {
     private final NodeLog log;
     private final LocalDatabase database;
     private final RoleMachine machine;
-    private final Restarts asPrimary = new Restarts();
-    private final Restarts asStandby = new Restarts();
-
-    /** Bounds the restarts in one role. One may lower nothing, for example because a transaction was prepared just before it. */
-    private static final class Restarts {
-        private static final Duration PAUSE = Duration.ofMinutes(10);
-
-        private Map<String, Integer> before = Map.of();
-        private long beganNanos;
-
-        boolean isDue(Map<String, Integer> inherited) {
-            if (!inherited.equals(before) || System.nanoTime() - beganNanos > PAUSE.toNanos()) {
-                before = Map.of();
-            }
-            return !inherited.equals(before);
-        }
-
-        void began(Map<String, Integer> inherited) {
-            before = inherited;
-            beganNanos = System.nanoTime();
-        }
-    }
+    private final LimitRestarts asPrimary = new LimitRestarts();
+    private final LimitRestarts asStandby = new LimitRestarts();
 
     LimitsCheck(Replicator.Parts parts, NodeLog log, LocalDatabase database, RoleMachine machine) {
         this.server = parts.server();
@@ -67,11 +47,13 @@ final class LimitsCheck {
     private void run() {
         Map<String, Integer> inherited = limits.inherited();
         try {
-            if (asPrimary.isDue(inherited) && database.primary() != null) {
+            if (asPrimary.isDue(inherited, System.nanoTime()) && database.primary() != null) {
                 lowerPrimary(inherited);
             }
-            if (asStandby.isDue(inherited) && database.standby() != null && limits.isLowerAtPrimary()) {
-                lowerStandby(inherited);
+            if (asStandby.isDue(inherited, System.nanoTime())
+                    && database.standby() != null
+                    && limits.isLowerAtPrimary()) {
+                lowerStandby();
             }
         } catch (IOException e) {
             LOG.debugf("The limits could not be checked: cause=%s", e.getMessage());
@@ -81,18 +63,18 @@ final class LimitsCheck {
     private void lowerPrimary(Map<String, Integer> inherited) throws IOException {
         if (areLowerAtAllMembers(inherited) && !hasPreparedTransactions()) {
             LOG.infof("The primary restarts, because all members have lower limits: names=%s", inherited.keySet());
-            asPrimary.began(inherited);
+            asPrimary.began(System.nanoTime());
             machine.restartPrimary();
         }
     }
 
     /** The checkpoint of the primary's restart precedes its new values. Earlier WAL may need the former ones. */
-    private void lowerStandby(Map<String, Integer> inherited) throws IOException {
+    private void lowerStandby() throws IOException {
         try (PostgresSession session = server.session(LOGIN_MAX)) {
             session.deadline(RESTARTPOINT_MAX);
             session.execute("CHECKPOINT");
         }
-        asStandby.began(inherited);
+        asStandby.began(System.nanoTime());
         limits.release();
     }
 
