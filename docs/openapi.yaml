@@ -629,7 +629,6 @@ components:
         detail: {type: string}
         problems: {type: array, items: {type: string}, description: Why the upgrade was refused or rolled back.}
         warnings: {type: array, items: {type: string}, description: "What the upgrade will rebuild or leave to a person, or has left. Only the node that got the request knows them."}
-        warnings: {type: array, items: {type: string}, description: "What the upgrade will rebuild, or leaves to a person."}
         reversible: {type: boolean, description: Whether this node knows of no write since the upgrade.}
     ParametersRequest:
       type: object
