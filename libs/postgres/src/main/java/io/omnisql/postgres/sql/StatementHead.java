@@ -21,6 +21,7 @@ public final class StatementHead {
         UNDECIDED,
         CREATE_DATABASE,
         ALTER_DATABASE,
+        DROP_DATABASE,
         CREATE_TABLESPACE,
         OTHER
     }
@@ -81,12 +82,13 @@ public final class StatementHead {
             return words.length() > CHARS_MAX ? decide(Command.OTHER) : State.WORD;
         }
         return switch (words.toString()) {
-            case "create", "alter" -> {
+            case "create", "alter", "drop" -> {
                 words.append(' ');
                 yield afterSpace(next);
             }
             case "create database" -> decide(Command.CREATE_DATABASE);
             case "alter database" -> decide(Command.ALTER_DATABASE);
+            case "drop database" -> decide(Command.DROP_DATABASE);
             case "create tablespace" -> decide(Command.CREATE_TABLESPACE);
             default -> decide(Command.OTHER);
         };

@@ -4,6 +4,7 @@ import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.jdbc.JdbcSession;
 import io.omnisql.postgres.jdbc.QueryPool;
+import io.omnisql.postgres.server.Names;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -32,7 +33,7 @@ public final class StatisticsRefresh {
 
     /** The pace is autovacuum's. A commit that waits for no majority can be ended at any moment. */
     private static final String BEGIN = """
-            SELECT pg_backend_pid(), set_config('application_name', 'omnisql-analyze', false), set_config('synchronous_commit', 'local', false),
+            SELECT pg_backend_pid(), set_config('application_name', ?, false), set_config('synchronous_commit', 'local', false),
                    set_config('vacuum_cost_delay', '2ms', false), set_config('vacuum_cost_limit', '200', false)""";
 
     /**
@@ -101,7 +102,7 @@ public final class StatisticsRefresh {
         private boolean finishes(String database) {
             try (JdbcSession session = queries.open(database, STATEMENT_MAX);
                     var watch = new Periodic()) {
-                int pid = session.single(BEGIN, row -> row.getInt(1));
+                int pid = session.single(BEGIN, row -> row.getInt(1), Names.ANALYZE_SESSION);
                 watch.start("analyze-yield", YIELD_PERIOD, () -> giveWay(pid));
                 List<Table> tables = tables(session, database);
                 for (Table table : tables) {

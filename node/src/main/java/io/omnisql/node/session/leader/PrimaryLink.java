@@ -56,6 +56,8 @@ final class PrimaryLink implements Link {
     private @Nullable Running running;
     /** Requests wait until this has completed. */
     private Future<?> admission = Future.succeededFuture();
+    /** A DROP DATABASE stays in the outbox until this has completed. */
+    private Future<?> vacancy = Future.succeededFuture();
     /** Answers wait until this has completed. */
     private Future<?> barrier = Future.succeededFuture();
 
@@ -98,7 +100,7 @@ final class PrimaryLink implements Link {
         this.causes = tenure.replication().failureCauses();
         this.postgres = postgres;
         this.stall = new StallWatch(loop, primary, () -> lose(true));
-        this.replayable = new ReplayableStatements(primary.hasTablespaces());
+        this.replayable = new ReplayableStatements(primary.hasTablespaces(), this::beforeDrop);
         postgres.listen(new FromPostgres());
     }
 
@@ -156,10 +158,22 @@ final class PrimaryLink implements Link {
                 loop.runOnContext(ignored -> end(BackendMessage.fatal(refused.error())));
             }
         }
-        toPostgres.flush(postgres::write);
+        flushRequests();
         if (hasCopyData && admission.isComplete()) {
             admitAfter(Stages.onLoop(loop, primary.awaitCapacity()), false);
         }
+    }
+
+    private void flushRequests() {
+        if (vacancy.isComplete()) {
+            toPostgres.flush(postgres::write);
+        }
+    }
+
+    private void beforeDrop(byte[] statement) {
+        vacancy =
+                Stages.onLoop(loop, DroppedDatabase.vacate(tenure.replication().queries(), statement));
+        admitAfter(vacancy, false);
     }
 
     private void pass(Frames request) {
@@ -378,7 +392,7 @@ final class PrimaryLink implements Link {
             if (backendEnd.hasWarned() && mayHaveCrashedServer()) {
                 lose(false); // The warning would make the client's node repeat the request.
             }
-            toPostgres.flush(postgres::write);
+            flushRequests();
             release();
         }
 

@@ -9,6 +9,7 @@ import io.omnisql.postgres.sql.StatementHead;
 import io.omnisql.postgres.sql.StatementHead.Command;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +34,17 @@ final class ReplayableStatements {
             "Copy it with CREATE DATABASE ... TEMPLATE ... TABLESPACE pg_default.");
 
     private final boolean hasTablespaces;
+    private final Consumer<byte[]> beforeDrop;
 
     /** That of the current message, while it is undecided. */
     private @Nullable StatementHead head;
 
     private boolean isWithinName;
 
-    ReplayableStatements(boolean hasTablespaces) {
+    /** {@code beforeDrop} gets the text of each DROP DATABASE that fits into one frame. */
+    ReplayableStatements(boolean hasTablespaces, Consumer<byte[]> beforeDrop) {
         this.hasTablespaces = hasTablespaces;
+        this.beforeDrop = beforeDrop;
     }
 
     /** The frame to send in place of the current one, usually the same. Throws {@link SqlFailure} if the session must end instead. */
@@ -54,6 +58,12 @@ final class ReplayableStatements {
         return switch (command) {
             case UNDECIDED, OTHER -> frame;
             case CREATE_DATABASE -> withLoggedCopy(frame);
+            case DROP_DATABASE -> {
+                if (isWhole(frame)) {
+                    beforeDrop.accept(text(frame));
+                }
+                yield frame;
+            }
             case CREATE_TABLESPACE -> throw new SqlFailure(NEW_TABLESPACE);
             case ALTER_DATABASE -> {
                 if (hasTablespaces && mayNameTablespace(frame)) {
@@ -89,11 +99,8 @@ final class ReplayableStatements {
         if (!isWhole(frame)) {
             throw new SqlFailure(UNREADABLE);
         }
-        Buffer message = Buffer.buffer(frame.bytes().getBytes());
-        int start = frame.type() == 'P' ? endOfText(message, Frames.HEADER_BYTES) + 1 : Frames.HEADER_BYTES;
-        byte[] sql = CopyStrategy.logged(message.getBytes(start, endOfText(message, start)))
-                .orElseThrow(() -> new SqlFailure(UNREADABLE));
-        Frames replacement = Frames.of(message.setBytes(start, sql));
+        byte[] sql = CopyStrategy.logged(text(frame)).orElseThrow(() -> new SqlFailure(UNREADABLE));
+        Frames replacement = Frames.of(Buffer.buffer(frame.bytes().getBytes()).setBytes(startOfText(frame), sql));
         boolean _ = replacement.next();
         return replacement;
     }
@@ -101,6 +108,15 @@ final class ReplayableStatements {
     /** A larger message is whole only by chance. */
     private static boolean isWhole(Frames frame) {
         return frame.isFirst() && frame.isLast() && frame.size() <= Frames.WHOLE_BYTES_MAX;
+    }
+
+    private static byte[] text(Frames frame) {
+        int start = startOfText(frame);
+        return frame.bytes().getBytes(start, endOfText(frame.bytes(), start));
+    }
+
+    private static int startOfText(Frames frame) {
+        return frame.type() == 'P' ? endOfText(frame.bytes(), Frames.HEADER_BYTES) + 1 : Frames.HEADER_BYTES;
     }
 
     private static int endOfText(Buffer message, int start) {
