@@ -101,10 +101,13 @@ def added(others: set[str], by_folder: dict[str, str], changed: list[str], turn:
     ['A', 'B']
     >>> [sorted(added({"A", "B", "C"}, {"x/": "A B C"}, ["x/file"], turn)) for turn in (0, 1)]
     [['A', 'B'], ['A', 'C']]
+    >>> added({"A", "B"}, {"/backup/": "A", "/operator/plan/": "B"}, ["operator/src/operator/plan/backup/C.java"], 0)
+    {'B'}
     """
     affected = {Path(file).stem for file in changed}
     for folder, names in by_folder.items():
-        if any(folder in file for file in changed):
+        # Some packages of the operator have the names of the node's.
+        if any(folder in file and ("/operator/" in folder or not file.startswith("operator/")) for file in changed):
             affected.update(names.split())
     wanted = sorted(affected & others)
     return {wanted[(turn * ADDED_MAX + step) % len(wanted)] for step in range(ADDED_MAX) if wanted}

@@ -9,6 +9,16 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.omnisql.operator.api.BootstrapSpec;
 import io.omnisql.operator.api.OmniSqlClusterSpec.Resources;
+import io.omnisql.operator.dependent.desired.DesiredState;
+import io.omnisql.operator.dependent.desired.Metadata;
+import io.omnisql.operator.dependent.desired.Ports;
+import io.omnisql.operator.dependent.desired.SettingsText;
+import io.omnisql.operator.dependent.network.NetworkRules;
+import io.omnisql.operator.dependent.node.NodeContainer;
+import io.omnisql.operator.dependent.node.NodePod;
+import io.omnisql.operator.dependent.node.PostgresContainer;
+import io.omnisql.operator.dependent.secret.CertificateSecret;
+import io.omnisql.operator.dependent.secret.ConnectionSecret;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +50,7 @@ public final class ImportJob {
                 .withMetadata(desired.owned(desired.names().importJob()))
                 .editMetadata()
                 .withLabels(desired.names().importLabels())
-                .addToAnnotations(DIGEST, NodeConfigMap.digest(Map.of(desired.postgresImage(), identity(wanted))))
+                .addToAnnotations(DIGEST, SettingsText.digest(Map.of(desired.postgresImage(), identity(wanted))))
                 .endMetadata()
                 .withNewSpec()
                 .withBackoffLimit(RETRIES_MAX)

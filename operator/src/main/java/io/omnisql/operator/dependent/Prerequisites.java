@@ -8,6 +8,8 @@ import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.omnisql.operator.dependent.desired.Names;
+import io.omnisql.operator.dependent.network.NodeNetworkPolicy;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,6 +2,10 @@ package io.omnisql.operator.dependent;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.omnisql.operator.dependent.node.FenceContainer;
+import io.omnisql.operator.dependent.node.NodeConfigMap;
+import io.omnisql.operator.dependent.node.ReaderConfigMap;
+import io.omnisql.operator.dependent.sharding.RouterConfigMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;

@@ -1,5 +1,18 @@
 package io.omnisql.operator.plan;
 
+import io.omnisql.operator.plan.members.BootstrapPlan;
+import io.omnisql.operator.plan.members.FencePlan;
+import io.omnisql.operator.plan.members.FenceView;
+import io.omnisql.operator.plan.members.MembershipPlan;
+import io.omnisql.operator.plan.members.PodCountPlan;
+import io.omnisql.operator.plan.members.RecoveryPlan;
+import io.omnisql.operator.plan.members.RepairPlan;
+import io.omnisql.operator.plan.members.RolloutPlan;
+import io.omnisql.operator.plan.migration.MigrationPlan;
+import io.omnisql.operator.plan.migration.MigrationView;
+import io.omnisql.operator.plan.model.Action;
+import io.omnisql.operator.plan.model.ClusterView;
+import io.omnisql.operator.plan.volume.StoragePlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,6 +1,8 @@
 package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.omnisql.operator.reconcile.admin.NodeAdminClient;
+import io.omnisql.operator.reconcile.kubernetes.ClientRetries;
 
 /** The components that only the reconciler of clusters uses. */
 public final class ClusterParts {

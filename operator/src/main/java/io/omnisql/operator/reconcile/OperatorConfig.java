@@ -1,6 +1,6 @@
 package io.omnisql.operator.reconcile;
 
-import io.omnisql.operator.dependent.DesiredState.ReleaseImages;
+import io.omnisql.operator.dependent.desired.DesiredState.ReleaseImages;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
 

@@ -1,7 +1,13 @@
 package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.omnisql.operator.dependent.DesiredState.ReleaseImages;
+import io.omnisql.operator.dependent.desired.DesiredState.ReleaseImages;
+import io.omnisql.operator.reconcile.admin.NodeAdminClient;
+import io.omnisql.operator.reconcile.certificate.CertificateWork;
+import io.omnisql.operator.reconcile.kubernetes.ClientRetries;
+import io.omnisql.operator.reconcile.kubernetes.ClusterEvents;
+import io.omnisql.operator.reconcile.kubernetes.ObjectApplier;
+import io.omnisql.operator.reconcile.observe.ClusterObserver;
 import java.time.Clock;
 
 /** The components that several reconcilers use. */

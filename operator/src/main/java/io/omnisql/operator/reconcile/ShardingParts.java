@@ -1,6 +1,11 @@
 package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.omnisql.operator.reconcile.certificate.CertificateObserver;
+import io.omnisql.operator.reconcile.kubernetes.ClientRetries;
+import io.omnisql.operator.reconcile.observe.CredentialsGenerator;
+import io.omnisql.operator.reconcile.sharding.GroupClusters;
+import io.omnisql.operator.reconcile.sharding.RouterObserver;
 import java.time.Clock;
 
 /** The components that only the reconciler of sharded databases uses. */

@@ -2,11 +2,13 @@ package io.omnisql.operator.reconcile;
 
 import io.omnisql.operator.api.OmniSqlClusterSpec;
 import io.omnisql.operator.api.OmniSqlClusterStatus;
-import io.omnisql.operator.plan.Action;
-import io.omnisql.operator.plan.Monitoring;
-import io.omnisql.operator.plan.RolesReport;
-import io.omnisql.operator.plan.RolesStatus;
-import io.omnisql.operator.plan.StatusContext;
+import io.omnisql.operator.plan.model.Action;
+import io.omnisql.operator.plan.model.StatusContext;
+import io.omnisql.operator.plan.status.Monitoring;
+import io.omnisql.operator.plan.status.RolesReport;
+import io.omnisql.operator.plan.status.RolesStatus;
+import io.omnisql.operator.reconcile.kubernetes.FailureReport;
+import io.omnisql.operator.reconcile.kubernetes.Refusals;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

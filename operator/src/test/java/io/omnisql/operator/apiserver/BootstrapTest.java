@@ -14,7 +14,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.omnisql.operator.api.Condition;
-import io.omnisql.operator.dependent.NodeConfigMap;
+import io.omnisql.operator.dependent.node.NodeConfigMap;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -11,7 +11,7 @@ import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.omnisql.certificates.InvalidCertificateException;
 import io.omnisql.certificates.KeyedCertificate;
-import io.omnisql.operator.dependent.NodeStatefulSet;
+import io.omnisql.operator.dependent.node.NodeStatefulSet;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

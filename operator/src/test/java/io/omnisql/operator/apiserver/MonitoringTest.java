@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.omnisql.operator.api.Condition;
-import io.omnisql.operator.dependent.MonitoringObjects;
+import io.omnisql.operator.dependent.monitoring.MonitoringObjects;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

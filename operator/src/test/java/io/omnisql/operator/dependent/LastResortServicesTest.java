@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Service;
 import io.omnisql.operator.api.SampleCluster;
+import io.omnisql.operator.dependent.desired.DesiredState;
+import io.omnisql.operator.dependent.desired.Names;
+import io.omnisql.operator.dependent.network.LastResortServices;
+import io.omnisql.operator.dependent.network.ReadWriteService;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.operator.api.ForceNewCluster;
 import io.omnisql.operator.api.RecoveryStatus.Phase;
+import io.omnisql.operator.plan.model.Action;
+import io.omnisql.operator.plan.model.Wanted;
 import java.util.Objects;
 import java.util.Random;
 import java.util.stream.LongStream;

@@ -2,8 +2,15 @@ package io.omnisql.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.operator.plan.MemberAnswer.State;
 import io.omnisql.operator.plan.SimulatedKubernetes.Disk;
+import io.omnisql.operator.plan.model.Action;
+import io.omnisql.operator.plan.model.ClaimView;
+import io.omnisql.operator.plan.model.Configuration;
+import io.omnisql.operator.plan.model.Member;
+import io.omnisql.operator.plan.model.MemberAnswer.State;
+import io.omnisql.operator.plan.model.PodSetView;
+import io.omnisql.operator.plan.model.PodView;
+import io.omnisql.operator.plan.model.Recovery;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,19 @@
 package io.omnisql.operator.plan;
 
 import io.omnisql.operator.api.ForceNewCluster;
-import io.omnisql.operator.plan.MemberAnswer.State;
+import io.omnisql.operator.plan.certificate.CertificateStatus;
+import io.omnisql.operator.plan.members.RecoveryRecord;
+import io.omnisql.operator.plan.model.Action;
+import io.omnisql.operator.plan.model.ClaimView;
+import io.omnisql.operator.plan.model.ClusterView;
+import io.omnisql.operator.plan.model.Configuration;
+import io.omnisql.operator.plan.model.Member;
+import io.omnisql.operator.plan.model.MemberAnswer;
+import io.omnisql.operator.plan.model.MemberAnswer.State;
+import io.omnisql.operator.plan.model.PodSetView;
+import io.omnisql.operator.plan.model.PodView;
+import io.omnisql.operator.plan.model.Recovery;
+import io.omnisql.operator.plan.model.Wanted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

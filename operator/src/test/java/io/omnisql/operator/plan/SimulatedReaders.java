@@ -2,6 +2,9 @@ package io.omnisql.operator.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.operator.plan.model.ClusterView;
+import io.omnisql.operator.plan.readers.ReadersPlan;
+import io.omnisql.operator.plan.readers.ReadersView;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;

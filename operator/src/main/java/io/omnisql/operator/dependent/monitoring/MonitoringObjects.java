@@ -1,0 +1,124 @@
+package io.omnisql.operator.dependent.monitoring;
+
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.omnisql.operator.api.BootstrapSpec;
+import io.omnisql.operator.api.MonitoringSpec;
+import io.omnisql.operator.dependent.desired.DesiredState;
+import io.omnisql.operator.dependent.desired.Names;
+import io.omnisql.operator.dependent.node.QueryExporter;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Objects for the Prometheus operator. Their kinds are custom resources, so the API server may not know them. */
+public final class MonitoringObjects {
+    /** Group and version of the kinds. */
+    public static final String API = "monitoring.coreos.com/v1";
+
+    /** Kind of the object that selects the pods to scrape. */
+    public static final String POD_MONITOR = "PodMonitor";
+
+    /** Kind of the object with the alert rules. */
+    public static final String PROMETHEUS_RULE = "PrometheusRule";
+
+    /** All kinds. */
+    public static final List<String> KINDS = List.of(POD_MONITOR, PROMETHEUS_RULE);
+
+    private MonitoringObjects() {}
+
+    /** The objects that must exist. A hibernating cluster gets no alert rules, because it has no leader on purpose. */
+    public static List<GenericKubernetesResource> of(DesiredState desired) {
+        var wanted = desired.spec().monitoring();
+        Stream<GenericKubernetesResource> monitor =
+                wanted.podMonitor().enabled() ? Stream.of(podMonitor(desired)) : Stream.empty();
+        boolean alerts = wanted.prometheusRule().enabled() && !desired.spec().hibernate();
+        return Stream.concat(monitor, alerts ? Stream.of(rule(desired)) : Stream.empty())
+                .toList();
+    }
+
+    /** Kinds that the spec asks for. */
+    public static List<String> kindsFor(MonitoringSpec wanted) {
+        return KINDS.stream()
+                .filter(kind -> kind.equals(POD_MONITOR)
+                        ? wanted.podMonitor().enabled()
+                        : wanted.prometheusRule().enabled())
+                .toList();
+    }
+
+    /**
+     * Alerts and dashboards use the labels job and instance. The job has the same name as in compose.yaml. The instance is the name of
+     * the pod, because its address changes.
+     */
+    private static GenericKubernetesResource podMonitor(DesiredState desired) {
+        var instance = sorted(Map.of(
+                "sourceLabels", List.of("__meta_kubernetes_pod_name"), "targetLabel", "instance", "action", "replace"));
+        var endpoint = sorted(
+                Map.of("port", "admin", "path", "/q/metrics", "interval", "15s", "relabelings", List.of(instance)));
+        if (desired.encrypted()) {
+            endpoint.put("scheme", "https");
+            endpoint.put("tlsConfig", tlsOf(desired.names()));
+        }
+        var spec = sorted(Map.of(
+                "selector",
+                Map.of("matchLabels", desired.names().everyNode()),
+                "jobLabel",
+                Names.SOFTWARE,
+                "podTargetLabels",
+                List.of(Names.INSTANCE),
+                "podMetricsEndpoints",
+                desired.hasQueries()
+                        ? List.of(endpoint, queries(desired.names(), endpoint, instance))
+                        : List.of(endpoint)));
+        return resource(desired, POD_MONITOR, desired.spec().monitoring().podMonitor(), spec);
+    }
+
+    /** The endpoint for metrics from queries. It has its own job, so that a slow query raises no alert about a node. */
+    private static Map<String, Object> queries(Names names, Map<String, Object> node, Map<String, Object> instance) {
+        var job = sorted(Map.of("targetLabel", "job", "replacement", "omnisql-queries", "action", "replace"));
+        var username = sorted(Map.of("name", names.queries(), "key", QueryExporter.SCRAPE_USERNAME));
+        var password = sorted(Map.of("name", names.queries(), "key", QueryExporter.SCRAPE_PASSWORD));
+        var endpoint = sorted(node);
+        endpoint.put("port", QueryExporter.NAME);
+        endpoint.put("path", "/metrics");
+        endpoint.put("interval", "30s");
+        endpoint.put("relabelings", List.of(instance, job));
+        endpoint.put("basicAuth", sorted(Map.of("username", username, "password", password)));
+        return endpoint;
+    }
+
+    /** Prometheus connects to pod addresses, so {@code serverName} sets the host name that the certificate must contain. */
+    private static Map<String, Object> tlsOf(Names names) {
+        var authority = sorted(Map.of("name", names.connection(), "key", "ca.crt"));
+        return sorted(Map.of("ca", Map.of("secret", authority), "serverName", names.host(names.cluster())));
+    }
+
+    /** Sorts the fields, so that every process generates the same text. */
+    private static Map<String, Object> sorted(Map<String, Object> fields) {
+        return new TreeMap<>(fields);
+    }
+
+    private static GenericKubernetesResource rule(DesiredState desired) {
+        boolean isStandby = BootstrapSpec.Standby.of(desired.spec()).isPresent() && !desired.initialized();
+        var groups = isStandby ? AlertRules.ofStandby(desired.names()) : AlertRules.of(desired.names());
+        var spec = Map.<String, Object>of("groups", groups);
+        return resource(desired, PROMETHEUS_RULE, desired.spec().monitoring().prometheusRule(), spec);
+    }
+
+    private static GenericKubernetesResource resource(
+            DesiredState desired, String kind, MonitoringSpec.Item item, Map<String, Object> spec) {
+        var metadata = desired.owned(desired.names().monitoring());
+        return new GenericKubernetesResourceBuilder()
+                .withApiVersion(API)
+                .withKind(kind)
+                // The own labels come last: a user cannot override the labels by which the operator finds its objects.
+                .withMetadata(new ObjectMetaBuilder(metadata)
+                        .withLabels(item.labels())
+                        .addToLabels(metadata.getLabels())
+                        .build())
+                .withAdditionalProperties(Map.of("spec", spec))
+                .build();
+    }
+}

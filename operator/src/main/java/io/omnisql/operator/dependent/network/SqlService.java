@@ -1,0 +1,50 @@
+package io.omnisql.operator.dependent.network;
+
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceBuilder;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import io.omnisql.operator.api.Services;
+import io.omnisql.operator.dependent.desired.DesiredState;
+import io.omnisql.operator.dependent.desired.Ports;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The Service for reads and writes. It selects all ready members, because each accepts both. A change of the leader does not affect it.
+ */
+public final class SqlService {
+    private SqlService() {}
+
+    /** The wanted Service. */
+    public static Service desired(DesiredState desired) {
+        var names = desired.names();
+        var ports = new ArrayList<>(ports(desired));
+        ports.addAll(PeerService.poolerPorts(desired));
+        return of(desired.owned(names.cluster()), desired.spec().services().client(), names.selector(), ports);
+    }
+
+    /** A Service for clients that selects the pods with these labels. */
+    public static Service of(
+            ObjectMeta owned, Services.Client client, Map<String, String> pods, List<ServicePort> ports) {
+        var metadata = new ObjectMetaBuilder(owned);
+        if (!client.annotations().isEmpty()) {
+            metadata.withAnnotations(client.annotations());
+        }
+        return new ServiceBuilder()
+                .withMetadata(metadata.build())
+                .withNewSpec()
+                .withType(client.type().name())
+                .withSelector(pods)
+                .withPorts(ports)
+                .endSpec()
+                .build();
+    }
+
+    private static List<ServicePort> ports(DesiredState desired) {
+        var sql = PeerService.port("sql", Ports.SQL);
+        return desired.spec().tls().asksClients() ? List.of(sql) : List.of(sql, PeerService.port("http", Ports.HTTP));
+    }
+}

@@ -1,0 +1,41 @@
+package io.omnisql.operator.reconcile.kubernetes;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.api.config.ControllerConfiguration;
+import java.net.HttpURLConnection;
+import org.jboss.logging.Logger;
+
+/** A custom resource that the installation of an earlier release lacks. The operator then works without it. */
+public final class OptionalResource {
+    private static final Logger LOG = Logger.getLogger(OptionalResource.class);
+
+    private OptionalResource() {}
+
+    /** Whether the resource of this controller is defined, and the operator may read it. Logs a warning if not. */
+    public static <T extends HasMetadata> boolean isInstalled(
+            KubernetesClient client, ControllerConfiguration<T> controller) {
+        var resources = client.resources(controller.getResourceClass());
+        var one = new ListOptionsBuilder().withLimit(1L).build();
+        try {
+            if (controller.getInformerConfig().watchAllNamespaces()) {
+                resources.inAnyNamespace().list(one);
+            } else {
+                controller
+                        .getEffectiveNamespaces()
+                        .forEach(namespace -> resources.inNamespace(namespace).list(one));
+            }
+            return true;
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != HttpURLConnection.HTTP_NOT_FOUND && e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
+                throw e;
+            }
+            LOG.warnf(
+                    "A resource is ignored. To use it, install the definitions and rights of this release and restart the operator: kind=%s status=%d",
+                    HasMetadata.getKind(controller.getResourceClass()), e.getCode());
+            return false;
+        }
+    }
+}

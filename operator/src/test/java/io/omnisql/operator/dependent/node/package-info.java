@@ -1,0 +1,5 @@
+/** Tests of {@code dependent.node}. */
+@NullMarked
+package io.omnisql.operator.dependent.node;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Tests of {@code dependent.sharding}. */
+@NullMarked
+package io.omnisql.operator.dependent.sharding;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Tests of {@code plan.readers}. */
+@NullMarked
+package io.omnisql.operator.plan.readers;
+
+import org.jspecify.annotations.NullMarked;

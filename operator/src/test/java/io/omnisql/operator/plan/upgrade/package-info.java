@@ -1,0 +1,5 @@
+/** Tests of {@code plan.upgrade}. */
+@NullMarked
+package io.omnisql.operator.plan.upgrade;
+
+import org.jspecify.annotations.NullMarked;
