@@ -2,7 +2,6 @@ package io.omnisql.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.postgres.server.Names;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
@@ -83,27 +82,6 @@ class ReplayableStatementsTest {
             assertThat(client.query(sql)).isEqualTo("C[CREATE DATABASE] Z[I]");
         }
         assertCopiedThroughWal();
-    }
-
-    /** The role may not end a superuser's session, and PostgreSQL does not wait for it either. */
-    @ParameterizedTest
-    @ValueSource(strings = {"DROP DATABASE Copy WITH (FORCE)", "/* */ drop database if exists \"copy\" (force)"})
-    void analysisOfANewLeaderGivesWayToAForcedDrop(String sql) throws IOException, SQLException {
-        TestCluster.execute(superuser, "CREATE DATABASE copy OWNER app");
-        try (Connection inCopy = analysis("copy");
-                Connection elsewhere = analysis("postgres");
-                WireClient client = cluster.open(FOLLOWER)) {
-            assertThat(client.query(sql)).isEqualTo("C[DROP DATABASE] Z[I]");
-
-            assertThat(inCopy.isValid(10)).isFalse();
-            assertThat(elsewhere.isValid(10)).isTrue();
-        }
-    }
-
-    private static Connection analysis(String database) throws SQLException {
-        Connection session = postgres.connectAsSuperuser(database);
-        TestCluster.execute(session, "SET application_name = '" + Names.ANALYZE_SESSION + "'");
-        return session;
     }
 
     @Test

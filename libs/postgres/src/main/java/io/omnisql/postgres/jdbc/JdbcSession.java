@@ -14,9 +14,11 @@ import org.postgresql.util.ServerErrorMessage;
 /** One JDBC connection, for one thread. Closing it rolls an open transaction back. */
 public final class JdbcSession implements Queries, AutoCloseable {
     private final Connection connection;
+    private final Visit visit;
 
-    JdbcSession(Connection connection) {
+    JdbcSession(Connection connection, Visit visit) {
         this.connection = connection;
+        this.visit = visit;
     }
 
     @Override
@@ -55,7 +57,7 @@ public final class JdbcSession implements Queries, AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try {
+        try (visit) {
             connection.close();
         } catch (SQLException e) {
             throw translate(e);

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import org.postgresql.Driver;
+import org.postgresql.PGConnection;
 
 /**
  * A pool of sessions in one database. An administrator may end idle sessions, so a statement whose session was lost runs again in a new
@@ -41,6 +42,7 @@ public final class QueryPool implements Queries, AutoCloseable {
 
     private final Path socket;
     private final String role;
+    private final String ownDatabase;
     private final Map<String, String> settings;
     private final AgroalDataSource pool;
 
@@ -48,6 +50,7 @@ public final class QueryPool implements Queries, AutoCloseable {
     public QueryPool(Path socket, String role, String database, Map<String, String> settings) throws IOException {
         this.socket = socket;
         this.role = role;
+        this.ownDatabase = database;
         this.settings = Map.copyOf(settings);
         var configuration = new AgroalDataSourceConfigurationSupplier();
         var factory = configuration
@@ -113,9 +116,27 @@ public final class QueryPool implements Queries, AutoCloseable {
             try (Connection connection = acquire()) {
                 return JdbcSession.run(connection, sql, reader, parameters);
             } catch (SQLException e) {
-                if (lost == SESSIONS_MAX || !endsSession(e) || e.getCause() instanceof SocketTimeoutException) {
-                    throw JdbcSession.translate(e);
-                }
+                requireRepeatable(e, lost);
+            }
+        }
+    }
+
+    private static void requireRepeatable(SQLException failure, int lost) throws IOException {
+        if (lost == SESSIONS_MAX || !endsSession(failure) || failure.getCause() instanceof SocketTimeoutException) {
+            throw JdbcSession.translate(failure);
+        }
+    }
+
+    /** Must precede a login to a client's database that does not use {@link #open}, and be closed after its session. */
+    public Visit visit(String database) throws IOException {
+        if (database.equals(ownDatabase)) {
+            return Visit.unguarded(this);
+        }
+        for (int lost = 0; ; lost++) {
+            try {
+                return Visit.begin(this, acquire(), database);
+            } catch (SQLException e) {
+                requireRepeatable(e, lost);
             }
         }
     }
@@ -135,7 +156,7 @@ public final class QueryPool implements Queries, AutoCloseable {
     }
 
     /**
-     * Opens a session outside the pool, because an idle one would keep the owner from dropping or renaming the database. Fails at once
+     * Opens a session outside the pool, as a {@link Visit}: it ends when a client drops, renames or copies the database. Fails at once
      * while a lock blocks logins there: no timeout ends such a wait, so each attempt would leave a backend behind.
      *
      * @param timeout for the login and for each statement
@@ -147,13 +168,17 @@ public final class QueryPool implements Queries, AutoCloseable {
         var properties = new Properties();
         properties.putAll(driverProperties(timeout));
         properties.setProperty("user", role);
-        JdbcSession session;
+        Visit visit = visit(database);
+        Connection connection;
         try {
-            session = new JdbcSession(Objects.requireNonNull(new Driver().connect(url(database), properties)));
+            connection = Objects.requireNonNull(new Driver().connect(url(database), properties));
         } catch (SQLException e) {
+            visit.close();
             throw JdbcSession.translate(e);
         }
+        var session = new JdbcSession(connection, visit);
         try {
+            visit.entered(((PGConnection) connection).getBackendPID());
             session.execute(SessionDefaults.IGNORE);
             return session;
         } catch (IOException e) {

@@ -17,9 +17,6 @@ public final class Names {
     /** The node's own logical replication slot, from which a new primary restores those of clients. */
     public static final String ANCHOR_SLOT = "omnisql_anchor";
 
-    /** The application name of the session in which a new primary analyzes tables. */
-    public static final String ANALYZE_SESSION = "omnisql-analyze";
-
     private Names() {}
 
     /** The name as an SQL identifier. */

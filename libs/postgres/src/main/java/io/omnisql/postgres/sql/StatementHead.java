@@ -21,7 +21,6 @@ public final class StatementHead {
         UNDECIDED,
         CREATE_DATABASE,
         ALTER_DATABASE,
-        DROP_DATABASE,
         CREATE_TABLESPACE,
         OTHER
     }
@@ -82,13 +81,12 @@ public final class StatementHead {
             return words.length() > CHARS_MAX ? decide(Command.OTHER) : State.WORD;
         }
         return switch (words.toString()) {
-            case "create", "alter", "drop" -> {
+            case "create", "alter" -> {
                 words.append(' ');
                 yield afterSpace(next);
             }
             case "create database" -> decide(Command.CREATE_DATABASE);
             case "alter database" -> decide(Command.ALTER_DATABASE);
-            case "drop database" -> decide(Command.DROP_DATABASE);
             case "create tablespace" -> decide(Command.CREATE_TABLESPACE);
             default -> decide(Command.OTHER);
         };

@@ -4,7 +4,6 @@ import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.jdbc.JdbcSession;
 import io.omnisql.postgres.jdbc.QueryPool;
-import io.omnisql.postgres.server.Names;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
@@ -33,7 +32,7 @@ public final class StatisticsRefresh {
 
     /** The pace is autovacuum's. A commit that waits for no majority can be ended at any moment. */
     private static final String BEGIN = """
-            SELECT pg_backend_pid(), set_config('application_name', ?, false), set_config('synchronous_commit', 'local', false),
+            SELECT pg_backend_pid(), set_config('application_name', 'omnisql-analyze', false), set_config('synchronous_commit', 'local', false),
                    set_config('vacuum_cost_delay', '2ms', false), set_config('vacuum_cost_limit', '200', false)""";
 
     /**
@@ -50,14 +49,10 @@ public final class StatisticsRefresh {
                AND (pg_stat_get_last_autoanalyze_time(oid) BETWEEN ? AND clock_timestamp()) IS NOT TRUE
              ORDER BY oid""";
 
-    /** A statement that drops, renames, moves or copies a database locks it, and then waits five seconds for its sessions to end. */
     private static final String YIELD = """
             SELECT pg_terminate_backend(own.pid) FROM pg_stat_activity own
              WHERE own.pid = ? AND own.usename = current_user AND EXISTS (
-                   SELECT FROM pg_locks l WHERE l.pid <> own.pid AND CASE
-                       WHEN l.granted THEN l.locktype = 'object' AND l.classid = 'pg_database'::regclass AND l.objid = own.datid
-                                           AND l.mode IN ('ShareLock', 'AccessExclusiveLock')
-                       ELSE own.pid = ANY (pg_blocking_pids(l.pid)) END)""";
+                   SELECT FROM pg_locks l WHERE CASE WHEN NOT l.granted THEN own.pid = ANY (pg_blocking_pids(l.pid)) END)""";
 
     private final QueryPool queries;
 
@@ -102,7 +97,7 @@ public final class StatisticsRefresh {
         private boolean finishes(String database) {
             try (JdbcSession session = queries.open(database, STATEMENT_MAX);
                     var watch = new Periodic()) {
-                int pid = session.single(BEGIN, row -> row.getInt(1), Names.ANALYZE_SESSION);
+                int pid = session.single(BEGIN, row -> row.getInt(1));
                 watch.start("analyze-yield", YIELD_PERIOD, () -> giveWay(pid));
                 List<Table> tables = tables(session, database);
                 for (Table table : tables) {

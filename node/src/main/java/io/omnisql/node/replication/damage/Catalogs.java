@@ -2,6 +2,7 @@ package io.omnisql.node.replication.damage;
 
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.jdbc.Visit;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.Superuser;
@@ -31,6 +32,9 @@ final class Catalogs {
 
     /** Damage can cause these errors, but so can a missing locale or a setting. XX000 is the state of any error that names none. */
     private static final Pattern SUSPICIOUS = Pattern.compile("XX...|58P01|58030");
+
+    /** A {@link Visit} ends with these, also for a statement that leaves the database in place. */
+    private static final Set<String> GIVEN_WAY = Set.of("57P01", "55006");
 
     private static final Pattern NAMED_FILE = Pattern.compile("file \"((?:global|base/\\d{1,10})/\\w[\\w.]{0,40})\"");
     private static final long FIRST_USER_OID = 16_384;
@@ -97,7 +101,7 @@ final class Catalogs {
             DataFiles.OF_EACH_DATABASE.forEach(file -> files.add(folder + "/" + file));
             boolean isChosen =
                     folders.test(folder) || (name.equals(Names.MAINTENANCE_DATABASE) && folders.test("global"));
-            if (isChosen && !("t".equals(row[3]) && readRelations(folder, name))) {
+            if (isChosen && !("t".equals(row[3]) && readRelations(folder, name, 1))) {
                 unreadFolders.addAll(
                         name.equals(Names.MAINTENANCE_DATABASE) ? List.of(folder, "global") : List.of(folder));
             }
@@ -113,11 +117,16 @@ final class Catalogs {
     }
 
     /** Returns false if PostgreSQL refuses, for example because the database was dropped meanwhile. */
-    private boolean readRelations(String folder, String database) throws IOException {
-        try (PostgresSession session = open(database)) {
+    private boolean readRelations(String folder, String database, int retries) throws IOException {
+        try (Visit visit = server.queries().visit(database);
+                PostgresSession session = open(database)) {
+            visit.entered(session.pid());
             session.rows(RELATIONS).forEach(row -> files.add(Objects.requireNonNull(row[0])));
             return true;
         } catch (PostgresError e) {
+            if (retries > 0 && GIVEN_WAY.contains(e.sqlState())) {
+                return readRelations(folder, database, retries - 1);
+            }
             note(folder, e);
             return false;
         }

@@ -56,8 +56,6 @@ final class PrimaryLink implements Link {
     private @Nullable Running running;
     /** Requests wait until this has completed. */
     private Future<?> admission = Future.succeededFuture();
-    /** A DROP DATABASE stays in the outbox until this has completed. */
-    private Future<?> vacancy = Future.succeededFuture();
     /** Answers wait until this has completed. */
     private Future<?> barrier = Future.succeededFuture();
 
@@ -100,7 +98,7 @@ final class PrimaryLink implements Link {
         this.causes = tenure.replication().failureCauses();
         this.postgres = postgres;
         this.stall = new StallWatch(loop, primary, () -> lose(true));
-        this.replayable = new ReplayableStatements(primary.hasTablespaces(), this::beforeDrop);
+        this.replayable = new ReplayableStatements(primary.hasTablespaces());
         postgres.listen(new FromPostgres());
     }
 
@@ -158,22 +156,10 @@ final class PrimaryLink implements Link {
                 loop.runOnContext(ignored -> end(BackendMessage.fatal(refused.error())));
             }
         }
-        flushRequests();
+        toPostgres.flush(postgres::write);
         if (hasCopyData && admission.isComplete()) {
             admitAfter(Stages.onLoop(loop, primary.awaitCapacity()), false);
         }
-    }
-
-    private void flushRequests() {
-        if (vacancy.isComplete()) {
-            toPostgres.flush(postgres::write);
-        }
-    }
-
-    private void beforeDrop(byte[] statement) {
-        vacancy =
-                Stages.onLoop(loop, DroppedDatabase.vacate(tenure.replication().queries(), statement));
-        admitAfter(vacancy, false);
     }
 
     private void pass(Frames request) {
@@ -392,7 +378,7 @@ final class PrimaryLink implements Link {
             if (backendEnd.hasWarned() && mayHaveCrashedServer()) {
                 lose(false); // The warning would make the client's node repeat the request.
             }
-            flushRequests();
+            toPostgres.flush(postgres::write);
             release();
         }
 

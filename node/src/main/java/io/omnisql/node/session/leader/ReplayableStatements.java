@@ -9,7 +9,6 @@ import io.omnisql.postgres.sql.StatementHead;
 import io.omnisql.postgres.sql.StatementHead.Command;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -34,17 +33,14 @@ final class ReplayableStatements {
             "Copy it with CREATE DATABASE ... TEMPLATE ... TABLESPACE pg_default.");
 
     private final boolean hasTablespaces;
-    private final Consumer<byte[]> beforeDrop;
 
     /** That of the current message, while it is undecided. */
     private @Nullable StatementHead head;
 
     private boolean isWithinName;
 
-    /** {@code beforeDrop} gets the text of each DROP DATABASE that fits into one frame. */
-    ReplayableStatements(boolean hasTablespaces, Consumer<byte[]> beforeDrop) {
+    ReplayableStatements(boolean hasTablespaces) {
         this.hasTablespaces = hasTablespaces;
-        this.beforeDrop = beforeDrop;
     }
 
     /** The frame to send in place of the current one, usually the same. Throws {@link SqlFailure} if the session must end instead. */
@@ -58,12 +54,6 @@ final class ReplayableStatements {
         return switch (command) {
             case UNDECIDED, OTHER -> frame;
             case CREATE_DATABASE -> withLoggedCopy(frame);
-            case DROP_DATABASE -> {
-                if (isWhole(frame)) {
-                    beforeDrop.accept(text(frame));
-                }
-                yield frame;
-            }
             case CREATE_TABLESPACE -> throw new SqlFailure(NEW_TABLESPACE);
             case ALTER_DATABASE -> {
                 if (hasTablespaces && mayNameTablespace(frame)) {
@@ -99,8 +89,11 @@ final class ReplayableStatements {
         if (!isWhole(frame)) {
             throw new SqlFailure(UNREADABLE);
         }
-        byte[] sql = CopyStrategy.logged(text(frame)).orElseThrow(() -> new SqlFailure(UNREADABLE));
-        Frames replacement = Frames.of(Buffer.buffer(frame.bytes().getBytes()).setBytes(startOfText(frame), sql));
+        Buffer message = Buffer.buffer(frame.bytes().getBytes());
+        int start = frame.type() == 'P' ? endOfText(message, Frames.HEADER_BYTES) + 1 : Frames.HEADER_BYTES;
+        byte[] sql = CopyStrategy.logged(message.getBytes(start, endOfText(message, start)))
+                .orElseThrow(() -> new SqlFailure(UNREADABLE));
+        Frames replacement = Frames.of(message.setBytes(start, sql));
         boolean _ = replacement.next();
         return replacement;
     }
@@ -108,15 +101,6 @@ final class ReplayableStatements {
     /** A larger message is whole only by chance. */
     private static boolean isWhole(Frames frame) {
         return frame.isFirst() && frame.isLast() && frame.size() <= Frames.WHOLE_BYTES_MAX;
-    }
-
-    private static byte[] text(Frames frame) {
-        int start = startOfText(frame);
-        return frame.bytes().getBytes(start, endOfText(frame.bytes(), start));
-    }
-
-    private static int startOfText(Frames frame) {
-        return frame.type() == 'P' ? endOfText(frame.bytes(), Frames.HEADER_BYTES) + 1 : Frames.HEADER_BYTES;
     }
 
     private static int endOfText(Buffer message, int start) {
