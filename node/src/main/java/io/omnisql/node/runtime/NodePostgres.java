@@ -8,6 +8,7 @@ import io.omnisql.node.upgrade.Installation;
 import io.omnisql.node.upgrade.UpgradeFile;
 import io.omnisql.postgres.server.PostgresBinaries;
 import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.server.QuotedParameters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,8 +83,12 @@ record NodePostgres(
         var all = new HashMap<>(parameters);
         all.putAll(overrides);
         // A client that is still authenticating may also have a PostgreSQL session.
-        var settings =
-                new PostgresServer.Settings(files, sockets, Limits.CLIENTS_MAX + Limits.UNAUTHENTICATED_MAX, all);
+        var settings = new PostgresServer.Settings(
+                files,
+                sockets,
+                Limits.CLIENTS_MAX + Limits.UNAUTHENTICATED_MAX,
+                all,
+                QuotedParameters.of(config.parameters()));
         return switch (config.mode()) {
             case EMBEDDED -> PostgresServer.embedded(settings, binaries());
             case EXTERNAL ->

@@ -10,6 +10,7 @@ import io.omnisql.node.runtime.settings.SettingsSources;
 import io.omnisql.node.runtime.settings.SettingsWatch;
 import io.omnisql.postgres.server.PostgresParameters;
 import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.server.QuotedParameters;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,6 +39,7 @@ final class ParameterChanges {
 
     private final PostgresServer server;
     private final NodeConfig config;
+    private final QuotedParameters quoted;
 
     /** A change that waits until PostgreSQL runs. Only the watching thread uses it. */
     private @Nullable Map<String, String> pending;
@@ -51,6 +53,7 @@ final class ParameterChanges {
     ParameterChanges(PostgresServer server, NodeConfig config) {
         this.server = server;
         this.config = config;
+        this.quoted = QuotedParameters.of(config.postgres().parameters());
     }
 
     /** Answers whether this node would start with exactly these parameters. Any thread. */
@@ -64,7 +67,12 @@ final class ParameterChanges {
 
     /** The differences between the parameters in the files and those in force. Never blocks. */
     List<Warning> warnings() {
-        return Stream.concat(ofChange.stream(), ofLibraries.stream()).toList();
+        List<Warning> ofQuotes = warning(
+                SettingsReview.DOUBTFUL,
+                "PostgreSQL refuses one of these parameters without its quotes, so the quotes count as part of their values."
+                        + " Correct the value that PostgreSQL's log names",
+                quoted.keptIn(server.parameters()));
+        return Stream.of(ofChange, ofLibraries, ofQuotes).flatMap(List::stream).toList();
     }
 
     /** Starts to follow the files. */
@@ -116,7 +124,8 @@ final class ParameterChanges {
     }
 
     private Map<String, String> accepted(Map<String, String> given) throws IOException {
-        Map<String, String> wanted = ComponentSettings.checkedParameters(config, given);
+        Map<String, String> wanted =
+                quoted.afterChange(server.parameters(), ComponentSettings.checkedParameters(config, given));
         PostgresParameters.checkVersion(wanted, server.version()); // After an upgrade it can differ from the setting.
         Optional<String> objection = server.objectionTo(wanted, STEP_MAX);
         if (objection.isPresent()) {

@@ -98,11 +98,7 @@ public final class PostgresParameters {
      * the key's name if one is not allowed.
      */
     public static Map<String, String> checked(Map<String, String> chosen) {
-        var flat = new TreeMap<String, String>();
-        // The name of an environment variable arrives with dots for its underscores. The exact spelling sorts last, and
-        // wins.
-        new TreeMap<>(chosen)
-                .forEach((name, value) -> flat.put(name.replace('.', '_').toLowerCase(Locale.ROOT), value));
+        Map<String, String> flat = byFlatName(chosen);
         String listed = flat.getOrDefault(LIBRARIES, "");
         String libraries = ParameterValue.decoded(LIBRARIES, listed).orElse(listed);
         var parameters = new TreeMap<String, String>();
@@ -116,6 +112,14 @@ public final class PostgresParameters {
             parameters.put(name, value);
         });
         return parameters;
+    }
+
+    /** The name of an environment variable arrives with dots for its underscores. The exact spelling sorts last, and wins. */
+    static Map<String, String> byFlatName(Map<String, String> chosen) {
+        var flat = new TreeMap<String, String>();
+        new TreeMap<>(chosen)
+                .forEach((name, value) -> flat.put(name.replace('.', '_').toLowerCase(Locale.ROOT), value));
+        return flat;
     }
 
     private static String literal(String name, String value) {

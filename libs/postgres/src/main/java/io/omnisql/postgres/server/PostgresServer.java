@@ -44,6 +44,7 @@ public final class PostgresServer implements AutoCloseable {
 
     private static final int SOCKET_PATH_BYTES_MAX = 107;
     private static final Duration RECOVERY_MAX = Duration.ofHours(1);
+    private static final Duration READING_MAX = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(5);
 
     private final Programs programs;
@@ -53,6 +54,7 @@ public final class PostgresServer implements AutoCloseable {
     private final ServerLog log;
     private final QueryPool queries;
     private final ReplayLimits limits;
+    private final QuotedParameters quoted;
     private volatile ServerSettings settings;
     private Map<String, String> writtenOverrides = Map.of(); // Guarded by this.
     private volatile PrimaryTuning tuning = PrimaryTuning.NONE;
@@ -65,13 +67,25 @@ public final class PostgresServer implements AutoCloseable {
      *     able to enter the folders above
      * @param clientConnectionsMax maximum number of client sessions; the node's own sessions are additional
      * @param parameters PostgreSQL settings that override the node's values
+     * @param quoted the form in which they count if PostgreSQL refuses them without their quotes
      */
-    public record Settings(Path folder, Path socketFolder, int clientConnectionsMax, Map<String, String> parameters) {}
+    public record Settings(
+            Path folder,
+            Path socketFolder,
+            int clientConnectionsMax,
+            Map<String, String> parameters,
+            QuotedParameters quoted) {
+        /** With parameters that have only one form. */
+        public Settings(Path folder, Path socketFolder, int clientConnectionsMax, Map<String, String> parameters) {
+            this(folder, socketFolder, clientConnectionsMax, parameters, QuotedParameters.NONE);
+        }
+    }
 
     private PostgresServer(Programs programs, DataFolder files, ProcessUser user, Settings chosen) throws IOException {
         this.programs = programs;
         this.files = files;
         this.user = user;
+        this.quoted = chosen.quoted;
         this.settings = new ServerSettings(
                 programs.version(),
                 files,
@@ -305,7 +319,31 @@ public final class PostgresServer implements AutoCloseable {
         start(overrides, PrimaryTuning.NONE);
     }
 
+    /** The start itself judges quoted values, because a PostgreSQL in another container can run no check before it. */
     private void start(Map<String, String> overrides, PrimaryTuning initial) throws IOException {
+        ServerSettings unquoted = settings;
+        ServerSettings asWritten = unquoted.with(quoted.asWritten(unquoted.chosen()));
+        launch(overrides, initial);
+        if (!asWritten.equals(unquoted) && refusesConfiguration()) {
+            programs.kill();
+            settings = asWritten;
+            launch(overrides, initial);
+            if (refusesConfiguration()) {
+                settings = unquoted;
+            }
+        }
+    }
+
+    /** PostgreSQL reads its configuration before it creates its lock file. */
+    private boolean refusesConfiguration() throws IOException {
+        long deadline = System.nanoTime() + READING_MAX.toNanos();
+        while (isRunning() && !Files.exists(files.data().resolve("postmaster.pid")) && !isOver(deadline)) {
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+        return !isRunning() && endCause().contains("contains errors");
+    }
+
+    private void launch(Map<String, String> overrides, PrimaryTuning initial) throws IOException {
         writeSettings(overrides);
         settings.write(initial);
         tuning = initial;

@@ -27,7 +27,9 @@ public final class SettingsReview {
     /** The kind of a warning about a setting that has no effect. */
     public static final String IGNORED = "setting_ignored";
 
-    private static final String DOUBTFUL = "setting_doubtful";
+    /** The kind of a warning about a value that its author has probably meant differently. */
+    public static final String DOUBTFUL = "setting_doubtful";
+
     private static final Pattern READ_KEY = Pattern.compile("(omnisql|quarkus|smallrye|mp)\\..+|config_ordinal");
     private static final Set<String> WITHOUT_EFFECT =
             Set.of("omnisql.sql.execution-max", "omnisql.comparison.interval", "omnisql.postgres.port");
