@@ -44,10 +44,6 @@ public final class ClusterRestore implements FirstData {
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
     private static final Duration STATEMENT_MAX = Duration.ofMinutes(1);
 
-    /** This is all that ALTER SUBSCRIPTION does, but that needs a session in each database, and some accept none. */
-    private static final String DISABLE_SUBSCRIPTIONS =
-            "UPDATE pg_subscription SET subenabled = false WHERE subenabled RETURNING subname";
-
     private static final String INVALID_DATABASES = "SELECT datname FROM pg_database WHERE datconnlimit = -2";
 
     private final RestoreSettings settings;
@@ -249,7 +245,7 @@ public final class ClusterRestore implements FirstData {
 
     private void finish(PostgresServer server) throws IOException {
         report("finishing");
-        disableSubscriptions(server);
+        Subscriptions.disable(server, this::showOften);
         warnOfInvalidDatabases(server);
     }
 
@@ -292,16 +288,6 @@ public final class ClusterRestore implements FirstData {
     private void claimFolder() throws IOException {
         DurableFile.write(marker(folder), new byte[0]);
         InheritedData.record(folder, self, false);
-    }
-
-    /** A subscription would take its rows from the slot of the origin, which may still run, and would lack those after the target. */
-    private static void disableSubscriptions(PostgresServer server) throws IOException {
-        try (PostgresSession session = server.session(STATEMENT_MAX)) {
-            session.deadline(STATEMENT_MAX);
-            for (@Nullable String[] row : session.execute(DISABLE_SUBSCRIPTIONS)) {
-                LOG.warnf("Subscription disabled by the restore: subscription=%s", row[0]);
-            }
-        }
     }
 
     private static void warnOfInvalidDatabases(PostgresServer server) throws IOException {
