@@ -100,7 +100,20 @@ final class Planner {
                 : Optional.of("the archive does not reach " + time
                         + ": no later transaction is in its WAL, which ends at about " + wal.completeUntil()
                         + gapAfter(wal));
-        return new RestorePlan(backup, wal.end(), new RestorePlan.AtTime(time, missing));
+        return new RestorePlan(backup, wal.end(), new RestorePlan.AtTime(time, missing, datesSince(backup)));
+    }
+
+    /** A date before that of the backup says nothing about later WAL, or comes from a clock that was behind. */
+    private List<RestorePlan.Dated> datesSince(BaseBackup first) {
+        return Stream.of(
+                        catalog.backups().stream()
+                                .map(backup -> new RestorePlan.Dated(backup.endLsn(), backup.finishedAt())),
+                        completeness.stream().map(known -> new RestorePlan.Dated(known.lsn(), known.at())),
+                        // The other dates of a cluster with one member are as wrong as its clock.
+                        Stream.of(new RestorePlan.Dated(lastKnownPosition(), Instant.now())))
+                .flatMap(dates -> dates)
+                .filter(dated -> !dated.time().isBefore(first.finishedAt()))
+                .toList();
     }
 
     /** Only the origin's own word counts. The store's times change with a copy, and say nothing of a lag. */

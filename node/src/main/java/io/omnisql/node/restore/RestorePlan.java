@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /** What a restore reads: a base backup, and the WAL from its start to {@code end} at most. */
@@ -21,8 +22,16 @@ record RestorePlan(BaseBackup backup, WalPosition end, Stop stop) {
     /** At a restore point that PostgreSQL must find. {@code ifMissing} says why the restore fails if the WAL ends first. */
     record AtName(String name, String ifMissing) implements Stop {}
 
-    /** Where a {@link TimeSearch} ends. {@code ifMissing} is empty if the WAL is complete until then, so that no later commit is needed. */
-    record AtTime(Instant time, Optional<String> ifMissing) implements Stop {}
+    /**
+     * Where a {@link TimeSearch} ends.
+     *
+     * @param ifMissing empty if the WAL is complete until then, so that no later commit is needed
+     * @param dates what the archive knows about the age of its WAL
+     */
+    record AtTime(Instant time, Optional<String> ifMissing, List<Dated> dates) implements Stop {}
+
+    /** The WAL before this position existed at this time, by other clocks than the leader's alone. */
+    record Dated(WalPosition end, Instant time) {}
 
     /** A restore that ends exactly at a position. */
     static RestorePlan until(BaseBackup backup, WalPosition end) {

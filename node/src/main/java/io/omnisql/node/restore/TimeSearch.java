@@ -1,5 +1,6 @@
 package io.omnisql.node.restore;
 
+import io.omnisql.backup.archive.DamagedObject;
 import io.omnisql.backup.archive.Prefetch;
 import io.omnisql.backup.archive.WalArchive;
 import io.omnisql.backup.archive.WalPosition;
@@ -7,41 +8,69 @@ import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.node.backup.JobProgress;
 import io.omnisql.node.replication.wal.InvalidWal;
 import io.omnisql.node.replication.wal.Lsn;
-import io.omnisql.node.replication.wal.TimeListener;
 import io.omnisql.node.replication.wal.WalParser;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Iterator;
-import java.util.OptionalLong;
 import java.util.stream.LongStream;
 
 /**
- * Finds the position of a time: the end of the last transaction before the first one that ended later. PostgreSQL's
- * {@code recovery_target_time} keeps the same transactions, but replays up to that later commit. By then DROP DATABASE has deleted its
- * files, and setval has changed its sequence.
+ * Reads the archived WAL to find the position of a time, which {@link TimePosition} decides. PostgreSQL's {@code recovery_target_time}
+ * replays up to the first later commit. By then DROP DATABASE has deleted its files, and setval has changed its sequence.
  */
-final class TimeSearch implements TimeListener {
+final class TimeSearch {
+    private static final String KEY = RestoreSettings.KEY;
+
     private final RestorePlan plan;
     private final RestorePlan.AtTime target;
+    private final TimePosition position;
     private final WalParser parser;
-    private long kept;
-
-    /** Where the first later transaction ends. */
-    private OptionalLong later = OptionalLong.empty();
 
     TimeSearch(PostgresVersion version, RestorePlan plan, RestorePlan.AtTime target) {
         this.plan = plan;
         this.target = target;
-        this.parser = new WalParser(version, plan.backup().startLsn().bytes(), 0, this);
+        this.position = new TimePosition(plan.backup(), target, this::recordEnd);
+        this.parser = new WalParser(version, plan.backup().startLsn().bytes(), 0, position);
     }
 
-    /** Reads the plan's WAL up to the target. Later WAL may be damaged. */
+    private long recordEnd() {
+        return parser.end();
+    }
+
+    /** Throws if no position has exactly the data of the target, and names a target that works then. */
     WalPosition run(WalArchive archive, JobProgress progress) throws IOException {
+        read(archive, progress);
+        if (!position.hasLater() && target.ifMissing().isPresent()) {
+            throw new IOException(target.ifMissing().get());
+        }
+        return switch (position.result()) {
+            case TimePosition.Found(long end) -> new WalPosition(end);
+            case TimePosition.WithinBackup _ ->
+                throw new IOException("base backup " + plan.backup().id() + " has a transaction that ended after "
+                        + target.time() + "; set " + KEY + ".backup to an earlier one");
+            case TimePosition.WithinDrop(Instant before) ->
+                throw new IOException("DROP DATABASE was running at " + target.time()
+                        + ", and had made its database unusable. To keep the database, set " + KEY + ".target-time="
+                        + before + ". Otherwise choose a time after the end of that statement");
+            case TimePosition.Uncertain(long from, long until) ->
+                throw new IOException("a leader's clock was wrong, so the transactions from " + describe(archive, from)
+                        + " to " + describe(archive, until) + " may have ended before or after " + target.time()
+                        + ". Set " + KEY + ".target-index to an index of that range instead");
+        };
+    }
+
+    private static String describe(WalArchive archive, long end) throws IOException {
+        var position = new WalPosition(end);
+        return archive.indexAt(position).map(index -> "log index " + index).orElse("position " + position);
+    }
+
+    /** WAL after the first later transaction may be damaged. */
+    private void read(WalArchive archive, JobProgress progress) throws IOException {
         long start = parser.position();
         Iterator<Long> numbers =
                 LongStream.rangeClosed(plan.firstSegment(), plan.lastSegment()).iterator();
         try (var segments = new Prefetch<>(numbers, WalFeed.FETCHES, number -> plan.read(archive, number))) {
-            while (later.isEmpty() && segments.hasNext()) {
+            while (parser.position() < position.neededEnd() && segments.hasNext()) {
                 progress.report(
                         Restoration.SEARCHING,
                         parser.position() - start,
@@ -49,37 +78,13 @@ final class TimeSearch implements TimeListener {
                 parser.read(segments.next().position((int) (parser.position() % Lsn.SEGMENT_BYTES)));
             }
         } catch (InvalidWal e) {
-            if (later.isEmpty()) {
+            if (!position.hasLater()) {
                 throw new IOException("the archived WAL is damaged: " + e.getMessage(), e);
             }
-        }
-        if (later.isEmpty() && target.ifMissing().isPresent()) {
-            throw new IOException(target.ifMissing().get());
-        }
-        long consistent = plan.backup().endLsn().bytes();
-        if (later.orElse(Long.MAX_VALUE) <= consistent) {
-            throw new IOException("base backup " + plan.backup().id() + " has a transaction that ended after "
-                    + target.time() + "; set " + RestoreSettings.KEY + ".backup to an earlier one");
-        }
-        return new WalPosition(Math.max(kept, consistent));
-    }
-
-    @Override
-    public void ended(Instant time) {
-        if (later.isEmpty() && time.isAfter(target.time())) {
-            later = OptionalLong.of(parser.end());
-        }
-        keepUnlessLater(time);
-    }
-
-    @Override
-    public void prepared(Instant time) {
-        keepUnlessLater(time);
-    }
-
-    private void keepUnlessLater(Instant time) {
-        if (later.isEmpty() && !time.isAfter(target.time())) {
-            kept = parser.end();
+        } catch (DamagedObject e) {
+            if (!position.hasLater()) {
+                throw e;
+            }
         }
     }
 }

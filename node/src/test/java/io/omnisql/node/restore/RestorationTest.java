@@ -8,6 +8,7 @@ import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.ArchiveInfo;
 import io.omnisql.backup.archive.BaseBackup;
 import io.omnisql.backup.archive.Keys;
+import io.omnisql.backup.archive.WalObject;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.StoreSettings;
@@ -27,6 +28,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,13 +45,14 @@ class RestorationTest {
     private static Archive archive;
     private static BaseBackup backup;
     private static Instant afterTwo = Instant.MAX;
+    private static Instant duringDrop = Instant.MAX;
     private static Instant idle;
 
     @TempDir
     Path folder;
 
     @BeforeAll
-    static void archive(@TempDir Path location) throws IOException {
+    static void archive(@TempDir Path location) throws Exception {
         store = ObjectStore.open(StoreSettings.of(location.toString()));
         try (TestPostgres origin = TestPostgres.start(Map.of("wal_keep_size", "1GB"));
                 PostgresSession session = origin.server().session(STEP_MAX)) {
@@ -57,7 +60,8 @@ class RestorationTest {
             TestArchive writer = TestArchive.create(origin.server(), store);
             archive = writer.archive();
             session.execute("CREATE TABLE public.numbers (n int)");
-            session.execute("CREATE DATABASE shop STRATEGY file_copy");
+            session.execute("CREATE ROLE merchant");
+            session.execute("CREATE DATABASE shop STRATEGY file_copy OWNER merchant");
             backup = writer.backUp("20300131T120000Z-0001");
             for (int n = 1; n <= LAST; n++) {
                 session.execute("SELECT pg_create_restore_point('before " + n + "'), pg_switch_wal()");
@@ -65,7 +69,7 @@ class RestorationTest {
                 if (n == 2) {
                     session.execute("BEGIN; INSERT INTO public.numbers VALUES (0); PREPARE TRANSACTION 'open'");
                     afterTwo = Instant.now();
-                    session.execute("DROP DATABASE shop");
+                    duringDrop = dropBesideACommit(origin, session);
                     session.execute("COMMIT PREPARED 'open'");
                 }
             }
@@ -76,6 +80,35 @@ class RestorationTest {
             writer.storeWal(backup, end);
             archive.wal().putCompleteness(end, idle);
         }
+    }
+
+    /** Returns a time at which the database was half dropped. DROP DATABASE waits for a checkpoint then, so the checkpointer is paused. */
+    private static Instant dropBesideACommit(TestPostgres origin, PostgresSession session) throws Exception {
+        String checkpointer = session.single("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'");
+        try (PostgresSession dropping = origin.server().session(STEP_MAX)) {
+            var drop = new FutureTask<>(() -> dropping.execute("DROP DATABASE shop"));
+            Instant during;
+            signal("-STOP", checkpointer);
+            try {
+                Thread.startVirtualThread(drop);
+                await().atMost(STEP_MAX)
+                        .until(() -> !session.execute("SELECT FROM pg_database WHERE datconnlimit = -2")
+                                .isEmpty());
+                session.execute("SELECT pg_logical_emit_message(true, 'test', 'beside the drop')");
+                during = Instant.now();
+            } finally {
+                signal("-CONT", checkpointer);
+            }
+            assertThat(drop).succeedsWithin(STEP_MAX);
+            return during;
+        }
+    }
+
+    private static void signal(String signal, String process) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill " + signal + " " + process)
+                        .start()
+                        .waitFor())
+                .isZero();
     }
 
     @AfterAll
@@ -129,6 +162,41 @@ class RestorationTest {
                 "SELECT count(*) FROM pg_database, pg_prepared_xacts WHERE datname = 'shop' AND datconnlimit = -1";
 
         assertThat(restore(new Target.Time(afterTwo), (_, _, _) -> {}, both)).isEqualTo(1);
+    }
+
+    @Test
+    void timeWhileDropDatabaseRanIsRefusedWithOneThatKeepsTheDatabase() throws IOException {
+        String refusal = assertThatThrownBy(() -> restore(new Target.Time(duringDrop)))
+                .hasMessageContaining("DROP DATABASE was running")
+                .actual()
+                .toString();
+
+        Instant named = Instant.parse(refusal.replaceAll(".*target-time=(\\S+Z).*", "$1"));
+        String kept = "SELECT count(*) FROM pg_database WHERE datname = 'shop' AND datconnlimit = -1";
+        assertThat(restore(new Target.Time(named), (_, _, _) -> {}, kept)).isEqualTo(1);
+    }
+
+    @Test
+    void timeIsRefusedIfTheArchiveHadCommitsBeforeTheirDates(@TempDir Path location) throws IOException {
+        try (ObjectStore other = ObjectStore.open(StoreSettings.of(location.toString()))) {
+            Archive copy = Archive.create(other, archive.info(), Keys.NONE);
+            for (WalObject object : archive.wal().objects()) {
+                other.put(object.key(), store.get(object.key()).orElseThrow());
+            }
+            // By the cluster's time everything has happened a day earlier than by the leader's clock.
+            Instant start = backup.startedAt().minus(Duration.ofDays(1));
+            Instant end = start.plusSeconds(60);
+            try (var files = copy.writeBackup("one")) {
+                copy.commit(new BaseBackup(
+                        "one", null, 1, start, start, 1, backup.startLsn(), backup.endLsn(), 0, files.finish(), false));
+            }
+            copy.wal().putCompleteness(archive.wal().end().orElseThrow(), end);
+            RestorePlan plan = new Planner(copy, Optional.empty()).plan(new Target.Time(end));
+            var search = new TimeSearch(TestPostgres.VERSION, plan, (RestorePlan.AtTime) plan.stop());
+
+            assertThatThrownBy(() -> search.run(copy.wal(), (_, _, _) -> {}))
+                    .hasMessageContainingAll("a leader's clock was wrong", "target-index");
+        }
     }
 
     @Test

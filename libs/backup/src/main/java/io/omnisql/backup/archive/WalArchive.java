@@ -278,6 +278,24 @@ public final class WalArchive {
         });
     }
 
+    /** The first log index whose entries have the record that ends here. Empty if neither its segment nor the next one tells. */
+    public Optional<Long> indexAt(WalPosition end) throws IOException {
+        return relisting(() -> {
+            long segment = new WalPosition(end.bytes() - 1).segment();
+            List<WalObject> objects = new ArrayList<>(objectsOf(segment));
+            objects.addAll(objectsOf(segment + 1));
+            objects.removeIf(object -> object.end().compareTo(end) < 0);
+            for (WalObject object : withoutContained(objects)) {
+                for (IndexMark mark : read(object).marks()) {
+                    if (mark.end() >= end.bytes()) {
+                        return Optional.of(mark.index());
+                    }
+                }
+            }
+            return Optional.empty();
+        });
+    }
+
     /** The last folder that has a mark up to this index, and the next one. No record is as long as a folder. */
     private List<String> foldersAround(long logIndex) throws IOException {
         List<String> folders = folders();

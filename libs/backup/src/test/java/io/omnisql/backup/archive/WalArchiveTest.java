@@ -109,6 +109,10 @@ class WalArchiveTest {
         assertThat(wal.positionOf(25)).as("in the gap").isEmpty();
         assertThat(wal.positionOf(30)).contains(new WalPosition(START + 4L * SEGMENT + 8));
         assertThat(wal.positionOf(31)).isEmpty();
+        assertThat(wal.indexAt(new WalPosition(START + 100))).contains(10L);
+        assertThat(wal.indexAt(new WalPosition(START + 108))).contains(13L);
+        assertThat(wal.indexAt(new WalPosition(START + 2L * SEGMENT))).contains(20L);
+        assertThat(wal.indexAt(new WalPosition(START + 4L * SEGMENT + 16))).isEmpty();
     }
 
     @Test

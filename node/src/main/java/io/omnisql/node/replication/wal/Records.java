@@ -29,12 +29,15 @@ final class Records {
     private static final Set<Integer> ROW_OPERATIONS = Set.of(0x00, 0x10, 0x20, 0x40);
 
     private static final int MULTI_INSERT = 0x50;
+    private static final int UPDATE_IN_PLACE = 0x70;
     private static final int BLOCK_HAS_IMAGE = 0x10;
     private static final int IMAGE_HAS_HOLE = 0x01;
     private static final int IMAGE_IS_COMPRESSED = 0x1C;
     private static final int BLOCK_HEADER_BYTES_MAX = 27;
 
+    private static final int SHUTDOWN_CHECKPOINT = 0x00;
     private static final int SEGMENT_SWITCH = 0x40;
+    private static final int END_OF_RECOVERY = 0x90;
     private static final int TRUNCATE = 0x20;
     private static final int OPERATION_MASK = 0x70;
     private static final int COMMIT = 0x00;
@@ -85,7 +88,20 @@ final class Records {
     }
 
     static boolean isSegmentSwitch(ByteBuffer header) {
-        return resourceManager(header) == XLOG && (header.get(16) & 0xF0) == SEGMENT_SWITCH;
+        return isOfXlog(header, SEGMENT_SWITCH);
+    }
+
+    private static boolean isOfXlog(ByteBuffer header, int kind) {
+        return resourceManager(header) == XLOG && (header.get(16) & 0xF0) == kind;
+    }
+
+    private static boolean isRestart(ByteBuffer header) {
+        return isOfXlog(header, SHUTDOWN_CHECKPOINT) || isOfXlog(header, END_OF_RECOVERY);
+    }
+
+    /** In a shared catalog only DROP DATABASE does that. It has its id from deleting the dependencies on roles; vacuum has none. */
+    private static boolean updatesInPlaceWithId(ByteBuffer header) {
+        return resourceManager(header) == HEAP && operation(header) == UPDATE_IN_PLACE && transaction(header) != 0;
     }
 
     private static boolean isCommitWithParts(ByteBuffer header) {
@@ -96,7 +112,9 @@ final class Records {
     /** A buffer for as many bytes after this header as this listener needs; null if it needs none. */
     static @Nullable ByteBuffer bodyFor(ByteBuffer header, RecordListener listener) {
         if (listener instanceof TimeListener) {
-            return resourceManager(header) == TRANSACTION ? ByteBuffer.allocate(TIME_BYTES) : null;
+            boolean isNeeded =
+                    resourceManager(header) == TRANSACTION || isRestart(header) || updatesInPlaceWithId(header);
+            return isNeeded ? ByteBuffer.allocate(TIME_BYTES) : null;
         }
         if (listener instanceof RowListener && changesRows(header)) {
             return ByteBuffer.allocate(BLOCK_HEADER_BYTES_MAX);
@@ -104,10 +122,22 @@ final class Records {
         return needsBody(header) ? ByteBuffer.allocate(length(header) - header.capacity()) : null;
     }
 
-    /** Tells the listener the time of a verified record, if it has one. Throws {@link InvalidWal} if the body is too short for that. */
+    /** Tells the listener of a verified record that has a body for it. Throws {@link InvalidWal} if that is too short. */
     static void reportTime(long start, ByteBuffer header, ByteBuffer body, TimeListener listener) throws InvalidWal {
+        if (resourceManager(header) == TRANSACTION) {
+            reportTransaction(start, header, body, listener);
+        } else if (isRestart(header)) {
+            listener.restarted();
+        } else if (body.getInt(locator(body) + 4) == 0) {
+            listener.dropBegan(transaction(header));
+        }
+    }
+
+    private static void reportTransaction(long start, ByteBuffer header, ByteBuffer body, TimeListener listener)
+            throws InvalidWal {
         switch (operation(header)) {
-            case COMMIT, ABORT, COMMIT_PREPARED, ABORT_PREPARED -> listener.ended(time(start, body, 0));
+            case COMMIT, ABORT, COMMIT_PREPARED, ABORT_PREPARED ->
+                listener.ended(transaction(header), time(start, body, 0));
             case PREPARE -> listener.prepared(time(start, body, PREPARED_AT_OFFSET));
             default -> {} // Assignments and invalidations have no time.
         }
@@ -183,11 +213,16 @@ final class Records {
     }
 
     /** The header of the first block has 4 bytes, perhaps 5 or 7 about a page image, and then tablespace, database and file. */
-    private static Consumer<RecordListener> rowChange(ByteBuffer block) {
+    private static int locator(ByteBuffer block) {
         int locator = 4;
         if ((block.get(1) & BLOCK_HAS_IMAGE) != 0) {
             locator += (block.get(8) & IMAGE_HAS_HOLE) != 0 && (block.get(8) & IMAGE_IS_COMPRESSED) != 0 ? 7 : 5;
         }
+        return locator;
+    }
+
+    private static Consumer<RecordListener> rowChange(ByteBuffer block) {
+        int locator = locator(block);
         int database = block.getInt(locator + 4);
         int fileNumber = block.getInt(locator + 8);
         return listener -> ((RowListener) listener).rowsChanged(database, fileNumber);

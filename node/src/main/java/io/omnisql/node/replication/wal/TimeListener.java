@@ -3,13 +3,19 @@ package io.omnisql.node.replication.wal;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 
-/** Receives the times of transactions, by the primary's clock, instead of the records that a {@link RecordListener} gets. */
+/** Receives what a restore to a time needs, instead of the records that a {@link RecordListener} gets. Times are by the primary's clock. */
 public interface TimeListener extends RecordListener {
-    /** A transaction has committed or was rolled back, also a prepared one. */
-    void ended(Instant time);
+    /** A transaction has committed or was rolled back, also a prepared one, whose id is 0 here. */
+    void ended(int transaction, Instant time);
 
     /** A transaction was prepared for a two-phase commit. */
     void prepared(Instant time);
+
+    /** DROP DATABASE has marked its database as invalid, which no rollback undoes. Not reported if clients own nothing of the database. */
+    void dropBegan(int transaction);
+
+    /** The primary was shut down or replaced, which ends all running transactions without a record. */
+    void restarted();
 
     @Override
     default void committed(int transaction) {}
