@@ -8,27 +8,14 @@ import io.omnisql.cli.system.Program;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
 
-/** Runs one command of {@code omnisql demo}, for all servers, one node or the router. */
+/** The subcommands of {@code omnisql demo}. Each acts on all servers, on one node or on the router. */
+@Command
 public final class Demo {
-    private static final String ROUTER = "router";
-    private static final Set<String> COMMANDS = Set.of(
-            "start",
-            "stop",
-            "kill",
-            "status",
-            "psql",
-            "url",
-            "http",
-            "admin",
-            "logs",
-            "add-node",
-            "remove-node",
-            "replace-node");
-    private static final Set<String> STARTING_COMMANDS = Set.of("start", "add-node", "replace-node");
-
     private final Caller caller;
     private final Place place;
     private final DemoOptions options;
@@ -44,152 +31,192 @@ public final class Demo {
         var options = new DemoOptions();
         String usage = DemoOptions.usage(caller.command(), usualFolder);
         try {
+            // The options may stand anywhere, and a value may be the name of a subcommand, as in --data logs.
             caller.parse(options, arguments, usage);
             if (options.wantsHelp) {
                 caller.say(usage);
-            } else if (COMMANDS.contains(options.command())) {
-                new Demo(
-                                caller,
-                                Place.of(caller.installation(), usualFolder, options.data, options.portOffset),
-                                options)
-                        .run();
-            } else {
-                caller.terminal().note(usage);
-                throw Caller.failure("unknown command " + options.command());
+                return ExitCode.OK.number();
             }
-            return ExitCode.OK.number();
+            Place place = Place.of(caller.installation(), usualFolder, options.data, options.portOffset);
+            return new Demo(caller, place, options).run(usage);
         } catch (Failure failure) {
             return caller.report(failure);
         }
     }
 
-    private void run() {
+    private int run(String usage) {
+        var commands = new CommandLine(this);
+        if (!commands.getSubcommands().containsKey(options.command())) {
+            caller.terminal().note(usage);
+            throw Caller.failure("unknown command " + options.command());
+        }
         options.check(place.folder());
         int _ = caller.readySeconds(); // Refuses a wrong value before anything changes.
-        ShardedDatabase database = place.database(caller);
-        if (STARTING_COMMANDS.contains(options.command()) && !options.fresh) {
-            (database.exists() ? database.group(1) : place.cluster(caller)).checkPortsAreUnchanged();
-        }
-        if (options.groups != null || (database.exists() && !(options.fresh && options.startsAll()))) {
-            switch (options.target()) {
-                case "" -> forDatabase(database);
-                case ROUTER -> forRouter(database.router());
-                default -> forNode(chosenGroup(database));
-            }
-        } else if (options.group != null || options.target().equals(ROUTER)) {
+        if (!isSharded() && (options.group != null || options.namesRouter())) {
             throw Caller.failure("there is no sharded database in %s. Start one with %s --groups 2"
                     .formatted(place.folder().path(), caller.command()));
-        } else if (options.target().isEmpty()) {
-            forCluster(place.cluster(caller));
+        }
+        return commands.setExecutionExceptionHandler((cause, _, _) -> {
+                    if (cause instanceof Failure failure) {
+                        return caller.report(failure);
+                    }
+                    throw cause;
+                })
+                .execute(options.command());
+    }
+
+    @Command
+    void start() {
+        checkPortsAreUnchanged();
+        if (options.startsAll() && isSharded()) {
+            new DemoStart(caller, place, options).database();
+        } else if (options.startsAll()) {
+            new DemoStart(caller, place, options).cluster();
+        } else if (options.namesRouter()) {
+            caller.installation().build("node", "router");
+            database().router().start();
         } else {
-            forNode(place.cluster(caller));
+            LocalNode node = node();
+            caller.installation().build("node");
+            cluster().start(node);
+            cluster().report().forEach(caller::say);
         }
     }
 
-    private void forCluster(LocalCluster cluster) {
-        switch (options.command()) {
-            case "start" -> new DemoStart(caller, place, options).cluster();
-            case "stop" -> cluster.stop();
-            case "status" -> cluster.report().forEach(caller::say);
-            default -> throw needsNumber(cluster);
+    @Command
+    void stop() {
+        if (options.namesRouter()) {
+            database().router().stop();
+        } else if (!options.target().isEmpty()) {
+            node().stop(caller.terminal());
+        } else if (isSharded()) {
+            database().stop();
+        } else {
+            cluster().stop();
         }
     }
 
-    private void forDatabase(ShardedDatabase database) {
-        switch (options.command()) {
-            case "start" -> new DemoStart(caller, place, options).database();
-            case "stop" -> database.stop();
-            case "status" -> database.report().forEach(caller::say);
-            default -> throw needsNumber();
+    @Command
+    void kill() {
+        if (options.namesRouter()) {
+            process().kill();
+        } else {
+            node().kill();
         }
     }
 
-    private void forNode(LocalCluster cluster) {
-        LocalNode node = chosenNode(cluster);
-        switch (options.command()) {
-            case "start" -> {
-                caller.installation().build("node");
-                cluster.start(node);
-            }
-            case "add-node" -> new MemberChanges(cluster).add(node);
-            case "remove-node" -> new MemberChanges(cluster).remove(node);
-            case "replace-node" -> new MemberChanges(cluster).replace(node);
-            case "stop" -> node.stop(caller.terminal());
-            case "kill" -> node.kill();
-            case "http" -> caller.say(Loopback.http(node.ports().http()));
-            default -> forServer(cluster.folder(), node.ports(), node.process());
-        }
-        if (options.command().equals("start") || options.command().endsWith("-node")) {
-            cluster.report().forEach(caller::say);
+    @Command
+    void status() {
+        (isSharded() ? database().report() : cluster().report()).forEach(caller::say);
+    }
+
+    @Command
+    void psql() {
+        // Java's console would also ask for the output, which may go to a pipe while a person types.
+        boolean isTyped = Program.of("test", "-t", "0").runInForeground() == 0;
+        Program.of("psql")
+                .with(isTyped ? List.of() : List.of("-v", "ON_ERROR_STOP=1"))
+                .with(Loopback.postgres(ports()))
+                .with(Map.of("PGPASSWORD", password()))
+                .replaceThisProcess();
+    }
+
+    @Command
+    void url() {
+        caller.say(Loopback.postgres(ports(), password()));
+    }
+
+    @Command
+    void http() {
+        caller.say(Loopback.http(node().ports().http()));
+    }
+
+    @Command
+    void admin() {
+        caller.say(Loopback.http(ports().admin()));
+    }
+
+    @Command
+    void logs() {
+        process().followLog().replaceThisProcess();
+    }
+
+    @Command(name = "add-node")
+    void addNode() {
+        checkPortsAreUnchanged();
+        change(MemberChanges::add, chosen(cluster().possibleNodes(), "a number from 1 to " + LocalPorts.NODES_MAX));
+    }
+
+    @Command(name = "remove-node")
+    void removeNode() {
+        change(MemberChanges::remove, node());
+    }
+
+    @Command(name = "replace-node")
+    void replaceNode() {
+        checkPortsAreUnchanged();
+        change(MemberChanges::replace, node());
+    }
+
+    private void change(BiConsumer<MemberChanges, LocalNode> change, LocalNode node) {
+        change.accept(new MemberChanges(cluster()), node);
+        cluster().report().forEach(caller::say);
+    }
+
+    private void checkPortsAreUnchanged() {
+        if (!options.fresh) {
+            (database().exists() ? database().group(1) : place.cluster(caller)).checkPortsAreUnchanged();
         }
     }
 
-    private void forRouter(LocalRouter router) {
-        switch (options.command()) {
-            case "start" -> {
-                caller.installation().build("node", ROUTER);
-                router.start();
-            }
-            case "stop" -> router.stop();
-            case "kill" -> router.process().kill();
-            default -> forServer(router.folder(), router.ports(), router.process());
-        }
+    private boolean isSharded() {
+        return options.groups != null || (database().exists() && !(options.fresh && options.startsAll()));
     }
 
-    /** The commands that are the same for a node and the router. */
-    private void forServer(DataFolder folder, LocalPorts ports, BackgroundProcess process) {
-        switch (options.command()) {
-            case "url" -> caller.say(Loopback.postgres(ports, password(folder)));
-            case "admin" -> caller.say(Loopback.http(ports.admin()));
-            case "logs" -> process.followLog().replaceThisProcess();
-            case "psql" ->
-                Program.of("psql")
-                        .with(isInputTerminal() ? List.of() : List.of("-v", "ON_ERROR_STOP=1"))
-                        .with(Loopback.postgres(ports))
-                        .with(Map.of("PGPASSWORD", password(folder)))
-                        .replaceThisProcess();
-            default -> throw needsNumber();
-        }
+    private ShardedDatabase database() {
+        return place.database(caller);
     }
 
-    private LocalCluster chosenGroup(ShardedDatabase database) {
+    /** The only cluster, or the group of the chosen node. */
+    private LocalCluster cluster() {
+        if (!isSharded()) {
+            return place.cluster(caller);
+        }
+        if (options.target().isEmpty() || options.namesRouter()) {
+            throw Caller.failure("'" + options.command() + "' needs the number of a node");
+        }
         int number = options.group == null ? 1 : Integer.parseInt(options.group);
-        if (number > database.count()) {
+        if (number > database().count()) {
             throw Caller.failure("there is no group " + number);
         }
-        return database.group(number);
+        return database().group(number);
     }
 
-    private LocalNode chosenNode(LocalCluster cluster) {
-        List<LocalNode> candidates = options.command().equals("add-node") ? cluster.possibleNodes() : cluster.nodes();
+    private LocalNode node() {
+        List<LocalNode> nodes = cluster().nodes();
+        String numbers = nodes.stream().map(node -> " " + node.number()).collect(Collectors.joining());
+        return chosen(nodes, "the number of a node:" + numbers);
+    }
+
+    private LocalNode chosen(List<LocalNode> candidates, String needed) {
         return candidates.stream()
                 .filter(node -> options.target().equals(Integer.toString(node.number())))
                 .findFirst()
-                .orElseThrow(() -> needsNumber(cluster));
+                .orElseThrow(() -> Caller.failure("'" + options.command() + "' needs " + needed));
     }
 
-    private String password(DataFolder folder) {
+    private LocalPorts ports() {
+        return options.namesRouter() ? database().router().ports() : node().ports();
+    }
+
+    private BackgroundProcess process() {
+        return options.namesRouter() ? database().router().process() : node().process();
+    }
+
+    private String password() {
+        DataFolder folder = options.namesRouter() ? place.folder() : cluster().folder();
         return folder.read(DataFolder.PASSWORD)
                 .orElseThrow(() -> Caller.failure(
                         "there is no cluster in " + folder.path() + " yet. Start one with " + caller.command()));
-    }
-
-    private Failure needsNumber() {
-        return Caller.failure("'" + options.command() + "' needs the number of a node");
-    }
-
-    private Failure needsNumber(LocalCluster cluster) {
-        if (options.command().equals("add-node")) {
-            return Caller.failure("'add-node' needs a number from 1 to " + LocalPorts.NODES_MAX);
-        }
-        String numbers = cluster.nodes().stream()
-                .map(node -> Integer.toString(node.number()))
-                .collect(Collectors.joining(" "));
-        return Caller.failure(needsNumber().getMessage() + ": " + numbers);
-    }
-
-    /** Java's console would also ask for the output, which may go to a pipe while a person types. */
-    private static boolean isInputTerminal() {
-        return Program.of("test", "-t", "0").runInForeground() == 0;
     }
 }

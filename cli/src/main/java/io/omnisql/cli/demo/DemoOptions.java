@@ -121,6 +121,10 @@ final class DemoOptions {
         return words.size() < 2 ? "" : words.get(1);
     }
 
+    boolean namesRouter() {
+        return target().equals("router");
+    }
+
     boolean startsAll() {
         return command().equals("start") && target().isEmpty();
     }

@@ -75,6 +75,12 @@ class DemoTest {
     }
 
     @Test
+    void valueOfAnOptionMayBeTheNameOfACommand() {
+        assertThat(run("demo --port-offset 0 --data logs admin 2")).isZero();
+        assertThat(out).hasToString("http://127.0.0.1:19082\n");
+    }
+
+    @Test
     void groupHasHigherPorts() throws IOException {
         Files.writeString(folder.resolve("groups"), "2");
 
