@@ -4,16 +4,18 @@ import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.wal.WalEnd;
+import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Status;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the data of a stopped PostgreSQL fit for a standby: directly, by a rewind, or by a snapshot. */
 final class Rejoin {
     /** A source that stays unreachable must not keep the node from a snapshot, which any member can provide. */
-    private static final int REWIND_ATTEMPTS_MAX = 4;
+    private static final int REFUSED_REWINDS_MAX = 4;
 
     private final Consensus log;
     private final Database database;
@@ -23,7 +25,8 @@ final class Rejoin {
     /** The last installed snapshot covers at least this many entries. The protocol's status shows that a moment later. */
     private long installedIndex;
 
-    private int rewindAttempts;
+    private @Nullable Term rewindSource;
+    private int refusedRewinds;
 
     Rejoin(Consensus log, Database database, Consumer<Step> steps) {
         this.log = log;
@@ -109,34 +112,43 @@ final class Rejoin {
         database.record(Copy.STANDBY);
     }
 
-    /** Only the primary is a safe source. A rewind that ends halfway leaves useless data, so they count as missing meanwhile. */
+    /** Only the primary is a safe source. Data that it has not touched are given up only when a snapshot is here. */
     private void rewind(Status status) throws IOException {
         Term term = log.progress().decided().point().term();
         if (!database.canRewind()) {
             giveUp(Discard.UNDECIDED_WAL, "it needs a rewind, and pg_rewind is not installed");
         } else if (term != null && isOfOtherLeader(term, status)) {
-            Copy before = database.copy();
-            int attempt = rewindAttempts + 1;
-            rewindAttempts = 0;
-            database.record(Copy.MISSING);
-            steps.accept(Step.REWIND_RECORDED);
-            isCopying = true;
-            try {
-                database.rewind(term.node());
-            } catch (IOException e) {
-                if (e instanceof Database.RewindNotBegun && attempt < REWIND_ATTEMPTS_MAX) {
-                    rewindAttempts = attempt;
-                    database.record(before);
-                } else {
-                    Discard.REWIND_FAILED.log(String.valueOf(e.getMessage()));
-                }
-                throw e;
-            } finally {
-                isCopying = false;
+            if (!term.equals(rewindSource)) {
+                rewindSource = term;
+                refusedRewinds = 0;
             }
-            database.record(Copy.FOREIGN);
-            steps.accept(Step.REWOUND);
+            if (refusedRewinds < REFUSED_REWINDS_MAX
+                    || !replaceBySnapshot(Discard.REWIND_FAILED, "the primary serves no rewind")) {
+                rewindFrom(term.node());
+            }
         }
+    }
+
+    /** A rewind that ends halfway leaves useless data, so they count as missing meanwhile. */
+    private void rewindFrom(NodeId primary) throws IOException {
+        Copy before = database.copy();
+        database.record(Copy.MISSING);
+        steps.accept(Step.REWIND_RECORDED);
+        isCopying = true;
+        try {
+            database.rewind(primary);
+        } catch (Database.RewindNotBegun e) {
+            refusedRewinds++;
+            database.record(before);
+            throw e;
+        } catch (IOException e) {
+            Discard.REWIND_FAILED.log(String.valueOf(e.getMessage()));
+            throw e;
+        } finally {
+            isCopying = false;
+        }
+        database.record(Copy.FOREIGN);
+        steps.accept(Step.REWOUND);
     }
 
     /** A learner knows the leader only from the log. */

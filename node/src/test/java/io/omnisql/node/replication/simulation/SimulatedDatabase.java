@@ -29,6 +29,7 @@ final class SimulatedDatabase implements Database {
     private @Nullable PostgresRun run;
     private int preparationSteps;
     private boolean isOffered;
+    private boolean wasRewindRefused;
     private long xmin;
     private @Nullable Snapshot fetched;
 
@@ -115,6 +116,7 @@ final class SimulatedDatabase implements Database {
 
     @Override
     public void record(Copy copy) throws IOException {
+        wasRewindRefused = false;
         change(() -> {
             if (copy.equals(Copy.STANDBY)) {
                 check(
@@ -344,6 +346,7 @@ final class SimulatedDatabase implements Database {
             NodeProcess source = cluster.node(from).process;
             PrimaryRun primary = source == null || !cluster.isLinked(node.id, from) ? null : source.database.primary();
             if (source == null || primary == null || primary.term() == null) {
+                wasRewindRefused = true;
                 throw new RewindNotBegun(new IOException("pg_rewind cannot connect"));
             }
             WalRecord own = stoppedFolder().last;
@@ -383,6 +386,7 @@ final class SimulatedDatabase implements Database {
 
     @Override
     public boolean fetchSnapshot(long minimumIndex) throws IOException {
+        check(!wasRewindRefused, "%s gives up unchanged data before it has others", node);
         change(() -> {
             List<NodeProcess> sources = snapshotSources().stream()
                     .filter(peer -> peer.log.progress().applied().point().slot() >= minimumIndex)
