@@ -10,7 +10,7 @@ import org.jboss.logging.Logger;
 /**
  * Drops the replication slots of clients that could fill the disk. On the primary a slot may keep as much WAL as the administrator allows,
  * and no more than the disk has free. On a standby nothing reads from a slot. The temporary slot with which the node takes a snapshot
- * is limited only by the disk. The anchor stays: it follows the slots of clients.
+ * is limited only by the disk. The anchor stays while it follows the slots of clients.
  */
 public record SlotGuard(PostgresServer server) {
     private static final Logger LOG = Logger.getLogger(SlotGuard.class);
@@ -22,7 +22,7 @@ public record SlotGuard(PostgresServer server) {
             SELECT slot_name FROM pg_replication_slots,
                  LATERAL (SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn()
                                       ELSE pg_current_wal_lsn() END - restart_lsn) AS kept (bytes)
-            WHERE CASE WHEN slot_name = ? AND database = current_database() AND NOT temporary THEN false
+            WHERE CASE WHEN slot_name = ? AND database = current_database() AND NOT temporary THEN ? AND bytes > ?
                 WHEN temporary AND (SELECT pg_get_userbyid(usesysid) FROM pg_stat_get_activity(active_pid)
                                            WHERE pid = active_pid) = session_user THEN bytes > ?
                        WHEN pg_is_in_recovery() THEN true
@@ -49,11 +49,15 @@ public record SlotGuard(PostgresServer server) {
 
     /** Checks all slots once against this node's limits. */
     public void run() throws IOException {
-        var _ = run(Long.MAX_VALUE);
+        var _ = run(Long.MAX_VALUE, false);
     }
 
-    /** The same with the least free space of the other members, which also keep the WAL of logical slots. Returns the dropped names. */
-    public List<String> run(long membersFreeBytes) throws IOException {
+    /**
+     * The same with the least free space of the other members, which also keep the WAL of logical slots. Returns the dropped names.
+     *
+     * @param isAnchorStuck whether the node cannot read its table of slots, so that nothing advances the anchor
+     */
+    public List<String> run(long membersFreeBytes, boolean isAnchorStuck) throws IOException {
         long freeBytes = Math.max(KEPT_BYTES, server.files().usableBytes());
         long bytesMax = Math.min(server.slotBytesMax(), freeBytes);
         long logicalBytesMax = Math.min(bytesMax, Math.max(KEPT_BYTES, membersFreeBytes));
@@ -62,6 +66,8 @@ public record SlotGuard(PostgresServer server) {
                         HARMFUL,
                         row -> row.getString(1),
                         Names.ANCHOR_SLOT,
+                        isAnchorStuck,
+                        logicalBytesMax,
                         freeBytes,
                         logicalBytesMax,
                         PostgresServer.SYNCHRONOUS_STANDBY,

@@ -159,21 +159,15 @@ public final class LogicalSlots implements AutoCloseable {
 
     /** Drops the slots that could fill the disk of this node or of another member, and reports them as lost. Blocks. */
     public void dropHarmful() throws IOException {
-        var guard = new SlotGuard(server);
-        if (!(role instanceof PrimarySlots primary)) {
-            guard.run();
-        } else if (primary.isRestored()) {
-            List<String> recorded =
-                    primary.state().slots().stream().map(SlotState.Slot::name).toList();
-            long freeBytes = members.get().stream()
+        SlotRole current = role;
+        if (current instanceof PrimarySlots primary) {
+            primary.dropHarmful(members.get().stream()
                     .mapToLong(AnchorReport::freeBytes)
                     .min()
-                    .orElse(Long.MAX_VALUE);
-            for (String name : guard.run(freeBytes)) {
-                if (recorded.contains(name)) {
-                    primary.dropped(name, "the slot kept too much WAL");
-                }
-            }
+                    .orElse(Long.MAX_VALUE));
+        } else {
+            var _ = new SlotGuard(server)
+                    .run(Long.MAX_VALUE, current instanceof StandbySlots standby && standby.isUnread());
         }
     }
 

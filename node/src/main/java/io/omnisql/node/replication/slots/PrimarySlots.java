@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -43,6 +44,8 @@ final class PrimarySlots implements SlotRole {
 
     /** See {@link SlotRecorder#SlotRecorder}. */
     private static final Duration HOLD_MAX = Duration.ofMinutes(1);
+
+    private static final String TOO_MUCH_WAL = "the slot kept too much WAL";
 
     private static final Warning UNREAD = new Warning(
             "slots_not_restored",
@@ -80,6 +83,9 @@ final class PrimarySlots implements SlotRole {
 
     /** The losses that the state lacks. */
     private final Queue<SlotState.Loss> newLosses = new ConcurrentLinkedQueue<>();
+
+    /** The slots that were dropped before the takeover could read the table. */
+    private final Set<String> droppedUnread = ConcurrentHashMap.newKeySet();
 
     private volatile SlotState state = SlotState.EMPTY;
     private volatile CompletableFuture<Void> restored = CompletableFuture.completedFuture(null);
@@ -191,6 +197,9 @@ final class PrimarySlots implements SlotRole {
         if (!server.hasLogicalWal()) {
             return Optional.of("the leader's wal_level was not logical");
         }
+        if (droppedUnread.contains(slot.name())) {
+            return Optional.of(TOO_MUCH_WAL);
+        }
         if (state.timeline() == timeline) {
             return Optional.empty();
         }
@@ -218,9 +227,24 @@ final class PrimarySlots implements SlotRole {
         newLosses.add(new SlotState.Loss(name, cause, System.currentTimeMillis()));
     }
 
-    /** Reports a slot that the node has dropped. */
-    synchronized void dropped(String name, String cause) throws IOException {
-        var loss = new SlotState.Loss(name, cause, System.currentTimeMillis());
+    /** Drops the slots that could fill the disk, here or at a member with so much free space. Slots that are still advancing stay. */
+    void dropHarmful(long membersFreeBytes) throws IOException {
+        var guard = new SlotGuard(server);
+        if (unfinished != null) {
+            droppedUnread.addAll(guard.run(membersFreeBytes, true));
+        } else if (restored.isDone()) {
+            List<String> recorded =
+                    state.slots().stream().map(SlotState.Slot::name).toList();
+            for (String name : guard.run(membersFreeBytes, false)) {
+                if (recorded.contains(name)) {
+                    dropped(name);
+                }
+            }
+        }
+    }
+
+    private synchronized void dropped(String name) throws IOException {
+        var loss = new SlotState.Loss(name, TOO_MUCH_WAL, System.currentTimeMillis());
         List<SlotState.Slot> others =
                 state.slots().stream().filter(slot -> !slot.name().equals(name)).toList();
         store(next(state.floor(), others, List.of(loss)), List.of());
@@ -243,7 +267,7 @@ final class PrimarySlots implements SlotRole {
     }
 
     /** Whether the slots exist at their positions, or are lost. Does not block. */
-    boolean isRestored() {
+    private boolean isRestored() {
         return unfinished == null && restored.isDone();
     }
 

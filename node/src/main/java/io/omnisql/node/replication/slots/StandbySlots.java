@@ -35,6 +35,7 @@ final class StandbySlots implements SlotRole {
     /** The files that wait for a restart. */
     private volatile @Nullable List<String> fetched;
 
+    private volatile boolean isUnread;
     private volatile boolean isClosed;
 
     // Only the thread that refreshes uses these.
@@ -68,6 +69,11 @@ final class StandbySlots implements SlotRole {
         return last == null ? 0 : last.anchor;
     }
 
+    /** Whether the last attempt to read the table has failed. */
+    boolean isUnread() {
+        return isUnread;
+    }
+
     AnchorReport.Coverage coverage() {
         Seen last = seen;
         if (last == null) {
@@ -89,7 +95,14 @@ final class StandbySlots implements SlotRole {
         } else if (seen == null) {
             return;
         }
-        SlotState stored = read(server.queries());
+        SlotState stored;
+        try {
+            stored = read(server.queries());
+            isUnread = false;
+        } catch (IOException e) {
+            isUnread = true;
+            throw e;
+        }
         SlotState state = stored.timeline() < openedTimeline ? SlotState.EMPTY : stored;
         seen = new Seen(state, state.needsAnchors() ? anchor.position() : 0, applied);
     }

@@ -167,11 +167,12 @@ class PrimarySlotsTest {
         PrimarySlots primary = primary(1);
         session.execute("SELECT pg_logical_emit_message(false, 'test', repeat('x', 33 << 20), true)");
 
-        assertThat(new SlotGuard(postgres.server()).run(0)).containsExactly("feed");
-        primary.dropped("feed", "too much WAL");
+        primary.dropHarmful(0);
+        assertThat(session.single("SELECT string_agg(slot_name, ' ') FROM pg_replication_slots"))
+                .isEqualTo("omnisql_anchor");
         primary.refresh();
 
-        assertLost(primary, "too much WAL");
+        assertLost(primary, "the slot kept too much WAL");
     }
 
     @Test
@@ -272,6 +273,33 @@ class PrimarySlotsTest {
     }
 
     @Test
+    void slotsAndAnchorCannotFillTheDiskWhileTheTableIsHidden() throws IOException, InterruptedException {
+        session.execute("SELECT pg_logical_emit_message(false, 'test', repeat('x', 33 << 20), true)");
+        session.execute("BEGIN; LOCK pg_omnisql_slots.state; PREPARE TRANSACTION 'lock'");
+        LogicalSlots slots = slotsBeside(List.of(new AnchorReport(AnchorReport.Coverage.UNKNOWN, 0, 0, 0)));
+
+        try (slots) {
+            slots.primaryStarted(1, List.of());
+            assertThat(slots.warnings()).extracting(Warning::kind).containsExactly("slots_not_restored");
+            slots.dropHarmful();
+
+            assertThat(session.rows("SELECT FROM pg_replication_slots WHERE slot_type = 'logical'"))
+                    .isEmpty();
+            session.execute("ROLLBACK PREPARED 'lock'");
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(slots.status())
+                            .containsExactly(new SlotStatus("feed", null, "the slot kept too much WAL")));
+        }
+        slots.awaitEnd();
+    }
+
+    private LogicalSlots slotsBeside(List<AnchorReport> members) {
+        var progress = new WalProgress(TestPostgres.VERSION, LogPoint.ORIGIN, WalProgress.Events.NONE);
+        PeerCalls silent = (_, _, _, _) -> new CompletableFuture<>();
+        return new LogicalSlots(postgres.server(), progress, silent, () -> members, new Idleness(), false);
+    }
+
+    @Test
     void slotCanBeDroppedWhenNoPlaceIsLeftForTheAnchor() throws IOException {
         PrimarySlots primary = primary(1);
         anchor.drop();
@@ -289,9 +317,7 @@ class PrimarySlotsTest {
     void restoredSlotsLeaveAPlaceForTheStreamOfTheNode() throws IOException, InterruptedException {
         session.execute("SELECT pg_drop_replication_slot('feed')");
         leavePlaces(1);
-        var progress = new WalProgress(TestPostgres.VERSION, LogPoint.ORIGIN, WalProgress.Events.NONE);
-        PeerCalls silent = (_, _, _, _) -> new CompletableFuture<>();
-        var slots = new LogicalSlots(postgres.server(), progress, silent, List::of, new Idleness(), false);
+        LogicalSlots slots = slotsBeside(List.of());
 
         try (slots) {
             slots.primaryStarted(2, List.of(1));
