@@ -47,7 +47,7 @@ public interface Replication {
     @Nullable
     Standby standby();
 
-    /** Whether this member's standby follows the log but cannot accept sessions for now, so that logins too depend on the primary. */
+    /** Whether this member's standby follows the log but cannot or must not accept sessions for now, so that logins too depend on the primary. */
     boolean isForwarding();
 
     /** Whether this node is a member that has had no leader with a majority for longer than a failover takes. */

@@ -93,7 +93,10 @@ class DamageIT {
                 cluster.running().stream().map(ReplicationSteps::new).toList();
         Files.write(Damage.file(odd, "empty"), Files.readAllBytes(Damage.file(odd, "item")));
 
-        for (TestNode node : List.of(leader, cluster.followers().getLast())) {
+        assertThat(Damage.verify(odd).path("message").asText()).contains("this node has pages", "a majority lacks");
+        assertWithholds(odd);
+        TestNode healthy = cluster.followers().getLast();
+        for (TestNode node : List.of(leader, healthy)) {
             assertThat(Damage.verify(node).path("message").asText()).contains("[" + odd.id() + "]", "a majority lacks");
             assertThat(node.get("/v1/status")).contains("copies_differ");
             assertThat(node.isReady()).isTrue();
@@ -104,6 +107,58 @@ class DamageIT {
         assertThat(Damage.verify(leader).path("state").asText()).isEqualTo("intact");
         assertThat(leader.get("/v1/status")).doesNotContain("copies_differ");
         assertThat(steps).allSatisfy(ofNode -> assertThat(ofNode.names()).isEmpty());
+        assertThat(Damage.verify(odd).path("state").asText()).isEqualTo("intact");
+        cluster.awaitReady(odd);
+    }
+
+    private static void assertWithholds(TestNode odd) throws SQLException {
+        assertThat(odd.isReady()).isFalse();
+        assertThat(odd.get("/v1/status")).contains("copies_differ");
+        assertThat(odd.order("/admin/v1/snapshot", "{}").body()).contains("may have a damaged copy");
+        assertThat(odd.queryPostgres("SELECT count(*) FROM empty")).containsExactly(Damage.ROWS);
+        try (Connection client = odd.connect("local")) {
+            assertThat(TestCluster.query(client, "SELECT count(*) FROM empty")).containsExactly("0");
+        }
+    }
+
+    /** The administrator has decided that the majority is wrong. */
+    @Test
+    void memberWithMorePagesServesAgainWhenNoOtherHasData() throws Exception {
+        cluster.execute("CREATE TABLE chosen (id int) WITH (autovacuum_enabled = off)");
+        cluster.awaitReady();
+        TestNode odd = cluster.followers().getFirst();
+        List<TestNode> others = List.of(cluster.leader(), cluster.followers().getLast());
+        Files.write(Damage.file(odd, "chosen"), Files.readAllBytes(Damage.file(odd, "item")));
+        assertThat(Damage.verify(cluster.leader()).path("message").asText()).contains("a majority lacks");
+        assertThat(odd.isReady()).isFalse();
+
+        others.forEach(TestNode::kill);
+        for (TestNode node : others) {
+            Files.move(node.postgresData(), folder.resolve("wrong-" + node.id()));
+            node.start();
+        }
+
+        cluster.awaitReady();
+        for (TestNode node : cluster.running()) {
+            assertThat(node.queryPostgres("SELECT count(*) FROM chosen")).containsExactly(Damage.ROWS);
+        }
+    }
+
+    @Test
+    void leaderWithMorePagesStepsDown() throws Exception {
+        cluster.execute("CREATE TABLE led (id int) WITH (autovacuum_enabled = off)");
+        cluster.awaitReady();
+        TestNode odd = cluster.leader();
+        TestNode healthy = cluster.followers().getFirst();
+        Files.write(Damage.file(odd, "led"), Files.readAllBytes(Damage.file(odd, "item")));
+
+        var _ = Damage.verify(healthy);
+
+        TestNode next = cluster.awaitLeaderOtherThan(odd.id());
+        cluster.awaitReady(next);
+        assertThat(next.queryPostgres("SELECT count(*) FROM led")).containsExactly("0");
+        cluster.execute("DROP TABLE led");
+        cluster.awaitReady();
     }
 
     @Test
@@ -116,6 +171,9 @@ class DamageIT {
 
         assertThat(Damage.verify(damaged).path("message").asText()).contains("the other members must run");
         assertThat(damaged.isReady()).isFalse();
+        try (Connection client = damaged.connect("local")) {
+            assertThat(TestCluster.query(client, COUNT)).containsExactly(Damage.ROWS);
+        }
         assertThat(damaged.order("/admin/v1/snapshot", "{}").body()).contains("may have a damaged copy");
         assertThat(steps.names()).isEmpty();
         long discarded = Damage.timesLogged(damaged, Discard.LINE + "damaged");

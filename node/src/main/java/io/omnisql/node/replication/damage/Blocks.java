@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.damage;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -74,6 +75,11 @@ record Blocks(String file, int from, int until) {
     int offset() {
         int dot = file.indexOf('.');
         return dot < 0 ? 0 : Integer.parseInt(file.substring(dot + 1)) * PER_FILE;
+    }
+
+    /** Whether one of these ranges contains all of this one. */
+    boolean isWithin(List<Blocks> ranges) {
+        return ranges.stream().anyMatch(range -> range.file.equals(file) && range.from <= from && until <= range.until);
     }
 
     long bytes() {

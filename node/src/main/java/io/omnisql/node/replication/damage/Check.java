@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ final class Check {
     private final Map<Blocks, Finding> invalidPages = new HashMap<>();
     private final Set<Finding> ofFiles = new HashSet<>();
     private Map<Gap, Set<NodeId>> lostPages = new HashMap<>();
+    private Map<NodeId, Question.Pages> surplus = Map.of();
     private @Nullable Disagreement disagreement;
     private @Nullable IOException catalogFailure;
 
@@ -54,8 +56,17 @@ final class Check {
         CHECKPOINT
     }
 
-    /** The confirmed damage, a difference without proof, the members that took part, and the number of this node's files. */
-    record Result(List<Finding> findings, @Nullable Disagreement disagreement, Set<NodeId> compared, int fileCount) {}
+    /**
+     * The confirmed damage, a difference without proof, the members that took part, and the number of this node's files.
+     *
+     * @param mayHaveSurplus at the depth {@link Depth#CHECKPOINT}: whether a file is larger here than at a majority
+     */
+    record Result(
+            List<Finding> findings,
+            @Nullable Disagreement disagreement,
+            Set<NodeId> compared,
+            int fileCount,
+            boolean mayHaveSurplus) {}
 
     /** @param known the result of an earlier check, which this one examines again */
     Check(Witness own, DamageCalls calls, Depth depth, @Nullable Disagreement known) {
@@ -69,7 +80,7 @@ final class Check {
     /** Checks the sizes of all files, and the contents of these blocks. Throws {@link IOException} if it cannot decide. */
     Result run(Collection<Blocks> chosen) throws IOException {
         int fileCount = files.names().size();
-        largerElsewhere = comparison.largerFiles(fileCount);
+        largerElsewhere = comparison.largerFiles(fileCount, depth == Depth.CHECKPOINT);
         List<Blocks> blocks = new ArrayList<>(chosen);
         if (known != null) {
             blocks.addAll(known.blocks());
@@ -97,7 +108,7 @@ final class Check {
         }
         Set<NodeId> compared = new HashSet<>(comparison.members());
         compared.removeAll(unwritten);
-        return new Result(findings, disagreement, compared, fileCount);
+        return new Result(findings, disagreement, compared, fileCount, comparison.mayHaveSurplus());
     }
 
     private Catalogs readCatalogs(Predicate<String> chosen) throws IOException {
@@ -164,6 +175,8 @@ final class Check {
             throw e;
         }
         var _ = observeAgain();
+        surplus = comparison.surplusOf(
+                lostPages.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
         if (invalidPages.isEmpty() && !lostPages.isEmpty() && !hasEnoughWitnesses()) {
             poll();
         }
@@ -175,10 +188,17 @@ final class Check {
     }
 
     private boolean hasEnoughWitnesses() {
-        return lostPages.values().stream().anyMatch(having -> vote(having, Set.of()) == Vote.Outcome.LOST);
+        return lostPages.entrySet().stream()
+                .anyMatch(gap -> vote(gap.getKey(), gap.getValue(), Set.of()) == Vote.Outcome.LOST);
     }
 
-    private Vote.Outcome vote(Set<NodeId> having, Set<NodeId> lacking) {
+    /** An earlier vote that a member has lost stands, also when this node has restarted and the other voters are gone. */
+    private Vote.Outcome vote(Gap gap, Set<NodeId> having, Set<NodeId> lacking) {
+        if (having.stream()
+                .map(surplus::get)
+                .allMatch(pages -> pages != null && gap.blocks().isWithin(pages.blocks()))) {
+            return Vote.Outcome.WITH_MAJORITY;
+        }
         int self = own.node().isMember() ? 1 : 0;
         return new Vote(own.node().otherMembers().size() + self, having.size(), lacking.size() + self).outcome();
     }
@@ -205,7 +225,7 @@ final class Check {
             lacking.removeAll(having);
             lacking.removeAll(ofAnyAge.getOrDefault(gap.getKey().ofAnyAge(), Set.of()));
             voters.removeIf(member -> !having.contains(member) && !lacking.contains(member));
-            Vote.Outcome outcome = vote(having, lacking);
+            Vote.Outcome outcome = vote(gap.getKey(), having, lacking);
             // Such witnesses provide no snapshot, so their pages cannot spread, and a rewind from this node would
             // destroy them.
             boolean areUnusable =

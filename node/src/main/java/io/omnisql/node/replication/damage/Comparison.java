@@ -4,6 +4,7 @@ import io.omnisql.node.replication.Term;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +23,7 @@ final class Comparison {
     private final DamageCalls calls;
     private final Set<NodeId> members;
     private long checkpointIndex;
+    private boolean mayHaveSurplus;
 
     Comparison(Witness own, DamageCalls calls) {
         this.own = own;
@@ -34,15 +36,21 @@ final class Comparison {
         return Set.copyOf(members);
     }
 
-    /** The files that are larger at another member, with their largest size in bytes. */
-    Map<String, Long> largerFiles(int ownFileCount) throws IOException {
+    /**
+     * The files that are larger at another member, with their largest size in bytes.
+     *
+     * @param seeksSurplus whether to find out {@link #mayHaveSurplus} too
+     */
+    Map<String, Long> largerFiles(int ownFileCount, boolean seeksSurplus) throws IOException {
         Map<String, Long> larger = new HashMap<>();
         int parts = ownFileCount / FILES_PER_CALL + 1;
         for (int part = 0; part < parts; part++) {
             Map<String, Long> largest = new HashMap<>();
-            ask(new Question.GetSizes(part, parts), Question.Sizes.class, ANSWER_MAX)
-                    .values()
-                    .forEach(sizes -> sizes.bytes().forEach((file, size) -> largest.merge(file, size, Math::max)));
+            Collection<Question.Sizes> answers = ask(
+                            new Question.GetSizes(part, parts), Question.Sizes.class, ANSWER_MAX)
+                    .values();
+            answers.forEach(sizes -> sizes.bytes().forEach((file, size) -> largest.merge(file, size, Math::max)));
+            mayHaveSurplus |= seeksSurplus && exceedsMajority(own.sizes(part, parts), answers);
             for (Map.Entry<String, Long> file : largest.entrySet()) {
                 if (own.files().size(file.getKey()) < file.getValue()) {
                     larger.put(file.getKey(), file.getValue());
@@ -50,6 +58,26 @@ final class Comparison {
             }
         }
         return larger;
+    }
+
+    private boolean exceedsMajority(Question.Sizes here, Collection<Question.Sizes> answers) {
+        int majority = (own.node().otherMembers().size() + 1) / 2 + 1;
+        return here.bytes().entrySet().stream()
+                .filter(file -> Blocks.isMainFork(file.getKey()))
+                .anyMatch(file -> answers.stream()
+                                .filter(there -> there.bytes().getOrDefault(file.getKey(), 0L) < file.getValue())
+                                .count()
+                        >= majority);
+    }
+
+    /** Whether a file is larger here than at a majority. That is usually harmless, and only their checks can tell. */
+    boolean mayHaveSurplus() {
+        return mayHaveSurplus;
+    }
+
+    /** The known {@link Surplus} of these members. Those of earlier versions know none, and stay in the comparison. */
+    Map<NodeId, Question.Pages> surplusOf(Set<NodeId> witnesses) {
+        return calls.ask(witnesses, new Question.GetSurplus(), Question.Pages.class, ANSWER_MAX);
     }
 
     /** The gaps that a member fills although it has replayed as far as this node, each with all such members. */

@@ -51,14 +51,19 @@ final class DamageCalls {
         return received;
     }
 
-    /** A handler that lets the witness answer questions, and passes all other requests on. */
-    PeerCalls.Handler answering(Witness witness, PeerCalls.Handler others) {
+    /** Answers the question of a peer. It may block. */
+    interface Respondent {
+        Object answer(NodeId from, Question question) throws IOException;
+    }
+
+    /** A handler that lets the respondent answer questions, and passes all other requests on. */
+    PeerCalls.Handler answering(Respondent respondent, PeerCalls.Handler others) {
         return (from, kind, payload) -> kind == PeerCalls.Kind.PROGRESS && isMarked(payload)
-                ? answer(witness, payload)
+                ? answer(respondent, from, payload)
                 : others.handle(from, kind, payload);
     }
 
-    private CompletionStage<byte[]> answer(Witness witness, byte[] payload) {
+    private CompletionStage<byte[]> answer(Respondent respondent, NodeId from, byte[] payload) {
         if (!answers.tryAcquire()) {
             return CompletableFuture.failedFuture(new IOException("Too many checks of peers run on this node"));
         }
@@ -66,7 +71,7 @@ final class DamageCalls {
         // Reads of files would occupy one of the few carriers of virtual threads.
         Thread.ofPlatform().name("damage-answer").daemon().start(() -> {
             try {
-                answer.complete(encode(witness.answer(decode(payload, Question.class))));
+                answer.complete(encode(respondent.answer(from, decode(payload, Question.class))));
             } catch (IOException | RuntimeException e) {
                 answer.completeExceptionally(e);
             } finally {

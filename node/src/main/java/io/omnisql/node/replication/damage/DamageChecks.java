@@ -48,6 +48,7 @@ public final class DamageChecks {
         periodic.start("damage-scrub", Scrubber.STEP, scrubber::step);
         periodic.start("damage-check", BackgroundChecks.STEP, background::step);
         periodic.start("damage-review", Duration.ofSeconds(1), verdicts::review);
+        periodic.start("damage-surplus", Surplus.REVIEW_PERIOD, verdicts.surplus()::review);
         var replaced = new ReplacedCopy(own.server().files(), () -> own.node().run() != null);
         periodic.start("replaced-copy", ReplacedCopy.PERIOD, replaced::check);
     }
@@ -79,6 +80,6 @@ public final class DamageChecks {
 
     /** A handler that answers the checks of peers, and passes all other requests on. */
     public PeerCalls.Handler answering(PeerCalls.Handler others) {
-        return calls.answering(own, others);
+        return calls.answering((from, question) -> own.answer(from, question, verdicts), others);
     }
 }

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.damage;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.omnisql.base.file.DurableFile;
 import io.omnisql.base.health.Warning;
 import io.omnisql.node.cluster.membership.Json;
@@ -16,37 +17,46 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the checks know about this node's copy. A file keeps confirmed damage across restarts; a {@link Disagreement} is found again.
- * Thread-safe; only changes wait for the disk.
+ * What the checks know about this node's copy. A file keeps confirmed damage and a {@link Surplus} across restarts; a
+ * {@link Disagreement} is found again. Thread-safe; only changes wait for the disk.
  */
 public final class DamageMark {
     static final int FINDINGS_MAX = 20;
+    static final int SURPLUS_MAX = 256;
 
     private static final Logger LOG = Logger.getLogger(DamageMark.class);
 
     private final Path file;
     private final AtomicLong timesFound = new AtomicLong();
     private volatile List<Finding> findings = List.of();
+    private volatile List<Blocks> surplus = List.of();
     private volatile boolean isLastCopy;
     private volatile @Nullable Disagreement disagreement;
     private boolean isStored = true; // Guarded by this.
 
-    /** The contents of the file. */
-    record Stored(List<Finding> findings) {}
+    /** The contents of the file. Earlier releases read it only without a surplus. */
+    record Stored(
+            List<Finding> findings,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
+            List<Blocks> surplus) {}
 
     /** Reads the file, if it exists. */
     public DamageMark(Path file) {
         this.file = file;
         if (Files.exists(file)) {
             try {
-                findings = List.copyOf(
-                        Json.read(Files.readAllBytes(file), Stored.class).findings());
+                Stored stored = Json.read(Files.readAllBytes(file), Stored.class);
+                findings = List.copyOf(stored.findings());
+                surplus = List.copyOf(Objects.requireNonNullElse(stored.surplus(), List.of()));
             } catch (IOException e) {
                 findings = List.of(new Finding(
                         Finding.Kind.UNREADABLE,
                         "../" + file.getFileName(),
                         "the record of earlier damage cannot be read"));
             }
+        }
+        if (isSet()) {
             LOG.warnf("This node's copy of the database was damaged before the restart: findings=%s", findings);
         }
     }
@@ -65,17 +75,61 @@ public final class DamageMark {
     public Optional<String> problem() {
         return needsReplacement()
                 ? Optional.of("the copy of the database is damaged; the node replaces it")
-                : openDisagreement().map(open -> "the copy of the database may be damaged: " + open.text());
+                : doubt().map(text -> "the copy of the database may be damaged: " + text);
     }
 
-    private Optional<Disagreement> openDisagreement() {
-        return Optional.ofNullable(disagreement).filter(Disagreement::isOpen);
+    /** Whether the copy differs from others and no majority is known to be like it. It then serves no client and does not lead. */
+    public boolean isWithheld() {
+        Disagreement known = disagreement;
+        return !surplus.isEmpty() || (known != null && known.isOpen());
+    }
+
+    private Optional<String> doubt() {
+        return isWithheld() ? difference() : Optional.empty();
+    }
+
+    /** How the copy differs from that of another member, for a person. */
+    Optional<String> difference() {
+        return surplus.stream()
+                .findFirst()
+                .map(blocks -> "this node has pages of " + blocks.file()
+                        + " that a majority lacks; compare the table at the nodes, and replace the wrong copy")
+                .or(() -> Optional.ofNullable(disagreement).map(Disagreement::text));
     }
 
     /** The warning that the members' copies differ, if they do. */
     public List<Warning> warnings() {
-        Disagreement known = disagreement;
-        return known == null ? List.of() : List.of(new Warning("copies_differ", known.text()));
+        return difference().map(text -> new Warning("copies_differ", text)).stream()
+                .toList();
+    }
+
+    List<Blocks> surplus() {
+        return surplus;
+    }
+
+    synchronized void addSurplus(List<Blocks> reported) {
+        List<Blocks> known = surplus;
+        List<Blocks> all = Stream.concat(known.stream(), reported.stream().filter(blocks -> !blocks.isWithin(known)))
+                .limit(SURPLUS_MAX)
+                .toList();
+        if (!all.equals(known)) {
+            surplus = all;
+            isStored = false;
+            store();
+            LOG.errorf(
+                    "This node keeps its copy, but serves no client from it: difference=%s",
+                    difference().orElseThrow());
+        }
+    }
+
+    /** Does nothing if a member has reported other pages since {@code known}. */
+    synchronized void clearSurplus(List<Blocks> known) {
+        if (!known.isEmpty() && known.equals(surplus)) {
+            surplus = List.of();
+            isStored = false;
+            store();
+            LOG.info("This node no longer has pages that a majority lacks");
+        }
     }
 
     @Nullable
@@ -101,16 +155,15 @@ public final class DamageMark {
         return timesFound.get();
     }
 
-    /** Throws {@link IOException} if the copy is damaged, or a vote on that is open. */
+    /** Throws {@link IOException} if the copy is damaged, or {@link #isWithheld withheld}. */
     public void requireIntact() throws IOException {
         List<Finding> known = findings;
         if (!known.isEmpty()) {
             throw new IOException("The source has a damaged copy: " + known.getFirst());
         }
-        Optional<Disagreement> open = openDisagreement();
-        if (open.isPresent()) {
-            throw new IOException(
-                    "The source may have a damaged copy: " + open.get().text());
+        Optional<String> doubt = doubt();
+        if (doubt.isPresent()) {
+            throw new IOException("The source may have a damaged copy: " + doubt.get());
         }
     }
 
@@ -138,12 +191,20 @@ public final class DamageMark {
     synchronized void store() {
         try {
             if (!isStored) {
-                DurableFile.write(file, Json.write(new Stored(findings)));
-                isStored = true;
+                write(findings, surplus);
             }
         } catch (IOException e) {
             LOG.debugf("The damage is not recorded yet: cause=%s", e.getMessage());
         }
+    }
+
+    private void write(List<Finding> allFindings, List<Blocks> allSurplus) throws IOException {
+        if (allFindings.isEmpty() && allSurplus.isEmpty()) {
+            DurableFile.delete(file);
+        } else {
+            DurableFile.write(file, Json.write(new Stored(allFindings, allSurplus)));
+        }
+        isStored = true;
     }
 
     synchronized void setLastCopy(boolean isLast) {
@@ -153,15 +214,20 @@ public final class DamageMark {
         isLastCopy = isLast;
     }
 
-    /** The copy was replaced or repaired. */
+    /** The copy was replaced. */
     public synchronized void clear() throws IOException {
-        DurableFile.delete(file);
+        surplus = List.of();
+        clearFindings();
+    }
+
+    /** The copy was repaired. */
+    synchronized void clearFindings() throws IOException {
+        write(List.of(), surplus);
         if (isSet()) {
             LOG.info("This node's copy of the database is no longer damaged");
         }
         findings = List.of();
         disagreement = null;
         isLastCopy = false;
-        isStored = true;
     }
 }

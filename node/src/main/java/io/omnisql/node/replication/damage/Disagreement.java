@@ -26,6 +26,15 @@ record Disagreement(Map<Gap, Set<NodeId>> pages, Set<NodeId> members, Set<NodeId
         return pages.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
     }
 
+    /** The pages of this member that a majority lacks; none while the vote is open. */
+    List<Blocks> surplusOf(NodeId member) {
+        return pages.entrySet().stream()
+                .filter(gap -> !isOpen && gap.getValue().contains(member))
+                .map(gap -> gap.getKey().blocks())
+                .limit(DamageMark.SURPLUS_MAX)
+                .toList();
+    }
+
     /**
      * Whether the result still holds for a check that has seen these pages, so that it needs no checkpoint. The word of a voter that is
      * away still counts, but other members have another majority.

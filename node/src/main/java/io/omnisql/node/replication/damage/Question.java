@@ -11,7 +11,10 @@ import java.util.Map;
     @JsonSubTypes.Type(value = Question.GetCondition.class, name = "condition"),
     @JsonSubTypes.Type(value = Question.GetSizes.class, name = "sizes"),
     @JsonSubTypes.Type(value = Question.FindPages.class, name = "pages"),
-    @JsonSubTypes.Type(value = Question.Checkpoint.class, name = "checkpoint")
+    @JsonSubTypes.Type(value = Question.Checkpoint.class, name = "checkpoint"),
+    @JsonSubTypes.Type(value = Question.ReportSurplus.class, name = "outvoted"),
+    @JsonSubTypes.Type(value = Question.GetSurplus.class, name = "surplus"),
+    @JsonSubTypes.Type(value = Question.GetOpinion.class, name = "opinion")
 })
 sealed interface Question {
     /** Asks for the member's {@link Condition}. */
@@ -26,11 +29,38 @@ sealed interface Question {
     /** Asks the member to write its changed pages, once it has applied this many entries. The answer is {@link Written}. */
     record Checkpoint(long index) implements Question {}
 
+    /** A majority lacks these pages of the member. The answer is that of {@link GetSurplus}. */
+    record ReportSurplus(List<Blocks> blocks) implements Question {}
+
+    /** Asks for the {@link Pages} that the member knows to be its {@link Surplus}. */
+    record GetSurplus() implements Question {}
+
+    /** Asks the member to check its sizes and these blocks now, and for its {@link Opinion} of the sender's copy. */
+    record GetOpinion(List<Blocks> blocks) implements Question {}
+
+    /** Some ranges of blocks. */
+    record Pages(List<Blocks> blocks) {}
+
+    /** How a member's copy compares with the sender's. The {@code surplus} are pages of the sender that a majority lacks. */
+    record Opinion(Kind kind, List<Blocks> surplus) {
+        static final Opinion SAME = new Opinion(Kind.SAME, List.of());
+        static final Opinion NO_DATA = new Opinion(Kind.NO_DATA, List.of());
+
+        enum Kind {
+            /** The member has all pages of the sender. */
+            SAME,
+            /** It lacks some, but the vote on them may be open. */
+            LACKS_PAGES,
+            /** It has no folder of PostgreSQL. */
+            NO_DATA
+        }
+    }
+
     /** Whether a member could take the place of a damaged node. */
     enum Condition {
         /** Its PostgreSQL serves, and it knows of no damage. */
         INTACT,
-        /** It may have an intact copy, but does not serve now. */
+        /** It may have an intact copy, but does not serve now or has a {@link Surplus}. */
         UNKNOWN,
         /** Its copy is damaged, or needs a rewind or a snapshot. */
         UNUSABLE

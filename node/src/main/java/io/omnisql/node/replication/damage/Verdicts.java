@@ -16,6 +16,7 @@ final class Verdicts {
     private final Witness own;
     private final DamageCalls calls;
     private final DamageMark mark;
+    private final Surplus surplus;
 
     /** The members whose last answer was that they have no usable copy. Guarded by this. */
     private final Set<NodeId> unusable = new HashSet<>();
@@ -24,6 +25,11 @@ final class Verdicts {
         this.own = own;
         this.calls = calls;
         this.mark = own.mark();
+        this.surplus = new Surplus(own, calls);
+    }
+
+    Surplus surplus() {
+        return surplus;
     }
 
     /** See {@link Check#run}. The result counts only if this run of PostgreSQL outlasts the check. */
@@ -36,7 +42,18 @@ final class Verdicts {
         } else if (known == null || result.disagreement() != null || hasHeardWitnesses(known, result)) {
             mark.changeDisagreement(known, result.disagreement());
         }
+        if (result.findings().isEmpty() && result.disagreement() != null) {
+            surplus.report(result.disagreement());
+        }
         return result;
+    }
+
+    /** Answers {@link Question.GetOpinion}. */
+    Question.Opinion opinionOf(NodeId member, List<Blocks> blocks) throws IOException {
+        return own.server().files().exists()
+                ? surplus.opinionOf(
+                        member, check(own.run(), Check.Depth.FILES, blocks).compared())
+                : Question.Opinion.NO_DATA;
     }
 
     /** A disagreement does not end because a member that has the pages is away. */
@@ -57,8 +74,8 @@ final class Verdicts {
 
     /** Follows the condition of the members while this copy is damaged. Must be called regularly. */
     synchronized void review() {
+        mark.store();
         if (mark.isSet()) {
-            mark.store();
             mark.setLastCopy(isLastCopy(mark.findings()));
         }
     }

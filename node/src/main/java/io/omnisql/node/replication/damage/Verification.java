@@ -21,7 +21,7 @@ public final class Verification {
 
     private final Witness own;
     private final Verdicts verdicts;
-    private final CompletableFuture<Check.Result> result = new CompletableFuture<>();
+    private final CompletableFuture<Outcome> result = new CompletableFuture<>();
     private final AtomicLong doneBytes = new AtomicLong();
     private volatile long totalBytes;
 
@@ -44,6 +44,9 @@ public final class Verification {
         }
     }
 
+    /** What the node knew at the end. The {@code difference} describes pages that only some members have. */
+    private record Outcome(List<Finding> findings, @Nullable String difference, Set<NodeId> compared) {}
+
     private Verification(Witness own, Verdicts verdicts) {
         this.own = own;
         this.verdicts = verdicts;
@@ -58,19 +61,19 @@ public final class Verification {
 
     private void run(long bytesMax) {
         try {
-            finish(check(bytesMax));
+            finish(check(bytesMax).compared());
         } catch (IOException | RuntimeException e) {
             if (own.mark().needsReplacement()) { // Another check has stopped PostgreSQL.
-                finish(new Check.Result(List.of(), null, Set.of(), 0));
+                finish(Set.of());
             } else {
                 result.completeExceptionally(e);
             }
         }
     }
 
-    private void finish(Check.Result last) {
+    private void finish(Set<NodeId> compared) {
         result.complete(
-                new Check.Result(own.mark().findings(), own.mark().disagreement(), last.compared(), last.fileCount()));
+                new Outcome(own.mark().findings(), own.mark().difference().orElse(null), compared));
     }
 
     private Check.Result check(long bytesMax) throws IOException {
@@ -97,7 +100,12 @@ public final class Verification {
         if (!pieces.hasNext()
                 && verdicts.refutesMark(last)
                 && marked.equals(own.mark().findings())) {
-            own.mark().clear();
+            own.mark().clearFindings();
+        }
+        if (last.findings().isEmpty()
+                && own.node().isMember()
+                && (last.mayHaveSurplus() || !own.mark().surplus().isEmpty())) {
+            verdicts.surplus().consult(last.compared());
         }
         return last;
     }
@@ -106,10 +114,10 @@ public final class Verification {
         return !result.isDone();
     }
 
-    /** Completes at the end, with true if the copy is intact and no member has more pages, which a rewind would destroy. */
+    /** Completes at the end, with true if the copy is intact and differs from none, because a rewind would destroy or spread pages. */
     public CompletionStage<Boolean> isIntact() {
         return result.handle(
-                (found, failure) -> failure == null && found.findings().isEmpty() && found.disagreement() == null);
+                (found, failure) -> failure == null && found.findings().isEmpty() && found.difference() == null);
     }
 
     /**
@@ -151,12 +159,11 @@ public final class Verification {
                     List.of(),
                     result.exceptionNow().getMessage());
         }
-        Check.Result found = result.resultNow();
+        Outcome found = result.resultNow();
         List<Long> members =
                 found.compared().stream().map(NodeId::value).sorted().toList();
-        Disagreement disagreement = found.disagreement();
-        if (found.findings().isEmpty() && disagreement != null) {
-            return new Report("failed", doneBytes.get(), totalBytes, members, List.of(), disagreement.text());
+        if (found.findings().isEmpty() && found.difference() != null) {
+            return new Report("failed", doneBytes.get(), totalBytes, members, List.of(), found.difference());
         }
         return new Report(
                 found.findings().isEmpty() ? "intact" : "damaged",

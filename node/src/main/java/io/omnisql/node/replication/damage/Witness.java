@@ -2,6 +2,7 @@ package io.omnisql.node.replication.damage;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.replication.primary.RunningPrimary;
+import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
@@ -24,7 +25,7 @@ record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
         return new DataFiles(server.files());
     }
 
-    Object answer(Question question) throws IOException {
+    Object answer(NodeId from, Question question, Verdicts verdicts) throws IOException {
         Object rewind = node.waitingRewind();
         return switch (question) {
             case Question.GetCondition() -> condition();
@@ -32,6 +33,12 @@ record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
             case Question.FindPages(long index, List<Gap> gaps) ->
                 rewind == null ? filled(index, gaps) : filledBeforeRewind(rewind, index, gaps);
             case Question.Checkpoint(long index) -> rewind == null ? checkpoint(index) : new Question.Written(false, 0);
+            case Question.ReportSurplus(List<Blocks> blocks) -> {
+                mark.addSurplus(blocks);
+                yield new Question.Pages(mark.surplus());
+            }
+            case Question.GetSurplus() -> new Question.Pages(mark.surplus());
+            case Question.GetOpinion(List<Blocks> blocks) -> verdicts.opinionOf(from, blocks);
         };
     }
 
@@ -39,10 +46,10 @@ record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
         if (mark.isSet() || !node.copy().mayLead(node.progress().decided().point())) {
             return Question.Condition.UNUSABLE;
         }
-        return node.run() == null ? Question.Condition.UNKNOWN : Question.Condition.INTACT;
+        return node.run() == null || !mark.surplus().isEmpty() ? Question.Condition.UNKNOWN : Question.Condition.INTACT;
     }
 
-    private Question.Sizes sizes(int part, int parts) throws IOException {
+    Question.Sizes sizes(int part, int parts) throws IOException {
         if (node.waitingRewind() == null) {
             var _ = run();
         }

@@ -83,7 +83,8 @@ final class Leadership {
                 && parts.initialLeader()
                         .filter(first -> !first.equals(status.node()))
                         .isPresent();
-        boolean canLead = !defers && machine.canLead();
+        boolean abstains = defers || database.damage().isWithheld();
+        boolean canLead = !abstains && machine.canLead();
         boolean isFit = canLead && isHealthy;
         Optional<NodeId> successor = isFit ? Optional.empty() : log.successor(null);
         if (!canLead && successor.isEmpty()) {
@@ -98,7 +99,7 @@ final class Leadership {
                 .get()
                 .filter(member -> !member.equals(status.node()) && now - followedNanos < PREFERRED_WAIT_MAX.toNanos());
         successor = successor.or(() -> preferred.flatMap(log::successor));
-        machine.yieldLeadership(defers || preferred.isPresent() || sparesSlots || successor.isPresent());
+        machine.yieldLeadership(abstains || preferred.isPresent() || sparesSlots || successor.isPresent());
         if (isCandidate != isFit && parts.replica().setCandidate(isFit)) {
             isCandidate = isFit;
         }

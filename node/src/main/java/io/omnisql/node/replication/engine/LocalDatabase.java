@@ -242,6 +242,9 @@ final class LocalDatabase implements Database {
         if (isHung) {
             throw new IOException("PostgreSQL has not worked for too long");
         }
+        if (running != null && damage.isWithheld()) {
+            throw new IOException("This node's copy differs from that of other members, so it must not lead");
+        }
         server.checkStandbyLimits();
         if (slots.installAnchor(this::kill)) {
             throw new IOException("The standby restarts to load the leader's anchor slot");

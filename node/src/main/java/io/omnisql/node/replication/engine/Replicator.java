@@ -109,6 +109,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     private volatile @Nullable ClientSessions sessions;
 
     private volatile boolean isClosed;
+    private boolean wasWithheld; // Only the ticking thread uses it.
 
     /**
      * The components and settings that replication needs.
@@ -205,6 +206,10 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         boolean isHealthy = report.problem().isEmpty();
         if (!isHealthy || (primary() == null && standby() == null)) {
             idleness.end();
+        }
+        if (wasWithheld != isWithheld()) {
+            wasWithheld = !wasWithheld;
+            changed();
         }
         leadership.tick(isHealthy);
         checkContact();
@@ -535,12 +540,17 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
 
     @Override
     public @Nullable Standby standby() {
-        return database.standby();
+        return isWithheld() ? null : database.standby();
     }
 
     @Override
     public boolean isForwarding() {
-        return database.isForwarding() && !isReadReplica();
+        return (database.isForwarding() || (isWithheld() && database.standby() != null)) && !isReadReplica();
+    }
+
+    /** The standby keeps running then, so that the checks and a person can compare its copy. */
+    private boolean isWithheld() {
+        return database.damage().isWithheld();
     }
 
     @Override
