@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.omnisql.backup.archive.BackupWriter;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.leader.Task;
+import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.replication.damage.DamageChecks;
+import io.omnisql.node.replication.snapshot.StalledBackup;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.PostgresServer;
@@ -15,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Streams one {@code BASE_BACKUP} of this node's PostgreSQL, with its manifest and without WAL, to the store. */
@@ -28,6 +31,9 @@ final class BaseCopy {
 
     /** The start, one row for each tablespace with its size in KiB, and the end. */
     private final List<@Nullable String[]> rows = new ArrayList<>();
+
+    private final AtomicLong receivedBytes = new AtomicLong();
+    private volatile @Nullable String endReason;
 
     private OutputStream file = OutputStream.nullOutputStream();
     private boolean isManifest;
@@ -43,20 +49,7 @@ final class BaseCopy {
 
     /** Returns when all files are in the store. After a wrong checksum the node must prove intact. An interrupt cancels it. */
     Task.Copy run(PostgresServer server, DamageChecks checks) throws IOException {
-        try (PostgresSession session = server.replicationSession("omnisql-backup", START_MAX)) {
-            session.deadline(CHECKPOINT_MAX);
-            session.query("BASE_BACKUP (LABEL 'omnisql', CHECKPOINT 'fast', PROGRESS, WAIT false, MANIFEST 'yes')");
-            for (PostgresSession.Reply reply = session.next(); reply.type() != 'Z'; reply = session.next()) {
-                switch (reply.type()) {
-                    case 'd' -> takeData(reply.body());
-                    case 'D' -> rows.add(reply.row());
-                    case 'c' -> hasAllData = true;
-                    case 'E' -> takeError(reply.error());
-                    default -> {} // Descriptions and completions are not needed.
-                }
-                session.deadline(SILENCE_MAX);
-            }
-        }
+        stream(server);
         if (hasInvalidPages) { // They are in files that no query needs, or newer than the first verification.
             checks.verify(DamageChecks.Purpose.BACKUP).awaitIntact();
         }
@@ -66,6 +59,38 @@ final class BaseCopy {
                 WalPosition.parse(requireNonNull(rows.getLast()[0])),
                 tarBytes,
                 writer.finish());
+    }
+
+    /** A backup that gives way to DROP DATABASE lets PostgreSQL go at once, and fails when the store has answered. */
+    void stream(PostgresServer server) throws IOException {
+        try (PostgresSession session = server.replicationSession("omnisql-backup", START_MAX);
+                var watch = new Periodic()) {
+            var stall = new StalledBackup(server, receivedBytes::get, reason -> giveWay(session, reason));
+            watch.start("backup-stall", StalledBackup.PERIOD, stall::check);
+            receive(session);
+        } catch (IOException e) {
+            throw endReason == null ? e : new IOException("The base backup waited for the store. " + endReason, e);
+        }
+    }
+
+    private void giveWay(PostgresSession session, String reason) {
+        endReason = reason;
+        session.close();
+    }
+
+    private void receive(PostgresSession session) throws IOException {
+        session.deadline(CHECKPOINT_MAX);
+        session.query("BASE_BACKUP (LABEL 'omnisql', CHECKPOINT 'fast', PROGRESS, WAIT false, MANIFEST 'yes')");
+        for (PostgresSession.Reply reply = session.next(); reply.type() != 'Z'; reply = session.next()) {
+            switch (reply.type()) {
+                case 'd' -> takeData(reply.body());
+                case 'D' -> rows.add(reply.row());
+                case 'c' -> hasAllData = true;
+                case 'E' -> takeError(reply.error());
+                default -> {} // Descriptions and completions are not needed.
+            }
+            session.deadline(SILENCE_MAX);
+        }
     }
 
     /** PostgreSQL reports wrong checksums after the end of the backup. */
@@ -85,6 +110,7 @@ final class BaseCopy {
                 isManifest = true;
             }
             case 'd' -> {
+                receivedBytes.addAndGet(body.remaining());
                 file.write(body.array(), body.arrayOffset() + body.position(), body.remaining());
                 tarBytes += isManifest ? 0 : body.remaining();
                 progress.report("copying", tarBytes, Math.max(tarBytes, estimatedBytes));

@@ -61,7 +61,10 @@ final class SnapshotTaker {
         BaseBackup.Written backup;
         try (var sampling = new Periodic()) {
             sampling.start("snapshot-points", SAMPLE_PERIOD, () -> sample(applied));
-            sampling.start("snapshot-stall", StalledBackup.PERIOD, new StalledBackup(source.server(), upload)::check);
+            sampling.start(
+                    "snapshot-stall",
+                    StalledBackup.PERIOD,
+                    new StalledBackup(source.server(), upload::bytes, upload::fail)::check);
             checkSource(verification);
             backup = BaseBackup.write(source.server(), source.currentRateKib(), bytes -> send(bytes, verification));
         }

@@ -3,15 +3,17 @@ package io.omnisql.node.replication.snapshot;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jboss.logging.Logger;
 
 /**
- * Ends a snapshot that stands still while {@code DROP DATABASE} or its replay waits for it. That statement needs a sign from every
- * process, and a backup gives none while it waits for its receiver. One thread calls {@link #check}.
+ * Ends a snapshot or a base backup that stands still while {@code DROP DATABASE} or its replay waits for it. That statement needs a sign
+ * from every process, and a backup gives none while it waits for its receiver. One thread calls {@link #check}.
  */
-final class StalledBackup {
+public final class StalledBackup {
     /** The pause between two checks. */
-    static final Duration PERIOD = Duration.ofSeconds(1);
+    public static final Duration PERIOD = Duration.ofSeconds(1);
 
     private static final Logger LOG = Logger.getLogger(StalledBackup.class);
 
@@ -22,26 +24,31 @@ final class StalledBackup {
             "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'ProcSignalBarrier')";
 
     private final PostgresServer server;
-    private final Upload upload;
+    private final LongSupplier receivedBytes;
+    private final Consumer<String> end;
     private long lastBytes;
     private int stalledChecks;
 
-    StalledBackup(PostgresServer server, Upload upload) {
+    /** {@code end} gets the reason, and must make PostgreSQL's backup end without waiting for the receiver. */
+    public StalledBackup(PostgresServer server, LongSupplier receivedBytes, Consumer<String> end) {
         this.server = server;
-        this.upload = upload;
+        this.receivedBytes = receivedBytes;
+        this.end = end;
     }
 
-    void check() {
-        long bytes = upload.bytes();
+    /** Asks PostgreSQL only during a standstill. */
+    public void check() {
+        long bytes = receivedBytes.getAsLong();
         stalledChecks = bytes > 0 && bytes == lastBytes ? stalledChecks + 1 : 0;
         lastBytes = bytes;
         try {
             if (stalledChecks >= CHECKS_MAX && server.queries().single(IS_AWAITED, row -> row.getBoolean(1))) {
-                LOG.infof("A stalled snapshot ends, because it delays DROP DATABASE: id=%016x", upload.id());
-                upload.fail("It stood still, and delayed DROP DATABASE");
+                LOG.infof("A stalled snapshot or base backup ends, because it delays DROP DATABASE: bytes=%d", bytes);
+                stalledChecks = 0;
+                end.accept("It stood still, and delayed DROP DATABASE");
             }
         } catch (IOException e) {
-            LOG.debugf("The waits for a stalled snapshot could not be read: cause=%s", e.getMessage());
+            LOG.debugf("The waits for a stalled backup could not be read: cause=%s", e.getMessage());
         }
     }
 }

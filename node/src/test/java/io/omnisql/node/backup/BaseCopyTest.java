@@ -1,0 +1,53 @@
+package io.omnisql.node.backup;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.omnisql.backup.archive.BackupWriter;
+import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.backup.store.StoreSettings;
+import io.omnisql.node.restore.TestArchive;
+import io.omnisql.postgres.client.PostgresSession;
+import io.omnisql.postgres.server.TestPostgres;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BaseCopyTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String BACKUP_WAITS =
+            "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'omnisql-backup' AND wait_event = 'ClientWrite'";
+
+    /** The copy stands still where it would wait for the store. */
+    @Test
+    void backupThatStandsStillGivesWayToDropDatabase(@TempDir Path location) throws IOException {
+        var resumed = new CompletableFuture<Void>();
+        try (var postgres = TestPostgres.start();
+                PostgresSession session = postgres.session();
+                ObjectStore store = ObjectStore.open(StoreSettings.of(location.toString()));
+                BackupWriter writer =
+                        TestArchive.create(postgres.server(), store).archive().writeBackup("stalled")) {
+            session.execute("CREATE DATABASE dropped");
+            var copy = new FutureTask<>(() -> {
+                new BaseCopy(writer, (_, _, _) -> resumed.join()).stream(postgres.server());
+                return true;
+            });
+            Thread.ofPlatform().daemon().start(copy);
+            await().atMost(TIMEOUT).until(() -> session.single(BACKUP_WAITS).equals("1"));
+
+            session.deadline(TIMEOUT);
+            session.execute("DROP DATABASE dropped");
+
+            resumed.complete(null);
+            assertThatThrownBy(() -> copy.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .hasMessageContaining("delayed DROP DATABASE");
+        } finally {
+            resumed.complete(null);
+        }
+    }
+}
