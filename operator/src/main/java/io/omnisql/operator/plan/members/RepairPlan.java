@@ -128,7 +128,7 @@ public final class RepairPlan {
 
     private static boolean othersHaveQuorum(ClusterView view, int ordinal) {
         return view.voters()
-                .map(voters -> voters.at(ordinal).map(voters::haveQuorumWithout).orElse(true))
+                .map(voters -> voters.at(ordinal).map(voters::canReplace).orElse(true))
                 .orElse(false);
     }
 
@@ -158,7 +158,7 @@ public final class RepairPlan {
     }
 
     private static Action replace(Voters voters, Member lost, PodView pod) {
-        if (!voters.haveQuorumWithout(lost)) {
+        if (!voters.canReplace(lost)) {
             return new Await(Subject.QUORUM, pod.name() + " lost its disk, and the other voters are not a quorum");
         }
         return NewMembers.nextAction(voters, pod).orElseGet(() -> exchange(voters, lost, pod));

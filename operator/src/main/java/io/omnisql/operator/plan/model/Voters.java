@@ -36,8 +36,13 @@ public record Voters(Configuration configuration, ClusterView view) {
      * voter without a usable PostgreSQL is not healthy: it helps to decide entries, but it cannot become the leader.
      */
     public boolean isHealthy(Member member) {
+        return keepsUp(member) && podOf(member).filter(PodView::takesClients).isPresent();
+    }
+
+    /** The same, but its pod need not be ready. */
+    private boolean keepsUp(Member member) {
         return podOf(member)
-                .filter(pod -> pod.takesClients() && pod.is(MemberAnswer.State.VOTING))
+                .filter(pod -> !pod.terminating() && !pod.lacksLeader() && pod.is(MemberAnswer.State.VOTING))
                 .filter(this::knowsThisConfiguration)
                 .flatMap(pod -> Optional.ofNullable(pod.answer()))
                 .filter(MemberAnswer::caughtUp)
@@ -57,6 +62,18 @@ public record Voters(Configuration configuration, ClusterView view) {
     /** Whether the other healthy voters are a quorum without this member. */
     public boolean haveQuorumWithout(Member member) {
         return healthy().stream().filter(other -> !other.equals(member)).count() >= configuration.majority();
+    }
+
+    /**
+     * Whether the others can replace this lost voter: a quorum of them keeps up with the log, and one is healthy and can provide the data.
+     * The rest need not be ready, because a node whose copy differs from another's becomes ready only when a third copy exists.
+     */
+    public boolean canReplace(Member lost) {
+        List<Member> others = configuration.members().stream()
+                .filter(other -> !other.equals(lost) && keepsUp(other))
+                .filter(other -> podOf(other).filter(PodView::isDraining).isEmpty())
+                .toList();
+        return others.size() >= configuration.majority() && others.stream().anyMatch(this::isHealthy);
     }
 
     /** Whether a quorum of voters answers and reports this configuration as the newest. */

@@ -7,6 +7,7 @@ import io.omnisql.operator.plan.model.Action;
 import io.omnisql.operator.plan.model.ClaimView;
 import io.omnisql.operator.plan.model.ClusterView;
 import io.omnisql.operator.plan.model.ClusterViews;
+import io.omnisql.operator.plan.model.MemberAnswer;
 import io.omnisql.operator.plan.model.PodView;
 import java.time.Instant;
 import java.util.List;
@@ -36,6 +37,47 @@ class LostMachineTest {
         var view = withoutPlace(Instant.EPOCH);
 
         assertThat(NextStep.of(view)).isInstanceOf(Action.DeleteClaim.class);
+    }
+
+    /** Its copy differs from that of the only other member, so it waits for a third. */
+    private static ClusterView withOpenVote(ClusterView view, int ordinal) {
+        return ClusterViews.unready(view, ordinal, "r1", Instant.EPOCH, answer -> answer);
+    }
+
+    @Test
+    void lostMemberIsReplacedWhileAnotherIsNotReadyButKeepsUp() {
+        var view = withOpenVote(withoutPlace(Instant.EPOCH), 2);
+        var empty = new MemberAnswer(
+                null,
+                null,
+                "new-disk",
+                MemberAnswer.State.JOINING,
+                "db-1",
+                null,
+                null,
+                0,
+                0,
+                0,
+                false,
+                false,
+                false,
+                "1",
+                false);
+        var withNewDisk = ClusterViews.change(view, 1, _ -> ClusterViews.pod(1, empty));
+
+        assertThat(NextStep.of(view)).isInstanceOf(Action.DeleteClaim.class);
+        assertThat(NextStep.of(withNewDisk)).isInstanceOf(Action.Join.class);
+    }
+
+    @Test
+    void volumeIsKeptUnlessOneOtherMemberIsHealthyAndAQuorumKeepsUp() {
+        var view = withoutPlace(Instant.EPOCH);
+        var withoutData = ClusterViews.unready(
+                view, 2, "r1", Instant.EPOCH, answer -> ClusterViews.answer(answer, answer.leader(), false, false));
+
+        assertThat(RepairPlan.volumes(withOpenVote(withOpenVote(view, 2), 0))).isEmpty();
+        assertThat(RepairPlan.volumes(withoutData)).isEmpty();
+        assertThat(RepairPlan.volumes(ClusterViews.drained(view, 2))).isEmpty();
     }
 
     /** After the deletion the StatefulSet controller creates a new claim. Scheduling the pod then takes some time. */
