@@ -196,6 +196,7 @@ public final class ReplayLimits {
         return name.equals(SLOTS) || name.equals(ORIGINS)
                 ? "the data have needed more replication origins or slots. Raise it and restart the node"
                 : "a primary has had a higher value. Give all members the same value."
-                        + " A lower one takes effect when all have restarted with it and no transaction is prepared";
+                        + " A lower one takes effect when all have restarted with it and no transaction is prepared;"
+                        + " if this warning stays, restart the leader";
     }
 }

@@ -26,6 +26,11 @@ final class LimitRestarts {
                 && (attempts == 0 || nowNanos - beganNanos > PAUSE.toNanos());
     }
 
+    /** The restarts that may follow those that have begun. */
+    int attemptsLeft() {
+        return ATTEMPTS_MAX - attempts;
+    }
+
     /** A restart that was due has begun. */
     void began(long nowNanos) {
         attempts++;

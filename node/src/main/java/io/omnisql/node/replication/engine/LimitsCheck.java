@@ -62,8 +62,10 @@ final class LimitsCheck {
 
     private void lowerPrimary(Map<String, Integer> inherited) throws IOException {
         if (areLowerAtAllMembers(inherited) && !hasPreparedTransactions()) {
-            LOG.infof("The primary restarts, because all members have lower limits: names=%s", inherited.keySet());
             asPrimary.began(System.nanoTime());
+            LOG.infof(
+                    "The primary restarts, because all members have lower limits: names=%s attemptsLeft=%d",
+                    inherited.keySet(), asPrimary.attemptsLeft());
             machine.restartPrimary();
         }
     }
