@@ -13,11 +13,7 @@ public interface ObjectStore extends AutoCloseable {
 
     /** Returns the store at this location. The first request loads its library and reads the credentials. */
     static ObjectStore open(StoreSettings settings) {
-        // OpenDAL trusts only the authorities that are compiled into it, and lacks EKS Pod Identity.
-        // The AWS SDK refuses underscores.
-        boolean needsSdk = settings.authorityFile().isPresent()
-                || (settings.workloadIdentity() && !settings.hasUnderscoreInHostOrRegion());
-        return settings.isS3() && needsSdk
+        return settings.isS3()
                 ? new S3Store(settings, Deadline.SMALL_REQUEST)
                 : new OpenDalStore(settings, Deadline.SMALL_REQUEST);
     }

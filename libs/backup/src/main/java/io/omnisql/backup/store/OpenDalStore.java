@@ -25,7 +25,10 @@ import org.apache.opendal.Entry;
 import org.apache.opendal.OpenDALException;
 import org.jspecify.annotations.Nullable;
 
-/** An {@link ObjectStore} on Apache OpenDAL. It adds deadlines, and writes only whole objects: OpenDAL's streams publish partial ones. */
+/**
+ * The {@link ObjectStore} for folders, Google Cloud Storage and Azure, on Apache OpenDAL.
+ * It adds deadlines, and writes only whole objects: OpenDAL's streams publish partial ones.
+ */
 final class OpenDalStore implements ObjectStore {
     private static final System.Logger LOG = System.getLogger(OpenDalStore.class.getName());
     private static final int LISTING_DEADLINES_MAX = 128;

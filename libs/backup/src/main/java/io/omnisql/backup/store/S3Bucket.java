@@ -4,10 +4,10 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +19,10 @@ import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
@@ -50,7 +52,7 @@ final class S3Bucket implements AutoCloseable {
     record Page(List<String> names, @Nullable String next) {}
 
     /** Throws {@link IllegalArgumentException} if the endpoint is malformed. */
-    S3Bucket(Access access) {
+    S3Bucket(Access access, Map<String, String> environment) {
         Service service = access.service();
         this.access = access;
         this.name = service.option("bucket").orElseThrow();
@@ -58,25 +60,26 @@ final class S3Bucket implements AutoCloseable {
                 .replaceAll("/+", "/")
                 .substring(1);
         var builder = S3Client.builder();
-        // These two forms mean the same as they do to OpenDAL.
-        service.option("endpoint")
-                .map(url -> url.replace("//" + name + ".", "//"))
-                .filter(url -> !url.matches("https://s3\\.amazonaws\\.com/?"))
-                .ifPresent(url -> builder.endpointOverride(URI.create(url)));
+        Optional<S3Endpoint> endpoint = S3Endpoint.of(service);
+        endpoint.ifPresent(known -> known.configure(builder, name));
+        boolean hasKeys = service.option("access_key_id").isPresent();
         var connections = Apache5HttpClient.builder()
                 .maxConnections(CONNECTIONS_MAX)
                 .connectionTimeout(Deadline.SMALL_REQUEST)
                 .socketTimeout(Duration.ZERO) // The caller has a deadline.
                 .expectContinueEnabled(false);
         access.authorities().ifPresent(trusted -> connections.tlsTrustManagersProvider(trusted::trustManagers));
-        this.identity = AwsIdentity.of(service, System.getenv());
+        if (hasKeys && access.authorities().isEmpty()) { // The other stores follow the SDK's own rules for proxies.
+            connections.proxyConfiguration(ProxyVariables.forEndpoint(endpoint.orElseThrow(), environment));
+        }
+        this.identity = AwsIdentity.of(service, environment);
         this.http = new CancellableHttp(connections.build());
         try {
             this.client = builder.httpClient(http)
                     .credentialsProvider(identity)
                     .region(Region.of(service.option("region").orElseThrow()))
                     .defaultsMode(DefaultsMode.STANDARD) // AUTO, from the environment, would ask the metadata service.
-                    .overrideConfiguration(all -> all.retryStrategy(AwsRetryStrategy.doNotRetry()))
+                    .overrideConfiguration(overrides(hasKeys))
                     // Many servers lack Amazon's newer checksums and encodings.
                     .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                     .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -88,6 +91,14 @@ final class S3Bucket implements AutoCloseable {
             http.close();
             throw e;
         }
+    }
+
+    private static ClientOverrideConfiguration overrides(boolean hasKeys) {
+        var overrides = ClientOverrideConfiguration.builder().retryStrategy(AwsRetryStrategy.doNotRetry());
+        if (hasKeys) { // The files in ~/.aws may be meant for other programs.
+            overrides.defaultProfileFile(ProfileFile.aggregator().build());
+        }
+        return overrides.build();
     }
 
     Access access() {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,17 +19,23 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.exception.SdkServiceException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** An {@link ObjectStore} on the AWS SDK, for the S3 stores that OpenDAL cannot use. */
+/** The {@link ObjectStore} for S3. It uses the AWS SDK, because OpenDAL lacks private certificate authorities and EKS Pod Identity. */
 final class S3Store implements ObjectStore {
     private static final int CAUSES_MAX = 8;
 
     private final StoreSettings settings;
     private final Duration deadline;
+    private final Map<String, String> environment;
     private final Bandwidth bandwidth = new Bandwidth();
     private @Nullable S3Bucket bucket; // Guarded by this.
     private boolean isClosed; // Guarded by this.
 
     S3Store(StoreSettings settings, Duration deadline) {
+        this(settings, deadline, System.getenv());
+    }
+
+    S3Store(StoreSettings settings, Duration deadline, Map<String, String> environment) {
+        this.environment = environment;
         this.settings = settings;
         this.deadline = deadline;
     }
@@ -150,7 +157,7 @@ final class S3Store implements ObjectStore {
         }
         if (bucket == null) {
             try {
-                bucket = new S3Bucket(access());
+                bucket = new S3Bucket(access(), environment);
             } catch (RuntimeException e) {
                 throw Failures.of(settings, "open it", e.toString());
             }
@@ -161,8 +168,7 @@ final class S3Store implements ObjectStore {
     private S3Bucket.Access access() throws StoreException {
         try {
             return new S3Bucket.Access(
-                    Service.of(settings, System.getenv()),
-                    settings.authorityFile().map(Authorities::read));
+                    Service.of(settings, environment), settings.authorityFile().map(Authorities::read));
         } catch (IllegalArgumentException e) {
             throw Failures.unusable(e);
         }

@@ -49,6 +49,7 @@ record Service(String scheme, Map<String, String> options) {
         };
     }
 
+    /** The AWS SDK reads the address and the keys. The other options let tests run OpenDAL, whose clouds they lack, against an S3 server. */
     private static Service s3(StoreSettings settings, Credentials credentials, Map<String, String> options) {
         options.put("region", settings.region().orElse("us-east-1"));
         options.put("checksum_algorithm", "md5"); // Object Lock demands a checksum, and every S3 server knows this one.

@@ -32,11 +32,6 @@ public record StoreSettings(
         return location.startsWith("s3://");
     }
 
-    boolean hasUnderscoreInHostOrRegion() {
-        return endpoint.orElse("").matches("https?://[^/]*_.*")
-                || region.orElse("").contains("_");
-    }
-
     /** Throws {@link IllegalArgumentException} if a value is malformed or the credentials are missing. It does not contact the store. */
     public void check() {
         var _ = Service.of(this, System.getenv());

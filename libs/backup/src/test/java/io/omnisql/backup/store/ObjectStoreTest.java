@@ -35,6 +35,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
 class ObjectStoreTest {
@@ -93,21 +95,22 @@ class ObjectStoreTest {
         }
     }
 
-    @Test
-    void s3StoresObjectsAndTellsItsFailuresApart() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void s3StoresObjectsAndTellsItsFailuresApart(boolean usesSdk) throws IOException {
         try (Minio minio = Minio.start(folder);
-                ObjectStore store = ObjectStore.open(minio.settings("a/prefix"))) {
+                ObjectStore store = open(minio.settings("a/prefix"), usesSdk)) {
             storesListsAndDeletes(store);
 
             Path file = Files.writeString(
                     folder.resolve("wrong"), minio.credentials().replace("KEY=", "KEY=wrong"));
-            try (ObjectStore refused = ObjectStore.open(at(minio.location("a"), minio.endpoint(), file))) {
+            try (ObjectStore refused = open(at(minio.location("a"), minio.endpoint(), file), usesSdk)) {
                 assertThat(failureOf(refused).kind()).isEqualTo(StoreException.Kind.DENIED);
                 Files.writeString(file, minio.credentials());
                 var _ = failureOf(refused); // The failure makes the store read the file again.
                 refused.put("key", CONTENT);
             }
-            try (ObjectStore lost = ObjectStore.open(at("s3://no-such-bucket", minio.endpoint(), file))) {
+            try (ObjectStore lost = open(at("s3://no-such-bucket", minio.endpoint(), file), usesSdk)) {
                 assertThat(failureOf(lost)).hasMessageContaining("bucket");
             }
 
@@ -119,9 +122,9 @@ class ObjectStoreTest {
     @Test
     void closingAStoreFailsNoRequestOfAnother() throws IOException {
         try (Minio minio = Minio.start(folder);
-                ObjectStore store = ObjectStore.open(minio.settings("shared"))) {
+                ObjectStore store = new OpenDalStore(minio.settings("shared"), Deadline.SMALL_REQUEST)) {
             for (int round = 0; round < 100; round++) {
-                try (ObjectStore other = ObjectStore.open(minio.settings("shared"))) {
+                try (ObjectStore other = new OpenDalStore(minio.settings("shared"), Deadline.SMALL_REQUEST)) {
                     other.put("key", CONTENT);
                 }
                 assertThat(store.get("key")).contains(CONTENT);
@@ -230,15 +233,16 @@ class ObjectStoreTest {
         }
     }
 
-    @Test
-    void serverWithoutSpaceIsReportedAsFull() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void serverWithoutSpaceIsReportedAsFull(boolean usesSdk) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.sendResponseHeaders(507, -1);
             exchange.close();
         });
         server.start();
-        try (ObjectStore store = ObjectStore.open(s3At(server.getAddress().getPort()))) {
+        try (ObjectStore store = open(s3At(server.getAddress().getPort()), usesSdk)) {
             assertThat(failureOf(store).kind()).isEqualTo(StoreException.Kind.FULL);
         } finally {
             server.stop(0);
@@ -270,6 +274,11 @@ class ObjectStoreTest {
             assertThat(old).doesNotExist();
             assertThat(fresh).exists();
         }
+    }
+
+    /** OpenDAL serves the clouds for which no server is at hand, so it is tested with S3 too. */
+    static ObjectStore open(StoreSettings s3, boolean usesSdk) {
+        return usesSdk ? ObjectStore.open(s3) : new OpenDalStore(s3, Deadline.SMALL_REQUEST);
     }
 
     private StoreSettings s3At(int port) throws IOException {

@@ -50,6 +50,14 @@ class S3StoreTest {
     }
 
     @Test
+    void prefixMayHaveCharactersThatAUrlEncodes() throws IOException {
+        try (ObjectStore store = ObjectStore.open(minio.settings("a b+c=d"))) {
+            ObjectStoreTest.storesListsAndDeletes(store);
+        }
+        assertThat(minio.bucketFolder().resolve("a b+c=d/a/two")).exists();
+    }
+
+    @Test
     void replacedAuthorityAndCredentialsNeedNoRestart() throws IOException {
         Path trusted = PrivateAuthority.createIn(folder).file();
         Path keys =

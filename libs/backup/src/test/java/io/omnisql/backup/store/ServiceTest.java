@@ -70,21 +70,6 @@ class ServiceTest {
         assertThatThrownBy(settings::check).hasMessageContaining(message);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "http://my_store.invalid,  here,    OpenDalStore",
-        "http://store.invalid,     my_site, OpenDalStore",
-        "http://store.invalid/a_b, here,    S3Store"
-    })
-    void workloadIdentityUsesOpenDalForNamesThatTheSdkRefuses(String endpoint, String region, String expected) {
-        var settings = new StoreSettings(
-                "s3://b", Optional.of(endpoint), Optional.of(region), Optional.empty(), true, Optional.empty());
-
-        try (ObjectStore store = ObjectStore.open(settings)) {
-            assertThat(store.getClass().getSimpleName()).isEqualTo(expected);
-        }
-    }
-
     @Test
     void credentialsComeFromAFileOrAFolderInsteadOfTheEnvironment() throws IOException {
         Path file = Files.writeString(

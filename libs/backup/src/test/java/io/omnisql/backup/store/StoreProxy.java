@@ -73,9 +73,7 @@ public final class StoreProxy implements AutoCloseable {
 
     /** Opens a location behind this proxy with the AWS SDK or with OpenDAL. */
     public ObjectStore open(String location, boolean usesSdk) {
-        return usesSdk
-                ? new S3Store(settingsAt(location), Deadline.SMALL_REQUEST)
-                : new OpenDalStore(settingsAt(location), Deadline.SMALL_REQUEST);
+        return ObjectStoreTest.open(settingsAt(location), usesSdk);
     }
 
     private int serve(Socket client) throws IOException, InterruptedException {
