@@ -5,6 +5,7 @@ import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.session.RequestListener.ReadPlace;
 import io.omnisql.node.session.RequestListener.WriteOutcome;
 import io.omnisql.node.session.backend.KeyedWrite;
+import io.omnisql.node.session.backend.RequestContent;
 import io.omnisql.node.session.backend.Script;
 import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.backend.SessionState;
@@ -271,10 +272,11 @@ final class Execution {
     }
 
     private void runKeyed(Route.Run run, Target target) {
+        var content = new RequestContent(request, state.statements().all(), state.dialect());
         Exchange exchange = announced(target);
         String key = Objects.requireNonNull(run.settings().idempotencyKey());
         var write = new KeyedWrite(session.targets(), target, request, key, start(run, effects, request));
-        Future<List<Buffer>> answers = write.run(effects.mayCommit());
+        Future<List<Buffer>> answers = write.run(effects.mayCommit(), content);
         await(new Calling(target), answers, answered -> {
             if (answered.succeeded()) {
                 usesKey = write.hasUsedKey();

@@ -2,6 +2,7 @@ package io.omnisql.postgres.protocol;
 
 /** The SQLSTATE codes that OmniSQL uses, with the names of PostgreSQL's appendix A. */
 public final class SqlState {
+    public static final String WARNING = "01000";
     public static final String CONNECTION_FAILURE = "08006";
     public static final String PROTOCOL_VIOLATION = "08P01";
     public static final String FEATURE_NOT_SUPPORTED = "0A000";

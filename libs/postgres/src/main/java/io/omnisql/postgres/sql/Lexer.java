@@ -49,7 +49,8 @@ public final class Lexer {
         return dialect;
     }
 
-    Token token() {
+    /** The kind of the current token. */
+    public Token token() {
         return token;
     }
 

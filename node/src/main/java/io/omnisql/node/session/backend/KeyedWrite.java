@@ -24,12 +24,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a request with an idempotency key at the leader. In one transaction block it looks the key up, and then either repeats the stored
- * result, or runs the request and stores its result. So it can simply be run again after a failover. Event loop only.
+ * result, or runs the request and stores its result. So it can simply be run again after a failover. It refuses a key whose {@link
+ * Fingerprint} is that of another request. Event loop only.
  */
 public final class KeyedWrite {
     private static final Duration INSTALLATION_MAX = Duration.ofSeconds(30);
@@ -52,6 +54,11 @@ public final class KeyedWrite {
             SqlState.PROGRAM_LIMIT_EXCEEDED,
             "the result of a write with an idempotency key is larger than " + (Target.ANSWER_BYTES_MAX >> 20) + " MiB",
             "The write was rolled back. Return fewer rows or columns.");
+
+    private static final SqlError NOT_COMPARED = SqlError.withHint(
+            SqlState.WARNING,
+            "the idempotency key was used through an earlier release, so this request was not compared with the first one",
+            "This is the first result, and nothing was written.");
 
     private final Targets targets;
     private final Target target;
@@ -84,9 +91,10 @@ public final class KeyedWrite {
      *
      * @param isWrite false for a query, which uses the key only if its functions write
      */
-    public Future<List<Buffer>> run(boolean isWrite) {
-        return claim(INSTALLATIONS.size())
-                .compose(stored -> stored == null ? execute(isWrite) : repeat(stored))
+    public Future<List<Buffer>> run(boolean isWrite, RequestContent content) {
+        return new ParameterConversion(content, this::call)
+                .fingerprint()
+                .compose(own -> claim(INSTALLATIONS.size()).compose(stored -> answer(own, stored, isWrite)))
                 .recover(this::abort)
                 .map(ignored -> Stream.concat(answers.stream(), reports.values().stream())
                         .toList());
@@ -122,7 +130,34 @@ public final class KeyedWrite {
                 });
     }
 
-    private Future<Void> execute(boolean isWrite) {
+    private Future<Void> answer(Fingerprint own, byte @Nullable [] stored, boolean isWrite) {
+        if (stored == null) {
+            return execute(result -> commit(result.appendBuffer(own.encode()), isWrite));
+        }
+        Fingerprint first = Fingerprint.in(stored);
+        if (first == null) {
+            return repeat(stored).onSuccess(ignored -> answers.addFirst(BackendMessage.warning(NOT_COMPARED)));
+        }
+        if (first.matches(own)) {
+            return repeat(stored);
+        }
+        if (isWrite) {
+            throw new SqlFailure(StoredResult.MISMATCH);
+        }
+        // A driver may send a query of its own between the key and the retry.
+        return execute(result -> refuseIfWritten().compose(ignored -> commit(result, false)));
+    }
+
+    private Future<Void> refuseIfWritten() {
+        String written = "SELECT WHERE pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL";
+        return call(new Script().add(written).end())
+                .compose(answer -> answer.rows().isEmpty()
+                        ? Future.succeededFuture()
+                        : Future.failedFuture(new SqlFailure(StoredResult.MISMATCH)));
+    }
+
+    /** @param finish gets the result if the request has succeeded */
+    private Future<Void> execute(Function<Buffer, Future<Void>> finish) {
         return call(described(true)).compose(answer -> {
             Buffer result = Buffer.buffer();
             Iterator<Boolean> isNodes = descriptions();
@@ -138,7 +173,7 @@ public final class KeyedWrite {
                     answers.add(message);
                 }
             }
-            return checked(answer).error() == null ? commit(result, isWrite) : rollBack();
+            return checked(answer).error() == null ? finish.apply(result) : rollBack();
         });
     }
 

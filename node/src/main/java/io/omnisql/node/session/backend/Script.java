@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,21 @@ public final class Script {
     /** Prepares a statement for {@link #execute}. */
     Script prepare(String sql, List<Integer> types) {
         messages.appendBuffer(CLOSE).appendBuffer(FrontendMessage.parse(STATEMENT, sql, types));
+        return this;
+    }
+
+    /** Prepares a query that returns its parameters, by which PostgreSQL converts values between their formats. */
+    Script prepareEcho(List<Integer> types) {
+        return prepare(
+                IntStream.rangeClosed(1, types.size())
+                        .mapToObj(number -> "$" + number)
+                        .collect(Collectors.joining(", ", "SELECT ", "")),
+                types);
+    }
+
+    /** Asks for the types of the prepared statement. */
+    Script describe() {
+        messages.appendBuffer(FrontendMessage.describe('S', STATEMENT));
         return this;
     }
 

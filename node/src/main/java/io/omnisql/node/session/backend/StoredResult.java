@@ -10,8 +10,6 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The first result of a keyed statement: its RowDescription if it has columns, its rows, and its last message. */
@@ -24,7 +22,7 @@ record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer comp
             "the idempotency key was already used for a different request",
             "Use a new key for each write.");
 
-    /** Splits what was stored. A role can store any bytes under its own keys, so they are checked. */
+    /** Splits what was stored, without its {@link Fingerprint}. A role can store any bytes under its own keys, so they are checked. */
     static List<StoredResult> parse(byte[] stored) {
         List<StoredResult> results = new ArrayList<>();
         Frames frames = Frames.of(Buffer.buffer(stored));
@@ -68,10 +66,7 @@ record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer comp
         if (rows.isEmpty() || formats.equals(wantedFormats)) {
             return null;
         }
-        String select = IntStream.rangeClosed(1, types.size())
-                .mapToObj(number -> "$" + number)
-                .collect(Collectors.joining(", ", "SELECT ", ""));
-        Script script = new Script().prepare(select, types);
+        Script script = new Script().prepareEcho(types);
         rows.forEach(row -> script.execute(formats, BackendMessage.values(row), wantedFormats));
         return script.end();
     }

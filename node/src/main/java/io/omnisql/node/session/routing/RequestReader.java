@@ -340,7 +340,8 @@ public final class RequestReader {
                 && statements.getFirst().name().equals(ClientSettings.PREFIX + "*");
     }
 
-    private static String truncated(String name) {
+    /** A raw name as PostgreSQL keeps it. */
+    public static String truncated(String name) {
         return name.length() > NAME_BYTES_MAX ? name.substring(0, NAME_BYTES_MAX) : name;
     }
 }
