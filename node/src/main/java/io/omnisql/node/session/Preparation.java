@@ -150,11 +150,15 @@ final class Preparation {
 
     /** The error for a part that cannot leave the standby, if it needs the primary. A pin lets the client's next attempt succeed. */
     private @Nullable SqlError refusalAtStandby(Request part) {
-        Footprint footprint = state.isPinning() ? state.footprintAtStandby(part.executed()) : Footprint.NONE;
+        Footprint reached = state.footprintAtStandby(part.executed());
+        Footprint footprint = state.isPinning() ? reached : Footprint.NONE;
         Pin pin = footprint.pin();
         if (pin != null && !replication.isReadReplica()) {
             state.pinFor(pin);
             return Errors.needsPrimary(pin);
+        }
+        if (reached.traits().contains(Trait.CATCHES_STANDBY_ERROR) && !replication.isReadReplica()) {
+            return Errors.CATCHES_STANDBY_ERROR;
         }
         return footprint.traits().contains(Trait.ADVISORY_LOCK)
                 ? Router.lockRefusal(replication.isReadReplica())
@@ -298,7 +302,7 @@ final class Preparation {
                 attempt.complete(new Retry());
             } else if (refusal != null) {
                 attempt.complete(new Refused(refusal));
-            } else if (isLastResort(run) || (read.succeeded() && suitsStandby())) {
+            } else if (isLastResort(run) || (read.succeeded() && suitsStandby(target))) {
                 attempt.complete(new Ready(run, target));
             } else {
                 requirePrimary();
@@ -325,11 +329,20 @@ final class Preparation {
         };
     }
 
-    private boolean suitsStandby() {
+    private boolean suitsStandby(Target target) {
         Footprint footprint = state.footprintAtStandby(request.executed());
+        Pin pin = footprint.pin();
         return !footprint.traits().contains(Trait.ADVISORY_LOCK)
                 && !footprint.traits().contains(Trait.SLOT)
-                && (footprint.pin() == null || !state.isPinning());
+                && !footprint.traits().contains(Trait.CATCHES_REFUSAL)
+                && (state.isPinning() ? pin == null : !callsUnreadCode(target, pin));
+    }
+
+    /** Such a function may catch the standby's refusal of its write. */
+    private boolean callsUnreadCode(Target target, @Nullable Pin pin) {
+        return (!state.knowsCodeAt(target) || (pin != null && pin.reason() == Pin.Reason.UNREAD_CODE))
+                && request.executed().stream()
+                        .anyMatch(statement -> !statement.routines().isEmpty());
     }
 
     /** Whether no other server could run the request. */

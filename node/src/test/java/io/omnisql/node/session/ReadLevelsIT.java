@@ -34,6 +34,8 @@ class ReadLevelsIT {
                     CREATE UNLOGGED TABLE cache AS SELECT 7;
                     CREATE FUNCTION add() RETURNS boolean LANGUAGE plpgsql AS
                       'BEGIN INSERT INTO t VALUES (0); RETURN pg_is_in_recovery(); END';
+                    CREATE FUNCTION try_add() RETURNS boolean LANGUAGE plpgsql AS
+                      'BEGIN RETURN add(); EXCEPTION WHEN OTHERS THEN RETURN true; END';
                     CREATE FUNCTION try_lock() RETURNS boolean RETURN pg_try_advisory_xact_lock(1);
                     CREATE FUNCTION enter(text) RETURNS text LANGUAGE sql AS $$SELECT set_config('app.tenant', $1, false)$$""");
         }
@@ -61,6 +63,7 @@ class ReadLevelsIT {
     @ValueSource(
             strings = {
                 "SELECT add()",
+                "SELECT try_add()",
                 "SELECT pg_is_in_recovery() FROM cache",
                 "SELECT pg_is_in_recovery() WHERE txid_current() > 0",
                 "SELECT pg_is_in_recovery() WHERE pg_try_advisory_xact_lock(1)",

@@ -20,8 +20,7 @@ final class Source {
     private static final Set<String> AFTER_VARIABLE = Set.of(":", "=", ".", "[", "end", "else", "when");
     private static final Set<String> AFTER_STATIC_EXECUTE = Set.of("function", "procedure", "on");
     private static final Set<String> TRANSACTION_SCOPES = Set.of("local", "transaction", "constraints");
-    private static final Set<String> WRITES =
-            Set.of("insert", "update", "delete", "merge", "truncate", "copy", "refresh");
+    static final Set<String> WRITES = Set.of("insert", "update", "delete", "merge", "truncate", "copy", "refresh");
 
     /** Strings begin with {@link #STRING}. */
     private final List<String> tokens = new ArrayList<>();
@@ -42,7 +41,7 @@ final class Source {
                 parentheses.push(i);
             } else if (at(i).equals(")") && !parentheses.isEmpty()) {
                 add(call(parentheses.pop(), i));
-            } else if (BEFORE_STATEMENT.contains(at(i - 1)) && !AFTER_VARIABLE.contains(at(i + 1))) {
+            } else if (beginsStatement(i)) {
                 add(statement(i));
             }
             add(clause(i));
@@ -56,6 +55,15 @@ final class Source {
 
     Footprint footprint() {
         return footprint;
+    }
+
+    List<String> tokens() {
+        return tokens;
+    }
+
+    /** Whether the token at this index may be the first of a statement. */
+    boolean beginsStatement(int index) {
+        return BEFORE_STATEMENT.contains(at(index - 1)) && !AFTER_VARIABLE.contains(at(index + 1));
     }
 
     private Words.Builder split(String text, Dialect dialect) {

@@ -123,6 +123,10 @@ public record Statement(
         OPAQUE,
         /** The node has not read it, so it may even end a block. */
         UNREAD,
+        /** It may catch the error with which a standby refuses it, for example for a write. */
+        CATCHES_REFUSAL,
+        /** It may catch an error that the primary does not raise in a READ ONLY transaction either. */
+        CATCHES_STANDBY_ERROR,
         CREATES_TABLESPACE,
         READ_ONLY,
         /** It asks for READ WRITE or SERIALIZABLE, or for pg_prepared_xacts, which is empty on a standby. */

@@ -20,7 +20,8 @@ public final class StoredCode {
     private static final Map<String, Footprint> BUILT_IN = builtIn();
 
     /** The built-in functions whose calls in parsed expressions must become definitions, apart from set_config. */
-    public static final Set<String> TRACKED = Set.copyOf(Statement.union(BUILT_IN.keySet(), Classifier.ID_FUNCTIONS));
+    public static final Set<String> TRACKED = Set.copyOf(
+            Statement.union(Statement.union(BUILT_IN.keySet(), Classifier.ID_FUNCTIONS), CaughtErrors.FUNCTIONS));
 
     /** That of a database without code of its own. */
     public static final StoredCode EMPTY = new StoredCode(List.of());
@@ -53,18 +54,27 @@ public final class StoredCode {
         add(Use.WRITE.code("pg_settings"), Footprint.of(Trait.SETTINGS), changed);
         add(Words.TOO_MANY, Footprint.of(Reason.UNREAD_CODE), changed);
         Map<Integer, Set<Integer>> users = new HashMap<>();
+        var caught = new CaughtErrors();
         for (Definition definition : definitions) {
             int user = definition.use.code(definition.name);
             Footprint own = Footprint.of(Reason.FOREIGN_CODE);
             if (definition.source != null) {
                 var source = new Source(definition.source, Dialect.STANDARD);
                 own = source.footprint().unbound();
+                caught.add(user, source);
                 for (int word : source.words().codes()) {
                     users.computeIfAbsent(word, _ -> new HashSet<>()).add(user);
                 }
             }
             add(user, own.in(definition.name), changed);
         }
+        byWord.forEach((word, own) -> {
+            Pin pin = own.pin();
+            if (pin != null) {
+                caught.addUnknown(word, pin.reason());
+            }
+        });
+        caught.find(users).forEach((word, footprint) -> add(word, footprint, changed));
         while (!changed.isEmpty()) {
             int word = changed.remove();
             add(word | Words.WRITTEN, behind(word), changed);

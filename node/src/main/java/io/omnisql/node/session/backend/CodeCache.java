@@ -48,7 +48,7 @@ public final class CodeCache {
               UNION ALL SELECT oid, xmin::text FROM pg_type WHERE oid >= 16384 AND typtype = 'd'
               UNION ALL SELECT inhrelid, xmin::text FROM pg_inherits
               UNION ALL SELECT objid, xmin::text FROM pg_depend WHERE refclassid = 'pg_proc'::regclass
-              UNION ALL SELECT oid, relname::text FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'f')
+              UNION ALL SELECT oid, concat(relname, relpersistence) FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'f')
                 AND (relpersistence <> 't' OR relhastriggers OR relhasrules)) AS part (oid, version)""".formatted(Origin.DATABASE);
 
     private static final String DEFINITIONS = Script.resource("stored-code.sql");

@@ -150,6 +150,11 @@ public final class SessionState {
         return footprint(Site.STANDBY, planned);
     }
 
+    /** Whether the node has the code that this target's last request has seen. */
+    public boolean knowsCodeAt(Target target) {
+        return cache(target.site()).current(target) != null;
+    }
+
     /** Whether the statements reach a function of replication slots, according to the primary's code as it was last read. */
     public boolean reachesSlots(List<Statement> planned) {
         return footprint(Site.LEADER, planned).traits().contains(Trait.SLOT);

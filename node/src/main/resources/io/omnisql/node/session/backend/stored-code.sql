@@ -54,6 +54,12 @@ definition (name, use, source) AS (
   UNION ALL SELECT relname, 'ANY', NULL
     FROM pg_foreign_table JOIN pg_class c ON c.oid = ftrelid JOIN pg_foreign_server s ON s.oid = ftserver
       JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw JOIN routine ON routine.oid = fdwhandler
+  -- For CaughtErrors, "insert" stands for a write, and "notify" for anything else that a standby refuses.
+  UNION ALL SELECT proname, 'CALL', 'insert' FROM pg_proc
+    WHERE oid < 16384 AND provolatile = 'v' AND proname !~ 'random|uuid|^(clock_timestamp|timeofday|set_config|pg_sleep.*)$'
+  UNION ALL SELECT relname, 'ANY', 'notify' FROM pg_class WHERE relpersistence = 'u' AND relkind IN ('r', 'S')
+  UNION ALL SELECT routine.proname, use, 'insert; exception when others'
+    FROM routine JOIN pg_proc USING (oid) JOIN pg_language l ON l.oid = prolang WHERE lanispl AND source IS NULL
   -- PostgreSQL records no dependency on a built-in function. Only calls of set_config are turned into SQL, because that locks their tables.
   UNION ALL SELECT name, use, CASE WHEN called[1]::oid <> 'set_config'::regproc THEN called[1]::oid::regproc || '(' ELSE CASE class
       WHEN 'pg_rewrite'::regclass THEN pg_get_ruledef(id)
