@@ -39,8 +39,7 @@ final class OldDatabase implements AutoCloseable {
 
     private OldDatabase(PostgresServer server) throws IOException {
         this.server = server;
-        this.session = PostgresSession.open(
-                server.socketAddress(), Names.SUPERUSER, Names.DATABASE, SESSION_OPTIONS, STEP_MAX);
+        this.session = Superuser.open(server.socketAddress(), Names.DATABASE, SESSION_OPTIONS, STEP_MAX);
         session.deadline(STEP_MAX);
     }
 

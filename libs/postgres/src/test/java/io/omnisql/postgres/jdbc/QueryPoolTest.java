@@ -94,6 +94,21 @@ class QueryPoolTest {
     }
 
     @Test
+    void ownSessionsReturnToTheServersValuesAndKeepTheirStack() throws IOException {
+        try (PostgresSession administrator = postgres.session()) {
+            administrator.execute("CREATE DATABASE logged");
+            administrator.execute("""
+                    ALTER DATABASE logged SET log_parameter_max_length = 100;
+                    ALTER DATABASE logged SET max_stack_depth = '1MB'""");
+        }
+
+        try (PostgresSession own = postgres.server().session("logged", SOON)) {
+            assertThat(own.single("SHOW log_parameter_max_length")).isEqualTo("0");
+            assertThat(own.single("SHOW max_stack_depth")).isEqualTo("1MB");
+        }
+    }
+
+    @Test
     void loginsBehindARenameLeaveNoBackends() throws IOException {
         try (PostgresSession owner = postgres.session()) {
             owner.execute("CREATE DATABASE renamed");

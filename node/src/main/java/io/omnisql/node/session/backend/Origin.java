@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.postgres.client.SessionDefaults;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Messages;
 import io.vertx.core.buffer.Buffer;
@@ -34,6 +35,10 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
 
     /** The script that every new PostgreSQL session runs first. */
     static final Buffer SCRIPT = Survey.script().add(READ).end();
+
+    /** The same for the superuser, whose sessions ignore what the owner of a database has set. */
+    static final Buffer SUPERUSER_SCRIPT =
+            Script.readCommitted().add(SessionDefaults.IGNORE).closed().appendBuffer(SCRIPT);
 
     private static final Set<String> TEXT_FORMATS =
             Set.of("client_encoding", "standard_conforming_strings", "DateStyle", "IntervalStyle", "TimeZone");

@@ -3,6 +3,8 @@ package io.omnisql.node.session.backend;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
+import io.omnisql.postgres.client.SessionDefaults;
+import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.SqlError;
@@ -10,14 +12,17 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
+import io.omnisql.postgres.server.Names;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The PostgreSQL sessions of one client: at most one at each site, opened when it is first needed. Event loop only. */
@@ -31,10 +36,16 @@ public final class Targets {
             "terminating connection: the database of this session was dropped or renamed",
             "Connect again.");
 
+    /** {@link SessionDefaults} cannot find the settings {@code omnisql.*}. An empty one stands for the node's default. */
+    private static final String NO_OWN_DEFAULTS = ClientSettings.NAMES.stream()
+            .map(name -> "-c " + ClientSettings.PREFIX + name + "= ")
+            .collect(Collectors.joining());
+
     private final Context loop;
     private final Servers servers;
     private final Target.Owner owner;
     private final Map<String, String> parameters;
+    private final boolean isSuperuser;
     private final Map<Site, Target> bySite = new EnumMap<>(Site.class);
     private @Nullable Origin origin;
 
@@ -46,7 +57,11 @@ public final class Targets {
         this.loop = loop;
         this.servers = servers;
         this.owner = owner;
-        this.parameters = parameters;
+        this.isSuperuser = Names.SUPERUSER.equals(parameters.get("user"));
+        this.parameters = new LinkedHashMap<>(parameters);
+        if (isSuperuser) { // The later options and all other parameters take precedence.
+            this.parameters.put("options", NO_OWN_DEFAULTS + parameters.getOrDefault("options", ""));
+        }
     }
 
     /** The open target at this site, if any. */
@@ -63,7 +78,8 @@ public final class Targets {
         }
         var target = new Target(loop, server, owner);
         bySite.put(site, target);
-        return target.open(startup(origin == null ? parameters : origin.addTo(parameters)), Origin.SCRIPT, limit)
+        Buffer script = isSuperuser ? Origin.SUPERUSER_SCRIPT : Origin.SCRIPT;
+        return target.open(startup(origin == null ? parameters : origin.addTo(parameters)), script, limit)
                 .map(greeting -> opened(target, greeting))
                 .onFailure(refused -> target.close(true))
                 .recover(failure -> Future.failedFuture(refusal(target, failure)));
@@ -90,14 +106,15 @@ public final class Targets {
         return servers.replication().time();
     }
 
-    /** Runs one Query in a session of its own, on the server and in the database of the target. */
+    /** Runs one Query in a superuser's session of its own, on the server and in the database of the target. */
     Future<Answer> runBeside(Target target, Map<String, String> startup, String sql, Duration limit) {
         var all = new HashMap<>(startup);
         String database = parameters.getOrDefault("database", "");
         all.put("database", database.isEmpty() ? parameters.getOrDefault("user", "") : database);
         // The owner only handles its events: the messages and the loss of this target are not the client's.
         var beside = new Target(loop, target.server(), event -> owner.handle(event));
-        return beside.open(startup(all), FrontendMessage.query(sql), limit).andThen(done -> beside.close(true));
+        return beside.open(startup(all), FrontendMessage.query(SessionDefaults.IGNORE + ";" + sql), limit)
+                .andThen(done -> beside.close(true));
     }
 
     /** Ends the targets whose server has been replaced. */
