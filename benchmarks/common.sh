@@ -32,10 +32,7 @@ sql() { psql -X -qAt -v ON_ERROR_STOP=1 "$@"; }
 # bench OPTION...: runs pgbench. Its output goes to $work/out and is printed if it fails.
 bench() { pgbench "$@" >"$work/out" 2>&1 || fail "pgbench failed: $(tail "$work/out")"; }
 
-# The transactions per second of the last pgbench.
-last_rate() { awk '/^tps/ { print $3 }' "$work/out"; }
-
-# record WORK SYSTEM CONNECTIONS ROUND VALUE: prints a measurement on both outputs, and adds it to the file of targets.sh.
+# record WORK SYSTEM CONNECTIONS ROUND VALUE: prints a measurement on both outputs, and adds it to the file of compare.py --targets.
 record() {
   echo "$1|$2|$3|$4|$5" >>"${RESULTS:-/dev/null}"
   echo "$2|$3|$4|$5" >&2

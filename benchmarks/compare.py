@@ -9,17 +9,18 @@ example:
 """
 
 import argparse
+import shutil
 import signal
 import subprocess
 import sys
 from collections.abc import Callable, Collection
 from contextlib import ExitStack
 from pathlib import Path
-from typing import TypeVar
+from typing import TextIO, TypeVar
 
-from comparison import report
-from comparison.figures import Failure
-from comparison.scenarios import BASELINES, SCENARIOS, Runner, Scenario
+from comparison import report, targets
+from comparison.figures import Failure, Row
+from comparison.scenarios import BASELINES, SCENARIOS, Runner, Scenario, names_in, turn_of
 from comparison.servers import OTHER, RIVALS, SYSTEMS, Servers
 
 T = TypeVar("T")
@@ -51,8 +52,8 @@ def one_of(names: Collection[str]) -> Callable[[str], str]:
 
 
 def several(parse: Callable[[str], T]) -> Callable[[str], list[T]]:
-    """An argument whose values are separated by commas."""
-    return lambda text: list(dict.fromkeys(map(parse, text.split(","))))
+    """An argument whose values are separated by commas or spaces."""
+    return lambda text: list(dict.fromkeys(map(parse, text.replace(",", " ").split() or [text])))
 
 
 def setting(text: str) -> tuple[str, str]:
@@ -73,14 +74,16 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, epilog=legend(), formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
     add("scenarios", nargs="*", type=one_of(SCENARIOS), metavar="SCENARIO", help="default: all")
-    add("--systems", type=several(one_of(SYSTEMS)), metavar="NAME,...", help="default: leader; for reads follower")
-    add("--rivals", type=several(one_of(RIVALS)), metavar="NAME,...", help="default: baseline; for reads pgbouncer")
-    add("--connections", type=several(number(1, 96)), default="1,16,64", metavar="N,...", help="default: %(default)s")
-    add("--turns", type=number(2, 1000), default=20, metavar="N", help="turns of each load (default: %(default)s)")
+    add("--systems", type=several(one_of(SYSTEMS)), metavar="NAME,...", help="default: leader; for reads follower, for read-levels each level")
+    add("--rivals", type=several(one_of(RIVALS)), metavar="NAME,...", help="default: baseline; for reads, read-levels and logins pgbouncer")
+    add("--connections", type=several(number(1, 1000)), default="1,16,64", metavar="N,...", help="default: %(default)s")
+    add("--turns", type=number(1, 1000), default=20, metavar="N", help="turns of each load (default: %(default)s)")
     add("--turn-millis", type=number(50, 10_000), default=500, metavar="N", help="length of a turn (default: %(default)s)")
-    add("--warm-up", type=number(0, 600), default=75, metavar="SECONDS", help="for each system and script (default: %(default)s)")
+    add("--measured-seconds", type=number(1, 3600), metavar="N", help="the part of a turn that counts, instead of --turn-millis")
+    add("--run-in-seconds", type=number(0, 3600), metavar="N", help="the part before it (default: a fifth of the turn)")
+    add("--warm-up", type=number(0, 3600), default=75, metavar="SECONDS", help="for each system and script (default: %(default)s)")
     add("--migrations", type=number(1, 100), default=6, metavar="N", help="turns of the scenario migration (default: %(default)s)")
-    add("--flush-micros", type=number(1, 100_000), default=2000, metavar="N", help="added to each slow flush (default: %(default)s)")
+    add("--flush-micros", type=number(0, 9_999_999), default=2000, metavar="N", help="added to each slow flush (default: %(default)s)")
     add("--scale", type=number(1, 1000), default=20, metavar="N", help="of pgbench's tables (default: %(default)s)")
     add("--protocol", choices=("simple", "extended", "prepared"), default="prepared", help="of pgbench (default: %(default)s)")
     add("--other-checkout", type=Path, default=ROOT, metavar="FOLDER", help="the code of the second cluster (default: this checkout)")
@@ -88,12 +91,16 @@ def parse_options() -> argparse.Namespace:
     add("--port-offset", type=number(0, 40_000), default=8900, metavar="N", help="added to the ports of a local cluster (default: %(default)s)")
     add("--output", type=Path, default=ROOT / "results/compare", metavar="FOLDER", help="default: results/compare")
     add("--combine", type=Path, nargs="+", metavar="FILE", help="measure nothing, but make one table and chart of several results.json")
-    return parser.parse_args()
+    add("--targets", action="store_true", help="run all benchmarks that have a target, also large.sh and failover.sh, and print results and targets")
+    options = parser.parse_args()
+    if options.targets and (options.scenarios or options.systems or options.rivals or options.combine):
+        parser.error("--targets chooses the scenarios, systems and rivals itself")
+    return options
 
 
 def start_servers(resources: ExitStack, options: argparse.Namespace, scenarios: list[Scenario]) -> list[Servers]:
     """Starts only what the scenarios need."""
-    names = {name for scenario in scenarios for side in scenario.sides(options) for name in side}
+    names = {name for scenario in scenarios for name in names_in(scenario.pairs(options))}
     has_other = any(name.startswith(OTHER) for name in names)
     if not has_other and (options.other_setting or options.other_checkout != ROOT):
         raise Failure("the options of the second cluster need the rival other-leader or other-follower")
@@ -105,21 +112,40 @@ def start_servers(resources: ExitStack, options: argparse.Namespace, scenarios: 
     return servers
 
 
-def measure(options: argparse.Namespace) -> None:
+def measure(options: argparse.Namespace, scenarios: list[Scenario], out: TextIO) -> dict[Scenario, list[Row]]:
     """Prints each row at once, and writes the files if the clusters have kept their leaders."""
-    scenarios = [scenario for name, scenario in SCENARIOS.items() if name in (options.scenarios or SCENARIOS)]
-    rows = []
+    rows: dict[Scenario, list[Row]] = {scenario: [] for scenario in scenarios}
     with ExitStack() as resources:
         servers = start_servers(resources, options, scenarios)
         runner = Runner(options, servers)
-        print(report.HEADER, flush=True)
+        print(report.HEADER, file=out, flush=True)
         for scenario in scenarios:
             for row in runner.measure(scenario):
-                rows.append(row)
-                print(report.table_line(row), flush=True)
+                rows[scenario].append(row)
+                print(report.table_line(row), file=out, flush=True)
         memory = [each.finish() for each in servers]
-    print(f"\n{servers[0].machine}. {options.turns} turns of {options.turn_millis} ms. Largest Java process of the cluster: {memory[0]} MiB.")
-    report.save(options.output, servers[0].machine, rows)
+    turns = f"{options.turns} turns of {1000 * turn_of(options)[0]:.0f} ms"
+    print(f"\n{servers[0].machine}. {turns}. Largest Java process of the cluster: {memory[0]} MiB.", file=out)
+    report.save(options.output, servers[0].machine, [row for each in rows.values() for row in each])
+    return rows
+
+
+def measure_targets(options: argparse.Namespace) -> None:
+    """Prints the table of the targets, also if a part has failed. The tables of the parts go to standard error."""
+    for program in targets.PROGRAMS:
+        if shutil.which(program) is None:
+            raise Failure(f"{program} is needed")
+    options.flush_micros = targets.FLUSH_MICROS
+    try:
+        rows = measure(options, list(targets.RATES), sys.stderr)
+    except Failure as failure:
+        print(f"compare.py: {failure}", file=sys.stderr)
+        rows = {}
+    file = options.output / "targets.txt"
+    has_succeeded = targets.run_scripts(file)
+    print(*targets.table(rows, file.read_text(encoding="utf-8").splitlines()), sep="\n")
+    if not rows or not has_succeeded:
+        raise Failure("a benchmark has failed")
 
 
 def main() -> None:
@@ -131,8 +157,10 @@ def main() -> None:
         options.output.mkdir(parents=True, exist_ok=True)
         if options.combine:
             report.save(options.output, *report.load(options.combine))
+        elif options.targets:
+            measure_targets(options)
         else:
-            measure(options)
+            measure(options, [scenario for name, scenario in SCENARIOS.items() if name in (options.scenarios or SCENARIOS)], sys.stdout)
     except (Failure, OSError, subprocess.TimeoutExpired) as failure:
         sys.exit(f"compare.py: {failure}")
     print(f"The table and the chart are in {options.output}", file=sys.stderr)

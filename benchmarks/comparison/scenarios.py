@@ -10,10 +10,11 @@ from pathlib import Path
 
 from .figures import Row, Sample
 from .servers import OTHER, Endpoint, Servers
-from .turns import Load, alternate, in_turns
+from .turns import RUN_IN_SHARE, Load, alternate, in_turns
 
 FOLDER = Path(__file__).resolve().parent.parent
 UPSERTS = f"--file={FOLDER}/upserts.sql"
+TRANSACTIONS = f"--file={FOLDER}/transactions.sql"
 READS = f"--file={FOLDER}/reads.sql"
 TPCB = "--builtin=tpcb-like"
 COLD_SECONDS = 10
@@ -21,6 +22,7 @@ WARM_UP_CONNECTIONS = 16
 # PostgreSQL only has to fill its caches, and a relay in front of warm nodes has little code to compile.
 SHORT_WARM_UP_SHARE = 0.25
 BASELINES = {"baseline", "commit-on", "haproxy", "pgbouncer"}
+PLAIN = BASELINES | {"single"}
 
 
 @dataclass(frozen=True)
@@ -30,14 +32,22 @@ class Scenario:
     title: str
     script: str = ""
     has_slow_flushes: bool = False
-    system: str = "leader"
+    systems: tuple[str, ...] = ("leader",)
     rival: str = "baseline"
+    connections: int | None = None
+    reconnects: bool = False
 
-    def sides(self, options: Namespace) -> tuple[list[str], list[str]]:
-        """The systems and the rivals that take part."""
+    def pairs(self, options: Namespace) -> list[tuple[str, str]]:
+        """Each system that takes part, with each of its rivals."""
+        systems, rivals = options.systems or self.systems, options.rivals or [self.rival]
         if self is COLD:
-            return (options.systems or [self.system])[:1], []  # The nodes are new only once.
-        return options.systems or [self.system], options.rivals or [self.rival]
+            systems, rivals = systems[:1], ["none"]  # The nodes are new only once.
+        return [(system, system if rival == "none" else rival) for system, rival in product(systems, rivals)]
+
+
+def names_in(pairs: Sequence[tuple[str, str]]) -> list[str]:
+    """The systems and then the rivals, each once."""
+    return list(dict.fromkeys(name for side in zip(*pairs, strict=True) for name in side))
 
 
 COLD = Scenario(f"first {COLD_SECONDS} s of upserts", UPSERTS)
@@ -47,11 +57,28 @@ SCENARIOS = {
     "cold": COLD,
     "upserts": Scenario("one-row upserts", UPSERTS),
     "upserts-slow": Scenario("one-row upserts", UPSERTS, has_slow_flushes=True),
+    "transactions": Scenario("one-row upserts in transactions", TRANSACTIONS),
+    "transactions-slow": Scenario("one-row upserts in transactions", TRANSACTIONS, has_slow_flushes=True),
     "tpcb": Scenario("pgbench's standard script", TPCB),
     "tpcb-slow": Scenario("pgbench's standard script", TPCB, has_slow_flushes=True),
-    "reads": Scenario("reads by key at level local", READS, system="follower", rival="pgbouncer"),
+    "reads": Scenario("reads by key at level local", READS, systems=("follower",), rival="pgbouncer"),
+    "read-levels": Scenario("reads by key at each level", READS, systems=("follower", "read-leader", "read-linearizable"), rival="pgbouncer"),
+    "logins": Scenario("a new connection for each read", READS, rival="pgbouncer", connections=4, reconnects=True),
     "migration": MIGRATION,
 }
+
+
+def turn_of(options: Namespace) -> tuple[float, float]:
+    """The seconds of a turn, and the share at its start that does not count.
+
+    >>> turn_of(Namespace(turn_millis=500, measured_seconds=4, run_in_seconds=None))
+    (5.0, 0.2)
+    >>> turn_of(Namespace(turn_millis=500, measured_seconds=3, run_in_seconds=1))
+    (4, 0.25)
+    """
+    measured = options.measured_seconds or options.turn_millis / 1000 * (1 - RUN_IN_SHARE)
+    run_in = measured * RUN_IN_SHARE / (1 - RUN_IN_SHARE) if options.run_in_seconds is None else options.run_in_seconds
+    return run_in + measured, run_in / (run_in + measured)
 
 
 class Runner:
@@ -65,16 +92,17 @@ class Runner:
 
     def measure(self, scenario: Scenario) -> Iterator[Row]:
         """Yields each row as soon as it is measured."""
-        systems, rivals = scenario.sides(self._options)
+        pairs = scenario.pairs(self._options)
+        names = names_in(pairs)
         if scenario is COLD:
-            yield self._cold(systems[0])
+            yield self._cold(names[0])
         elif scenario is MIGRATION:
-            samples = self._migrations(systems + rivals)
-            yield from (Row.of(scenario.title, 1, system, rival, samples) for system, rival in product(systems, rivals))
+            samples = self._migrations(names)
+            yield from (Row.of(scenario.title, 1, system, rival, samples) for system, rival in pairs)
         else:
-            for name in systems + rivals:
+            for name in names:
                 self._create_tables(name, scenario.script)
-            for name in systems + rivals:
+            for name in names:
                 self._warm_up(name, scenario.script)
             yield from self._slowly(scenario) if scenario.has_slow_flushes else self._rates(scenario, scenario.title)
 
@@ -87,14 +115,15 @@ class Runner:
             servers.delay_flushes(0)
 
     def _rates(self, scenario: Scenario, title: str) -> Iterator[Row]:
-        pairs = list(product(*scenario.sides(self._options)))
+        pairs = scenario.pairs(self._options)
         # A paused transaction keeps its locks and old row versions, so no second load may use its server meanwhile.
-        groups = [[pair] for pair in pairs] if scenario.script == TPCB else [pairs]
-        for connections, group in product(self._options.connections, groups):
-            names = list(dict.fromkeys(name for pair in group for name in pair))
+        groups = [[pair] for pair in pairs] if scenario.script in (TPCB, TRANSACTIONS) else [pairs]
+        seconds, run_in_share = turn_of(self._options)
+        for connections, group in product([scenario.connections] if scenario.connections else self._options.connections, groups):
+            names = names_in(group)
             with ExitStack() as resources:
-                loads = [self._load(resources, name, scenario.script, connections) for name in names]
-                samples = dict(zip(names, alternate(loads, self._options.turns, self._options.turn_millis / 1000), strict=True))
+                loads = [self._load(resources, name, scenario.script, connections, scenario.reconnects) for name in names]
+                samples = dict(zip(names, alternate(loads, self._options.turns, seconds, run_in_share=run_in_share), strict=True))
             yield from (Row.of(title, connections, system, rival, samples) for system, rival in group)
 
     def _cold(self, system: str) -> Row:
@@ -127,7 +156,7 @@ class Runner:
 
     def _create_tables(self, name: str, script: str) -> None:
         endpoint = self._endpoint(name)
-        if script == UPSERTS:
+        if script in (UPSERTS, TRANSACTIONS):
             endpoint.psql("-c", "CREATE TABLE IF NOT EXISTS bench_table (k bigint PRIMARY KEY, v bigint)")
         elif endpoint.database not in self._filled:
             self._filled.add(endpoint.database)
@@ -136,6 +165,8 @@ class Runner:
 
     def _await_replay(self, name: str) -> None:
         """Waits until a standby of this system has replayed everything, which the baseline does in each commit."""
+        if name == "single":
+            return
         follower = self._endpoint("baseline" if name in BASELINES else OTHER + "follower" if name.startswith(OTHER) else "follower")
         query = "SELECT pg_logical_emit_message(true, '', '')" if name in BASELINES else "/* omnisql: read_level=linearizable timeout=10min */ SELECT"
         follower.psql("-c", query)
@@ -144,18 +175,18 @@ class Runner:
         key = ("baseline" if name in BASELINES else name, script)
         if key not in self._warm:
             self._warm.add(key)
-            is_short = name in BASELINES or (name == "relay" and ("leader", script) in self._warm)
+            is_short = name in PLAIN or (name == "relay" and ("leader", script) in self._warm)
             with ExitStack() as resources:
                 load = self._load(resources, name, script, WARM_UP_CONNECTIONS)
                 load.run(self._options.warm_up * (SHORT_WARM_UP_SHARE if is_short else 1))
                 load.stop()
 
-    def _load(self, resources: ExitStack, name: str, script: str, connections: int) -> Load:
+    def _load(self, resources: ExitStack, name: str, script: str, connections: int, reconnects: bool = False) -> Load:
         endpoint = self._endpoint(name)
-        if script == READS and name not in BASELINES:
+        if script == READS and name not in PLAIN and not name.startswith("read-") and not reconnects:
             endpoint = endpoint.with_environment(PGOPTIONS="-c omnisql.read_level=local")
         arguments = ["--no-vacuum", f"--protocol={self._options.protocol}", f"--client={connections}", "--jobs=2", script, endpoint.url]
-        return Load(resources, arguments, endpoint.environment)
+        return Load(resources, ["--connect", *arguments] if reconnects else arguments, endpoint.environment)
 
     def _endpoint(self, name: str) -> Endpoint:
         return self._servers[-1 if name.startswith(OTHER) else 0].endpoint(name.removeprefix(OTHER))

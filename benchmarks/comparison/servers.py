@@ -12,15 +12,19 @@ from .figures import Failure
 SYSTEMS = {
     "leader": "three nodes, clients at the leader",
     "follower": "the same, clients at a follower",
-    "relay": "the same, but a relay that only copies bytes takes the clients to the leader's PostgreSQL",
+    "read-leader": "a follower, with reads at level leader",
+    "read-linearizable": "a follower, with reads at level linearizable",
+    "relay": "three nodes, but a relay that only copies bytes takes the clients to the leader's PostgreSQL",
 }
 RIVALS = {
     "baseline": "a primary with two standbys, ANY 1 and synchronous_commit = remote_apply",
     "commit-on": "the baseline with synchronous_commit = on",
     "haproxy": "the baseline behind HAProxy",
     "pgbouncer": "the baseline behind PgBouncer in session mode",
+    "single": "one PostgreSQL without standbys",
     "other-leader": "the leader of a second cluster, see --other-checkout and --other-setting",
     "other-follower": "a follower of that cluster",
+    "none": "no rival: each system is compared with itself",
 }
 OTHER = "other-"
 STOP_SECONDS_MAX = 300
@@ -73,9 +77,12 @@ class Servers:
         """The endpoint of one of SYSTEMS or RIVALS, without the prefix OTHER."""
         if name == "commit-on":
             return self.endpoint("baseline").with_environment(PGOPTIONS="-c synchronous_commit=on")
+        if name.startswith("read-"):
+            return self.endpoint("follower").with_environment(PGOPTIONS=f"-c omnisql.read_level={name.removeprefix('read-')}")
         password = self._facts["password"]
         environment = {**os.environ, "PATH": self._facts["path"], "PGPASSWORD": password}
-        endpoint = Endpoint(self._facts["leader" if name in SYSTEMS else "baseline"], self._facts[name], environment)
+        server = "leader" if name in SYSTEMS else "single" if name == "single" else "baseline"
+        endpoint = Endpoint(self._facts[server], self._facts[name], environment)
         return endpoint.with_environment(PGAPPNAME=password) if name == "relay" else endpoint
 
     def delay_flushes(self, micros: int) -> None:

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Runs a cluster and further parts for compare.py. Prints lines of name and value, and an empty line when all is ready. When its input ends, it
 # prints the largest peak memory of a node in MiB, and stops everything. Fails if the leader has changed.
-# Usage: servers.sh CHECKOUT PORT_OFFSET [slow-flushes|baseline|pgbouncer|haproxy|relay]...
+# Usage: servers.sh CHECKOUT PORT_OFFSET [slow-flushes|baseline|single|pgbouncer|haproxy|relay]...
 set -euo pipefail
 
 port_offset=$2
 parts=" ${*:3} "
-port=$((15440 + port_offset))
+port=${BENCH_PORT:-$((15440 + port_offset))}
 plain_connections_max=400
 proxies=()
 # shellcheck source=benchmarks/common.sh
@@ -63,20 +63,24 @@ leader=$(node_of_role leader)
 announce leader "$(address "$leader")"
 announce follower "$(address $((leader % 3 + 1)))"
 if wants baseline; then
-  start_primary_with_standbys $port >&2
-  announce baseline "$(plain_address $port)"
+  start_primary_with_standbys "$port" >&2
+  announce baseline "$(plain_address "$port")"
 fi
 if wants pgbouncer; then
-  start_pgbouncer $((port + 3)) $port >&2
+  start_pgbouncer $((port + 3)) "$port" >&2
   announce pgbouncer "$(plain_address $((port + 3)))"
 fi
+if wants single; then
+  start_single $((port + 4)) >&2
+  announce single "$(plain_address $((port + 4)))"
+fi
 if wants haproxy; then
-  start_haproxy $((port + 4)) $port
-  announce haproxy "$(plain_address $((port + 4)))"
+  start_haproxy $((port + 5)) "$port"
+  announce haproxy "$(plain_address $((port + 5)))"
 fi
 if wants relay; then
-  start_relay $((port + 5)) "$leader"
-  announce relay "postgresql://app@127.0.0.1:$((port + 5))/omnisql?sslmode=disable&gssencmode=disable"
+  start_relay $((port + 6)) "$leader"
+  announce relay "postgresql://app@127.0.0.1:$((port + 6))/omnisql?sslmode=disable&gssencmode=disable"
 fi
 ! wants slow-flushes || check_slow_flushes
 print_migration >"$work/migration.sql"

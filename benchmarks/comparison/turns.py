@@ -85,10 +85,10 @@ def in_turns(items: Sequence[T], turns: int) -> Iterator[T]:
         yield from reversed(items) if turn % 2 else items
 
 
-def alternate(loads: Sequence[Load], turns: int, seconds: float, unmeasured_turns: int = 1) -> list[Sample]:
+def alternate(loads: Sequence[Load], turns: int, seconds: float, unmeasured_turns: int = 1, run_in_share: float = RUN_IN_SHARE) -> list[Sample]:
     """Measures and stops the loads. None of them may hold a lock between its statements that another needs."""
     for load in in_turns(loads, unmeasured_turns):
         load.run(seconds)
     for load in in_turns(loads, turns):
-        load.take_turn(seconds)
+        load.take_turn(seconds, run_in_share)
     return [load.finish() for load in loads]
