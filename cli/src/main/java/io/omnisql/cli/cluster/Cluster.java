@@ -37,7 +37,7 @@ public interface Cluster extends AutoCloseable {
     /** Fails with advice if something else than the user manages the members. */
     default void checkMembersAreUnmanaged() {}
 
-    /** The same for the version of PostgreSQL. */
+    /** Fails with advice if something else than the user manages the version of PostgreSQL. */
     default void checkVersionIsUnmanaged() {}
 
     /** Further texts for a support bundle, by file name. */

@@ -47,7 +47,7 @@ final class Invocation implements AutoCloseable {
         return database();
     }
 
-    /** The same without the remark, for commands that concern all groups. */
+    /** Like {@link #cluster}, without the remark about the group, for commands that concern all groups. */
     Cluster database() {
         if (cluster == null) {
             cluster = options.findCluster(installation);

@@ -57,7 +57,7 @@ public record Caller(String command, Installation installation, Terminal termina
         terminal.out().println(Terminal.printable(line));
     }
 
-    /** The same caller, who sees only errors. */
+    /** A copy of this caller that prints only errors. */
     Caller quiet() {
         return new Caller(
                 command,

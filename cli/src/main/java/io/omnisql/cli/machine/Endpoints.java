@@ -26,7 +26,7 @@ public record Endpoints(String host, String listen, List<String> aliases, int po
     private static final String ALL_ADDRESSES = "0.0.0.0";
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?");
 
-    /** The same numbers as in a pod. */
+    /** The ports have the numbers that they have in a pod. */
     enum Port {
         SQL(5432),
         PEER(7000),

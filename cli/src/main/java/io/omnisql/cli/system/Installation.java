@@ -51,7 +51,7 @@ public record Installation(
         return script("scripts/launch.sh").with(program);
     }
 
-    /** The same for a {@link BackgroundProcess}. Call {@link #build} first. */
+    /** The command that starts a program as a {@link BackgroundProcess}. It builds nothing, so call {@link #build} first. */
     public Program launchInBackground(String program) {
         return script("scripts/launch.sh").with("--background", program);
     }

@@ -34,17 +34,17 @@ public record Program(List<String> command, Map<String, String> environment) {
         return new Program(List.of(command), Map.of());
     }
 
-    /** The same with further arguments. */
+    /** This program with further arguments. */
     public Program with(String... arguments) {
         return with(List.of(arguments));
     }
 
-    /** The same with further arguments. */
+    /** This program with further arguments. */
     public Program with(List<String> arguments) {
         return new Program(Stream.concat(command.stream(), arguments.stream()).toList(), environment);
     }
 
-    /** The same with further environment variables. */
+    /** This program with further environment variables. */
     public Program with(Map<String, String> variables) {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(variables);

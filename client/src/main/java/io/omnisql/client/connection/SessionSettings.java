@@ -24,7 +24,7 @@ public record SessionSettings(
         Duration retryTimeout) {
     /** The node to which a session reconnects. */
     public enum Reconnect {
-        /** The same node. */
+        /** The node that the session has used before. */
         SAME,
         /** The next node in the list; after the last one the first. */
         NEXT

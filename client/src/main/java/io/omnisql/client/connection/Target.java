@@ -46,12 +46,12 @@ public record Target(
         return new Target(host + ":" + port, host, port, path.substring(1), user(login), password(login), query);
     }
 
-    /** The same address with another label. */
+    /** This address with another label. */
     public Target named(String label) {
         return new Target(label, host, port, database, user, password, query);
     }
 
-    /** The same address with this user and password, if it has none of its own. */
+    /** This address with this user and password, if it has none of its own. */
     public Target withLogin(@Nullable String otherUser, @Nullable String otherPassword) {
         return new Target(
                 name,

@@ -284,7 +284,7 @@ public final class Installation implements AutoCloseable {
         return SqlSession.open(forward(pod, SQL_PORT), connection("password"), authorities());
     }
 
-    /** The same with the password of another cluster, whose standby this one is. */
+    /** Opens a session with one node of this standby cluster, with the password of its source. */
     public SqlSession connectAsClientOf(Installation source, String pod) throws SQLException {
         return SqlSession.open(forward(pod, SQL_PORT), source.connection("password"), authorities());
     }
@@ -294,7 +294,7 @@ public final class Installation implements AutoCloseable {
         return SqlSession.open(forward(pod, POOLER_PORT), connection("password"), authorities());
     }
 
-    /** The same for another role. */
+    /** Opens a session of this role through the PgBouncer of one pod. */
     public SqlSession connectToPooler(String pod, String role, String password) throws SQLException {
         var login = new Properties();
         login.setProperty("user", role);

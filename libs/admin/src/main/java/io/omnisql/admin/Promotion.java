@@ -6,7 +6,7 @@ public enum Promotion {
     NONE,
     /** After it has replayed all WAL that the archive has. */
     REQUESTED,
-    /** The same, but if the archive cannot be read any further, with the WAL that the node has received. */
+    /** After it has replayed all WAL of the archive or, if that cannot be read any further, the WAL that the node has received. */
     FORCED;
 
     /** The promotion that a request asks for. */

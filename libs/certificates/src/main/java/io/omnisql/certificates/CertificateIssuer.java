@@ -66,7 +66,7 @@ public final class CertificateIssuer {
         return certificate(authority, name, hosts, lifetime, pair());
     }
 
-    /** The same for a key pair that exists already. */
+    /** Issues a certificate for nodes, for a key pair that exists already. It expires no later than its authority. */
     KeyedCertificate certificate(
             KeyedCertificate authority, String name, List<String> hosts, Lifetime lifetime, KeyPair pair) {
         Instant end = authority.certificate().getNotAfter().toInstant();

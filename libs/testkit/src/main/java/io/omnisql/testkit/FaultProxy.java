@@ -31,7 +31,7 @@ public final class FaultProxy implements AutoCloseable {
         this(() -> targetPort);
     }
 
-    /** The same like a load balancer, which chooses the port for each new client. */
+    /** Listens on a free port and, like a load balancer, chooses the target's port for each new client. */
     public FaultProxy(IntSupplier targetPort) throws IOException {
         this.targetPort = targetPort;
         this.listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());

@@ -29,7 +29,7 @@ final class NodeJvm {
         return command(JAR, options);
     }
 
-    /** The same for another build of the node. */
+    /** The command for another build of the node. The caller may add arguments of the program. */
     static List<String> command(Path jar, String... options) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -84,7 +84,7 @@ public final class PlainPostgres implements AutoCloseable {
         return url(port);
     }
 
-    /** The same with another port on 127.0.0.1, such as that of a {@link FaultProxy}. */
+    /** The connection URI of the first role with another port on 127.0.0.1, such as that of a {@link FaultProxy}. */
     public String url(int otherPort) {
         String password =
                 URLEncoder.encode(TestCluster.PASSWORD, StandardCharsets.UTF_8).replace("+", "%20");
@@ -98,7 +98,7 @@ public final class PlainPostgres implements AutoCloseable {
         }
     }
 
-    /** The same for a query that returns one integer. */
+    /** Runs a query that returns one integer, as the first role and in a session of its own. */
     public long number(String sql) throws SQLException {
         try (Connection connection = connect()) {
             return Long.parseLong(TestCluster.query(connection, sql).getFirst());

@@ -41,7 +41,7 @@ public final class ReleaseBuild {
         return built("quarkus-run.jar");
     }
 
-    /** The same for the router, which releases before {@link #FIRST_SHARDED} lack. It needs the node on its class path. */
+    /** The jar of the router, which releases before {@link #FIRST_SHARDED} lack. It needs the node on its class path. */
     public Path router() throws IOException {
         return built(ROUTER);
     }

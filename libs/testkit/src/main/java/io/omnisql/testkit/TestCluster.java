@@ -287,7 +287,7 @@ public final class TestCluster implements AutoCloseable {
         recover(ids());
     }
 
-    /** The same, but waits only for these nodes. */
+    /** Ends all faults, starts the nodes that do not run, and waits until these nodes are ready. */
     public void recover(List<Integer> awaited) {
         assertThat(isBroken)
                 .as("the cluster did not recover from an earlier fault")

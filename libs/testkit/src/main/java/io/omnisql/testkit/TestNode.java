@@ -141,7 +141,7 @@ public final class TestNode {
         return connectToPostgres(Names.DATABASE);
     }
 
-    /** The same in another database. */
+    /** Opens a superuser session in this database of the node's PostgreSQL that bypasses the node. */
     public Connection connectToPostgres(String database) throws SQLException {
         return DirectConnection.open(postgresData(), Names.SUPERUSER, database);
     }

@@ -26,7 +26,7 @@ record ClientPorts(NodeParts parts, ComponentSettings settings) {
         return sqlServer(replication, log, periodic, UnaryOperator.identity());
     }
 
-    /** The same for a standby cluster. Its roles are those of another cluster, which must not decide who gets at this machine's files. */
+    /** The SQL server of a standby cluster. Its roles are those of another cluster, which must not decide who gets at this machine's files. */
     PgServer standbySqlServer(Replication replication, ClientLog log, Periodic periodic) {
         boolean admitsSuperusers = parts.config().restore().superuser();
         return sqlServer(replication, log, periodic, rules -> admitsSuperusers ? rules : rules.withoutSuperusers());

@@ -60,7 +60,7 @@ final class Exchange {
     private enum Input {
         /** More messages, up to a Sync. */
         OPEN,
-        /** The same, but it ignores them after an error. */
+        /** More messages up to a Sync, which it ignores after an error. */
         SKIPPING,
         /** The data of a COPY. */
         COPYING,

@@ -216,7 +216,7 @@ public final class PgServer implements ClientSessions {
         return guards.roles().find(role, true);
     }
 
-    /** The same from what this node knows now, without asking the leader. A recent change of the role may be missing. */
+    /** Like {@link #verifier}, from what this node knows now, without asking the leader. A recent change of the role may be missing. */
     public CompletionStage<ScramVerifier> localVerifier(String role) {
         return guards.roles().findLocally(role);
     }

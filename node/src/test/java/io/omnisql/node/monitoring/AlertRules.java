@@ -14,7 +14,7 @@ final class AlertRules {
     /** The threshold for the lag in the shortened rules. The real one needs minutes of commits. */
     static final int LAG_ENTRIES_MAX = 500;
 
-    /** The same for the ages. Only the test of these alerts uses so many ids. */
+    /** The threshold for the ages of transactions in the shortened rules. Only the test of these alerts uses so many ids. */
     static final int TRANSACTION_AGE_MAX = 30_000;
 
     static final int MULTIXACT_AGE_MAX = 100;

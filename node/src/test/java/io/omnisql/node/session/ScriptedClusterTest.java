@@ -122,7 +122,7 @@ class ScriptedClusterTest {
         awaitBlocked();
     }
 
-    /** The same in the extended protocol. */
+    /** Sends a statement in the extended protocol, and waits until it waits for the lock. */
     private static void startBlockedInPipeline(WireClient client, String sql) throws SQLException {
         direct("SELECT pg_advisory_lock(1)");
         client.send(new Parse("", sql, List.of()), bind(""), EXECUTE, SYNC);

@@ -38,7 +38,7 @@ public record StorageSpec(
         @Nullable
         MetadataSpec claimMetadata) {
 
-    /** The same with another retention. */
+    /** This storage with another retention. */
     StorageSpec withRetention(Retention other) {
         return new StorageSpec(size, storageClassName, other, autoGrow, claimMetadata);
     }

@@ -151,7 +151,7 @@ final class Relay {
         }
     }
 
-    /** The names of cursors start again in each transaction of the router's PostgreSQL, but that in a group may go on. */
+    /** Each transaction of the router's PostgreSQL reuses cursor names. A group's transaction can last longer, so the names need a prefix. */
     void beginTransaction(Target engine) {
         transactionsOfSessions.put(engine, ++transactions);
     }

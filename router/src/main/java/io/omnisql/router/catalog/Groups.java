@@ -106,7 +106,7 @@ public final class Groups {
         return openForClient(number, role, Map.of());
     }
 
-    /** The same with the values to which RESET returns. */
+    /** Like {@link #openForClient(int, String)}, with the values to which RESET returns. */
     public Backend openForClient(int number, String role, Map<String, String> defaults) {
         var settings = new HashMap<>(defaults);
         settings.putAll(Modes.ROUTED);
@@ -123,7 +123,7 @@ public final class Groups {
         return open(number, Names.SUPERUSER, Modes.system(), SILENCE_MAX, true);
     }
 
-    /** The same in a cluster that may not be a group yet. */
+    /** Opens a session of the superuser in a cluster that may not be a group yet. */
     public Backend openUnchecked(int number) {
         return open(number, Names.SUPERUSER, Modes.system(), SILENCE_MAX, false);
     }
@@ -152,7 +152,7 @@ public final class Groups {
         }
     }
 
-    /** The same in the first of these groups that answers. */
+    /** Like {@link #ask}, in the first of these groups that answers. */
     public <T> T askAny(List<Integer> numbers, Work<T> work) {
         SqlFailure failure = unavailable(Layout.FIRST_GROUP, "no group is known");
         for (int number : numbers.stream()

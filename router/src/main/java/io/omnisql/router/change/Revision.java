@@ -29,7 +29,7 @@ public final class Revision {
         groups.noteRevision(number, CURRENT);
     }
 
-    /** The same without a question to a group that is known to have it. */
+    /** Like {@link #ensure}, but it does not ask a group that is known to have the revision. */
     public static void ensureCached(Groups groups, int number) {
         if (groups.revision(number) < CURRENT) {
             ensure(groups, number);

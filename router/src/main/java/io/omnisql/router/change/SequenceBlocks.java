@@ -65,7 +65,7 @@ public final class SequenceBlocks {
     }
 
     /**
-     * The same in all groups, for a setval outside the block of group 1.
+     * Moves all groups past the highest ids of their blocks, for a setval outside the block of group 1.
      *
      * @return the value for {@link #moveBlocksPast} if that must follow: the client asks for more than its rows need, or they fill the block
      */

@@ -21,7 +21,7 @@ record Definition(
         EXPRESSION,
         /** The call behind an operator, a cast or a domain. */
         IMPLICIT,
-        /** The same for a row that is written: in its checks, its indexes or the condition of a trigger. */
+        /** A call for a row that is written: in its checks, its indexes or the condition of a trigger. */
         CHECK,
         VIEW,
         DEFAULT,

@@ -33,7 +33,7 @@ final class ImplicitUses {
             entry("using", List.of("=")),
             entry("natural", List.of("=")));
 
-    /** The same for types. */
+    /** The syntax for which PostgreSQL looks up types of other names. */
     private static final Map<String, List<String>> TYPES = Map.ofEntries(
             entry("smallint", List.of("int2")),
             entry("int", List.of("int4")),

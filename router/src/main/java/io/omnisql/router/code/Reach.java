@@ -66,7 +66,7 @@ public final class Reach {
         return sequences(Reference.Use.DRAW);
     }
 
-    /** The same for the sequences whose last value it asks for. */
+    /** The names of the sequences whose last value it asks for, without their schemas. Empty if they are not all known. */
     public Set<String> recalledSequences() {
         return sequences(Reference.Use.RECALL);
     }

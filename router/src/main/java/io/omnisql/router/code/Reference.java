@@ -13,7 +13,7 @@ record Reference(Use use, String name) {
         DEFINE,
         /** A change of the setting with this {@link SettingName}, for the session. */
         SET,
-        /** The same until the end of the transaction. */
+        /** A change of the setting with this {@link SettingName}, until the end of the transaction. */
         SET_LOCAL,
         OPERATOR,
         /** A conversion to a type. An empty name stands for any type of a parameter. */

@@ -57,7 +57,7 @@ public record SettingChanges(Set<String> local, Set<String> lasting, boolean isD
                 .collect(Collectors.toSet());
     }
 
-    /** The same with the values of the statement's parameters, numbered from 0. An unknown value is empty. */
+    /** These changes with the values of the statement's parameters, numbered from 0. An unknown value is empty. */
     public SettingChanges bound(IntFunction<String> parameters) {
         return isEmpty() ? this : new SettingChanges(bound(local, parameters), bound(lasting, parameters), isDeferred);
     }

@@ -87,7 +87,7 @@ public final class StoredCode {
         return rows;
     }
 
-    /** The same with further code. Implicit code that only computes a value is left out, so it restricts no statement. */
+    /** This code with further code. Implicit code that only computes a value is left out, so it restricts no statement. */
     StoredCode with(Collection<Row> rows) {
         Set<Reference> wanted = new HashSet<>(implicitUses);
         rows.forEach(row -> usesOf(row).forEach(use -> addImplicit(wanted, use, conditionOf(row))));
@@ -154,14 +154,14 @@ public final class StoredCode {
         return reachOf(statement, Set.of());
     }
 
-    /** The same with the object ids that the client has given for the types of the parameters. */
+    /** What a statement may do, with the object ids that the client has given for the types of the parameters. */
     public Reach reachOf(byte[] statement, List<Integer> parameterTypes) {
         boolean mayHaveCode = !implicitUses.isEmpty()
                 && parameterTypes.stream().anyMatch(type -> Integer.compareUnsigned(type, FIRST_CLIENT_OID) >= 0);
         return reachOf(statement, mayHaveCode ? Set.of(new Reference(Use.TYPE, "")) : Set.of());
     }
 
-    /** The same with uses that the text does not show. */
+    /** What a statement may do, with uses that its text does not show. */
     Reach reachOf(byte[] statement, Set<Reference> further) {
         Reach reach = reachOf(UsageScanner.ofStatement(statement, Strings.VALUES, implicitUses), further);
         if (reach.has(Feature.DYNAMIC) && !reach.has(Feature.COMPUTED_COMMAND)) {
@@ -224,7 +224,7 @@ public final class StoredCode {
         return mayWrite(reached, referenceTables);
     }
 
-    /** The same for a sharded table. */
+    /** Whether these texts may write to a sharded table, also through views. */
     boolean mayWriteShardedTable(List<Definition> reached) {
         return mayWrite(reached, shardedTables);
     }

@@ -41,7 +41,7 @@ final class UsageScanner {
         VALUES,
         /** As parts of dynamic SQL. A value in a client's statement can name tables and functions, but is no command. */
         PARTS,
-        /** The same, but such a value can be a command too. */
+        /** As parts of dynamic SQL. A value in a client's statement can also be a command. */
         COMMANDS
     }
 
@@ -104,7 +104,7 @@ final class UsageScanner {
         return ofCode(text, Set.of());
     }
 
-    /** The same, and it also looks for these {@link ImplicitUses}. */
+    /** Like {@link #ofCode(byte[])}, and it also looks for these {@link ImplicitUses}. */
     static Usage ofCode(byte[] text, Set<Reference> implicitUses) {
         Usage plain = scan(text, true, Strings.VALUES, implicitUses);
         return plain.has(Feature.DYNAMIC) ? scan(text, true, Strings.PARTS, implicitUses) : plain;

@@ -166,7 +166,7 @@ public final class Engine {
         }
     }
 
-    /** The same for a layout. It does not wait for other threads if that has its copy. */
+    /** Follows the history up to the version of a layout. It does not wait for other threads if that has its copy. */
     public void follow(Layout layout) throws IOException {
         Copy known = copy;
         if (known == null || known.version() < layout.version()) {
@@ -272,7 +272,7 @@ public final class Engine {
         return built;
     }
 
-    /** The same for a transaction that has run this entry after the version of its layout. Throws 0A000 if that changes roles. */
+    /** Like {@link #copyFor}, for a transaction that has run this entry after the version of its layout. Throws 0A000 if that changes roles. */
     public synchronized Copy copyWith(HistoryEntry entry, Layout layout) throws IOException {
         if (draft != null && draft.entry.equals(entry) && draft.copy.layout.equals(layout)) {
             return draft.copy;

@@ -37,7 +37,7 @@ final class Cursors {
         writes++;
     }
 
-    /** The same for a statement in all groups. No snapshot hides the effects of DDL or TRUNCATE. */
+    /** A statement in all groups is about to run. No snapshot hides the effects of DDL or TRUNCATE. */
     void beforeDefinition() {
         writesAtDefinition = ++writes;
     }

@@ -46,7 +46,7 @@ final class PartialColumns {
         return GatheredRows.column(position(expression));
     }
 
-    /** The same for an expression by which the partial result is grouped. */
+    /** The column of the merge that has this expression, by which the partial result is grouped. */
     String groupedColumn(Tokens expression) {
         grouped.add(position(expression));
         return column(expression);

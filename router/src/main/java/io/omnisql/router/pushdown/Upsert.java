@@ -47,7 +47,7 @@ public final class Upsert {
     }
 
     /**
-     * The same with columns in place of a constraint, whose name differs in each range. Throws 0A000 if the groups cannot run the clause: a
+     * This upsert with columns in place of a constraint, whose name differs in each range. Throws 0A000 if the groups cannot run the clause: a
      * query in it would see the rows that the statement has written so far.
      */
     public Upsert resolved(Backend engine, Reach reach) throws IOException {

@@ -59,8 +59,8 @@ public final class AppliedSettings {
     }
 
     /**
-     * The same in a transaction, but it may save the round trip, and return statements that must precede the next one in its query string. They
-     * may never run, so their settings count as unknown.
+     * Like {@link #apply} in a transaction, but it may save the round trip, and return statements that must precede the next one in its query
+     * string. They may never run, so their settings count as unknown.
      */
     public String applyOrDefer(Map<String, String> wanted) throws IOException {
         Set<String> names = differences(wanted);
@@ -75,7 +75,7 @@ public final class AppliedSettings {
                 .collect(Collectors.joining());
     }
 
-    /** The same for one of the {@link RangePlans}. After a series of these, the session allows generic plans until the next {@link #apply}. */
+    /** Applies the settings for one of the {@link RangePlans}. After a series of these, the session allows generic plans until the next {@link #apply}. */
     @SuppressWarnings("ReferenceEquality") // Unchanged settings are the same object.
     void applyForGenericPlan(Map<String, String> wanted) throws IOException {
         if (wanted != beforeGeneric) {

@@ -67,7 +67,7 @@ public final class Prepared {
         return new Prepared(name, sql, types, Classifier.classify(sql, Dialect.STANDARD));
     }
 
-    /** The same for a text that the router has written. */
+    /** Classifies a text that the router has written. */
     public static Prepared of(String name, String sql, List<Integer> types) {
         return of(name, sql.getBytes(StandardCharsets.UTF_8), types);
     }

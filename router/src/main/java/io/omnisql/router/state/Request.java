@@ -43,7 +43,7 @@ public record Request(
         return new Request(rewritten(sql, statement.types()), parameters, portal, describes, rowsMax, null);
     }
 
-    /** The same with other parameters, in text format. */
+    /** This request with another text of the same kind, and other parameters in text format. */
     public Request withText(String sql, List<Buffer> values) {
         if (parameters != null) {
             return new Request(

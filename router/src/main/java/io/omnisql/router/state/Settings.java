@@ -142,7 +142,7 @@ public final class Settings {
                 statement.kind() == Kind.SET && statement.name().contains("."));
     }
 
-    /** The same for a statement that changes exactly these settings. */
+    /** A statement that changes exactly these settings is about to run in the control session. */
     public void changing(Set<String> names) throws IOException {
         List<String> dotted = names.stream().filter(name -> name.contains(".")).toList();
         changing(dotted, dotted.size() == names.size());
@@ -195,7 +195,7 @@ public final class Settings {
         return forServers;
     }
 
-    /** The same with those of the shard key, if this is its group. */
+    /** The settings for a session in this group, with those of the shard key if this is its group. */
     public Map<String, String> forGroup(int group, Layout layout) throws IOException {
         Tenant chosen = tenant(layout);
         return chosen != null && chosen.range.group() == group ? chosen.settings : forServers();

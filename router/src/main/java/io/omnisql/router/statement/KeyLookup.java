@@ -43,8 +43,9 @@ public final class KeyLookup {
     }
 
     /**
-     * The same for a query that the client has not prepared, and which means the same each time. It has no string, because {@code 'now'}
-     * gets its value when it is parsed. The key is its only parameter, whose type the caller checks, or a constant that becomes {@code $1}.
+     * Like {@link #of}, for a query that the client has not prepared, and which means the same each time. It has no string, because
+     * {@code 'now'} gets its value when it is parsed. The key is its only parameter, whose type the caller checks, or a constant that becomes
+     * {@code $1}.
      */
     public static @Nullable KeyLookup ofUnprepared(String sql, Outline statement, KeyGuess guess) {
         int parameters = 0;

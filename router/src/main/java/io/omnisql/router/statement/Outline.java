@@ -186,7 +186,7 @@ public record Outline(Statement traits, List<Word> words, Set<Mark> marks) {
         };
     }
 
-    /** Each mark stands for something that only the groups have. */
+    /** Tables, sequences and locks need a group. */
     private boolean onlySetsSettings() {
         return traits.has(Trait.SET_CONFIG) && marks.isEmpty() && !traits.has(Trait.SEQUENCE);
     }

@@ -45,7 +45,7 @@ public record Parameters(Buffer bytes) {
         return new Parameters(changed.appendBytes(bytes.getBytes(resultFormats(), bytes.length())));
     }
 
-    /** The same values, for a result in text format. */
+    /** These values, for a result in text format. */
     public Parameters withTextResult() {
         return new Parameters(Buffer.buffer(bytes.getBytes(0, resultFormats())).appendUnsignedShort(0));
     }

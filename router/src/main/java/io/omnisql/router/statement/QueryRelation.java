@@ -140,7 +140,7 @@ public record QueryRelation(
         return modifiers.isEmpty() && !name.name(name.size() - 3).equals("pg_temp") ? Form.TABLE : Form.TEMPORARY_TABLE;
     }
 
-    /** The same with the text of the prepared statement that its query executes. */
+    /** This statement with the text of the prepared statement that its query executes. */
     public QueryRelation withQuery(byte[] prepared) {
         return new QueryRelation(explain, form, name, columns, options, withoutPrepare(prepared), hasData);
     }

@@ -16,7 +16,7 @@ public record TableCopy(Tokens table, Tokens columns, Tokens destination) {
                 : Optional.empty();
     }
 
-    /** The same with a query, which has these columns unless the statement lists any. */
+    /** This COPY with a query in place of its table. The query has these columns unless the statement lists any. */
     public String asQuery(String defaultColumns) {
         return "COPY (SELECT %s FROM %s) %s"
                 .formatted(columns.isEmpty() ? defaultColumns : columns, table, destination);

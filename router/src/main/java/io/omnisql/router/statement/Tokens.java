@@ -42,7 +42,7 @@ public final class Tokens {
         return new Tokens(sql, all, ends.build().toArray(), 0, all.length);
     }
 
-    /** The same for a decoded text. */
+    /** Reads one statement from a decoded text. */
     public static Tokens of(String sql) {
         return of(sql.getBytes(StandardCharsets.UTF_8));
     }

@@ -130,7 +130,7 @@ public final class CodeSettings {
             changes.local().stream().filter(changed::containsKey).forEach(setLocally::add);
         }
         changed.entrySet().removeAll(before.entrySet());
-        // Nothing shows whether the code has made a local value last.
+        // It is unknown whether the function has repeated the value of a SET LOCAL with SET.
         unclear.removeIf(
                 name -> changed.containsKey(name) || !changes.lasting().contains(name) || !setLocally.contains(name));
         if (!unclear.isEmpty()) {

@@ -35,7 +35,7 @@ public final class StatementSnapshot {
     private enum State {
         /** It is taken at the first read, because many statements only insert. */
         PENDING,
-        /** The same, unless the statement inserts before that read. */
+        /** It is taken at the first read, unless the statement inserts before that. */
         OPTIONAL,
         TAKEN,
         /** Each cursor has the snapshot that its group gives it. */

@@ -39,7 +39,7 @@ public final class Transaction {
     /** No group can see a deadlock that spans several. */
     public static final String LOCK_TIMEOUT = "5s";
 
-    /** The same for clients' statements. The odd value lets {@link CodeSettings} notice when code sets five seconds itself. */
+    /** The lock timeout for clients' statements. The odd value lets {@link CodeSettings} notice when code sets five seconds itself. */
     private static final String OWN_LOCK_TIMEOUT = "5001ms";
 
     private static final String ATTEMPT = "omnisql_attempt";
@@ -272,8 +272,8 @@ public final class Transaction {
     }
 
     /**
-     * The same for a query without tables, which leaves a SERIALIZABLE transaction the choice of its one group. As its first query it takes
-     * the snapshot, so it does that in each group that is up.
+     * Like {@link #join}, for a query without tables, which leaves a SERIALIZABLE transaction the choice of its one group. As its first query it
+     * takes the snapshot, so it does that in each group that is up.
      */
     public Target joinWithoutRows(int group, Map<String, String> settings) throws IOException {
         takeSnapshot(settings, false);
@@ -302,7 +302,7 @@ public final class Transaction {
         return all;
     }
 
-    /** The same, but the caller must apply the settings, {@link #withLockTimeout(Map)}. */
+    /** Like {@link #joinAll}, but the caller must apply the settings, {@link #withLockTimeout(Map)}. */
     public SortedMap<Integer, Target> useAll(Collection<Integer> groups, Map<String, String> settings)
             throws IOException {
         takeSnapshot(settings, true);
@@ -544,7 +544,7 @@ public final class Transaction {
         }
     }
 
-    /** The question also shows that a part is still there, with its locks. */
+    /** The query for this also proves that each group's transaction is still open, with its locks. */
     private List<Participant> writers() throws IOException {
         List<Participant> all = parts.entrySet().stream()
                 .filter(part -> part.getValue().isUsed)

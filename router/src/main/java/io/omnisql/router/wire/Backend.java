@@ -117,7 +117,7 @@ public final class Backend implements ServerConnection, Closeable {
         return receive();
     }
 
-    /** The same without sending, for a second thread. */
+    /** Returns the type of the next message without sending, for a second thread. */
     public char receive() throws IOException {
         try {
             char type = channel.next();

@@ -231,12 +231,12 @@ public final class Channel implements Closeable {
         }
     }
 
-    /** The same for several receivers. After a failure the caller must close them all. */
+    /** Passes the current message on to several receivers, in bounded memory. After a failure the caller must close them all. */
     public void passToAll(List<Channel> receivers) throws IOException {
         passToAll(receivers, null);
     }
 
-    /** The same, and it adds the body to a checksum. */
+    /** Like {@link #passToAll(List)}, and it adds the body to a checksum. */
     public void passToAll(List<Channel> receivers, @Nullable Checksum checksum) throws IOException {
         byte[] header = header();
         for (Channel receiver : receivers) {

@@ -24,7 +24,7 @@ public final class RowCopy {
         return run(source, query, target, tableAndColumns, bytes -> {});
     }
 
-    /** The same at this pace. */
+    /** Copies the result of a query to {@code table (columns)} at this pace, and returns the number of rows. */
     @CanIgnoreReturnValue
     @SuppressWarnings("ReferenceEquality") // Two sessions are never the same.
     public static long run(Backend source, String query, Backend target, String tableAndColumns, Pace pace)

@@ -63,12 +63,12 @@ public final class AdminClient {
         this.translation = translation;
     }
 
-    /** The same client with another time limit for all calls. */
+    /** This client with another time limit for all calls. */
     public AdminClient within(Duration limit) {
         return new AdminClient(transport, address, token, limit, translation);
     }
 
-    /** The same client, which throws a program's own exceptions. */
+    /** A copy of this client that throws a program's own exceptions. */
     public AdminClient throwing(Function<AdminException, RuntimeException> own) {
         return new AdminClient(transport, address, token, timeout, own);
     }
@@ -98,7 +98,7 @@ public final class AdminClient {
         return handOver(memberId, false);
     }
 
-    /** The same; an immediate handover waits for no checkpoint. Nodes of earlier releases refuse it. */
+    /** Like {@link #handOver(Long)}. An immediate handover waits for no checkpoint; nodes of earlier releases refuse it. */
     public long handOver(@Nullable Long memberId, boolean isImmediate) {
         return post("leadership", new LeadershipRequest(memberId, isImmediate ? Boolean.TRUE : null))
                 .path("leader")

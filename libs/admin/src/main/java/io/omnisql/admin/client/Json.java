@@ -49,7 +49,7 @@ public final class Json {
         return Binding.MAPPER.valueToTree(value).toPrettyString();
     }
 
-    /** The same without white space. */
+    /** The text of a record, collection or tree, without white space. */
     public static String compactText(Object value) {
         return Binding.MAPPER.valueToTree(value).toString();
     }

@@ -122,7 +122,7 @@ public final class Archive {
         return catalog(ClusterTime.agreed(Instant.now()));
     }
 
-    /** The same for the cluster that writes the archive. The time tells which verification of a backup is the last. */
+    /** Lists the archive for the cluster that writes it. The time tells which verification of a backup is the last. */
     public Catalog catalog(ClusterTime time) throws IOException {
         List<BaseBackup> backups = new ArrayList<>();
         Map<String, Verification> verifications = new HashMap<>();

@@ -19,7 +19,7 @@ public final class Refusal extends Exception {
         return new Refusal(code, message, false);
     }
 
-    /** The same request may succeed later. */
+    /** The request may succeed if it is repeated later. */
     public static Refusal unavailable(String code, String message) {
         return new Refusal(code, message, true);
     }

@@ -66,7 +66,7 @@ public final class StoreProxy implements AutoCloseable {
         return settingsAt(minio.location(prefix));
     }
 
-    /** The same for a location in any bucket. */
+    /** The settings for a location in any bucket behind this proxy. */
     public StoreSettings settingsAt(String location) {
         return minio.settingsAt(location, listener.getLocalPort());
     }

@@ -28,7 +28,7 @@ public final class Periodic implements AutoCloseable {
         repeat(name, () -> isClosedWithin(Timers.about(pause)), task);
     }
 
-    /** The same, but while the node is idle the pause lasts until something happens, up to {@code idlePause}. */
+    /** Starts to repeat the task with about this pause. While the node is idle, the pause lasts until something happens, up to {@code idlePause}. */
     public void start(String name, Duration pause, Idleness idleness, Duration idlePause, Task task) {
         repeat(name, () -> isClosedWithin(idleness.rest(idlePause) ? Duration.ZERO : pause), task);
     }

@@ -22,7 +22,7 @@ public final class Timers {
         return about(period, System.nanoTime());
     }
 
-    /** The same, from this value of {@link System#nanoTime}. */
+    /** Like {@link #about(Duration)}, from this value of {@link System#nanoTime}. */
     public static Duration about(Duration period, long nowNanos) {
         Duration next = atMost(period, nowNanos);
         return 2 * next.toNanos() < period.toNanos() ? next.plus(period) : next;

@@ -46,7 +46,7 @@ public final class SettingsFile {
         }
     }
 
-    /** The same lines, each ended by a line feed, and without spaces after a backslash that continues one. */
+    /** The lines of the text, each ended by a line feed, and without spaces after a backslash that continues one. */
     public static String normalized(String text) {
         // SmallRye Config loses lines that end with a carriage return alone.
         return AFTER_CONTINUATION.matcher(text.replaceAll("\r\n?", "\n")).replaceAll("");

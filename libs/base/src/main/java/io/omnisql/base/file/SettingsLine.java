@@ -79,7 +79,7 @@ public record SettingsLine(int number, String key, String value, String written)
                 .findFirst();
     }
 
-    /** The same if a later one of these lines gives the key another value, in any spelling. */
+    /** What is wrong and what to do, if a later one of these lines gives the key another value, in any spelling. */
     public Optional<String> contradictionIn(List<SettingsLine> lines) {
         return lines.stream()
                 .filter(other -> other.number > number && other.key.length() == key.length())

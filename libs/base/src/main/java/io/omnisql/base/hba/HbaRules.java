@@ -56,7 +56,7 @@ public final class HbaRules {
         return joined.append(line).toString();
     }
 
-    /** The same rules, but none of them applies to a role that is a superuser or can become one. */
+    /** A copy of these rules in which none applies to a role that is a superuser or can become one. */
     public HbaRules withoutSuperusers() {
         return new HbaRules(rules, false);
     }

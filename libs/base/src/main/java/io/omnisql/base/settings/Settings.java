@@ -112,7 +112,7 @@ public final class Settings {
         return Math.toIntExact(integer(key, (long) fallback, min, max));
     }
 
-    /** The same for large numbers. */
+    /** A {@code long} from {@code min} to {@code max}. */
     public long integer(String key, long fallback, long min, long max) {
         String text = text(key, Long.toString(fallback));
         try {

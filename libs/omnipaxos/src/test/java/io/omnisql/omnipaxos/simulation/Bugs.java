@@ -150,7 +150,7 @@ final class Bugs {
         }
     }
 
-    /** The same bug, with checks of the visible outcomes only. */
+    /** Another bug, with checks of the visible outcomes only. */
     record JudgedByOutcomes(Mutation bug) implements Mutation {
         @Override
         public Output output(NodeId node, Output output) {

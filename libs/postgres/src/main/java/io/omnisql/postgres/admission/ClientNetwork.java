@@ -21,7 +21,7 @@ public record ClientNetwork(String prefix) {
         return new ClientNetwork(HexFormat.of().formatHex(prefix));
     }
 
-    /** The same for a literal IP address. Throws {@link IllegalArgumentException} for a name, and does not look it up. */
+    /** The network of a literal IP address. Throws {@link IllegalArgumentException} for a name, and does not look it up. */
     public static ClientNetwork of(String literalAddress) {
         return of(InetAddress.ofLiteral(literalAddress));
     }

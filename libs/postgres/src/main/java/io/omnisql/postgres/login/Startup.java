@@ -76,7 +76,7 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
         return parameters;
     }
 
-    /** The same startup with {@link #CLIENT_ADDRESS}. */
+    /** This startup with {@link #CLIENT_ADDRESS}. */
     public Startup from(String address) {
         var all = new LinkedHashMap<>(parameters);
         all.put(CLIENT_ADDRESS, address);

@@ -176,7 +176,7 @@ public final class PostgresServer implements AutoCloseable {
         return Superuser.open(socketAddress(), Names.MAINTENANCE_DATABASE, options, timeout);
     }
 
-    /** The same in a client's database, with {@link Superuser#SETTINGS}. Its commits wait for the log. */
+    /** Opens a session of the superuser in a client's database, with {@link Superuser#SETTINGS}. Its commits wait for the log. */
     public PostgresSession session(String database, Duration timeout) throws IOException {
         return Superuser.open(socketAddress(), database, Superuser.SETTINGS, timeout);
     }
@@ -265,7 +265,7 @@ public final class PostgresServer implements AutoCloseable {
         startPrimary(PrimaryTuning.NONE);
     }
 
-    /** The same with settings that already apply to its recovery. */
+    /** Like {@link #startPrimary()}, with settings that already apply to its recovery. */
     public void startPrimary(PrimaryTuning initial) throws IOException {
         files.delete("standby.signal");
         startOnOwnTimeline(AS_PRIMARY, initial);
@@ -282,7 +282,7 @@ public final class PostgresServer implements AutoCloseable {
         startStandby(Map.of());
     }
 
-    /** The same with settings that take precedence over all others. */
+    /** Like {@link #startStandby()}, with settings that take precedence over all others. */
     public void startStandby(Map<String, String> own) throws IOException {
         files.deleteSlots();
         files.write("standby.signal", "");

@@ -76,7 +76,7 @@ public final class ReplayLimits {
         return raiseTo(needed, endCause);
     }
 
-    /** The same for a start as a primary. It takes the configured values, unless prepared transactions need the previous ones. */
+    /** The limits for a start as a primary: the configured values, unless prepared transactions need the previous ones. */
     synchronized Map<String, String> forPrimary(String endCause) throws IOException {
         Map<String, Integer> needed = new TreeMap<>();
         if (entriesOf("pg_twophase") > 0 || LACKS_PREPARED.matcher(endCause).find()) {

@@ -39,7 +39,7 @@ public final class TestSidecar implements AutoCloseable {
         return start(folder, Map.of());
     }
 
-    /** The same with further environment variables. */
+    /** Starts the entrypoint as in a new pod, with further environment variables. */
     public static TestSidecar start(Path folder, Map<String, String> overrides) {
         try {
             return new TestSidecar(folder, overrides);
@@ -100,7 +100,7 @@ public final class TestSidecar implements AutoCloseable {
         return server(TestPostgres.VERSION);
     }
 
-    /** The same for a node that expects this version. */
+    /** The node's end of this container, for a node that expects this version. */
     PostgresServer server(PostgresVersion version) throws IOException {
         return PostgresServer.sidecar(
                 new PostgresServer.Settings(dataFolder(), socketFolder(), 100, Map.of()), controlFolder(), version);

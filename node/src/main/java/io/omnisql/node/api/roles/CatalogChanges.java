@@ -46,7 +46,7 @@ public record CatalogChanges(PgServer server, String firstRole) {
         return reply("role", wanted.name(), TIMEOUT, deadline -> change(wanted, deadline));
     }
 
-    /** The same for the clients' superuser. */
+    /** Gives the clients' superuser its wanted state, in one transaction. */
     public Reply apply(SuperuserRequest wanted) {
         return reply("superuser", Names.CLIENT_SUPERUSER, TIMEOUT, deadline -> {
             try (var superuser = maintenance(Names.SUPERUSER, deadline)) {
@@ -56,7 +56,7 @@ public record CatalogChanges(PgServer server, String firstRole) {
         });
     }
 
-    /** The same for a schema and its owner. A schema that contains objects is not dropped. */
+    /** Creates or drops a schema, or changes its owner, in one transaction. A schema that contains objects is not dropped. */
     public Reply apply(SchemaRequest wanted) {
         String database = Objects.requireNonNullElse(wanted.database(), Names.DATABASE);
         return reply("schema", wanted.name(), TIMEOUT, deadline -> {

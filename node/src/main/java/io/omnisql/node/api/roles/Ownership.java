@@ -35,7 +35,7 @@ record Ownership(AdminSession session, String firstRole) {
         return statements(Kind.SCHEMA, wanted.name(), owner(Kind.SCHEMA, wanted.name()), after);
     }
 
-    /** The same for a database, without its extensions. */
+    /** The statements for a database, without its extensions; none if it already has the wanted state. */
     List<String> of(DatabaseRequest wanted) throws PostgresError {
         String before = owner(Kind.DATABASE, wanted.name());
         String after = Objects.requireNonNullElse(wanted.owner(), Objects.requireNonNullElse(before, firstRole));

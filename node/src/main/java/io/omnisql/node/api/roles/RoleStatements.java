@@ -113,7 +113,7 @@ final class RoleStatements {
         return wanted == null || wanted == stored ? "" : (wanted ? " " : " NO") + name;
     }
 
-    /** The same for the password. A verifier has no quotes. */
+    /** The option for the password, after a space; empty if it needs no change. A verifier has no quotes. */
     private static String password(@Nullable String wanted, StoredRole role) {
         return wanted == null || role.hasPassword(wanted) ? "" : " PASSWORD '" + ScramVerifier.textOf(wanted) + "'";
     }

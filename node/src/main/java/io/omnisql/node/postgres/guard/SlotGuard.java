@@ -53,7 +53,8 @@ public record SlotGuard(PostgresServer server) {
     }
 
     /**
-     * The same with the least free space of the other members, which also keep the WAL of logical slots. Returns the dropped names.
+     * Checks all slots once, also against the least free space of the other members, which keep the WAL of logical slots too. Returns the dropped
+     * names.
      *
      * @param isAnchorStuck whether the node cannot read its table of slots, so that nothing advances the anchor
      */

@@ -175,7 +175,7 @@ final class Catalogs {
                 || (isUnread(folder) && Long.parseLong(relation.substring(folder.length() + 1)) < FIRST_USER_OID);
     }
 
-    /** The same, but every file of a database that admits no session counts. */
+    /** Like {@link #uses}, but every file of a database that admits no session counts. */
     boolean mayUse(Blocks blocks) {
         return uses(blocks) || isUnread(folderOf(blocks.file()));
     }

@@ -124,7 +124,7 @@ final class Comparison {
         }
     }
 
-    /** The same, and the other standbys write their pages too. Returns those that have not in time. */
+    /** Like {@link #checkpoint}, and the other standbys write their pages too. Returns those that have not in time. */
     Set<NodeId> checkpointEverywhere() throws IOException {
         checkpoint();
         Term term = own.node().progress().decided().point().term();

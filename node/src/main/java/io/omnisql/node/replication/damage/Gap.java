@@ -6,7 +6,7 @@ package io.omnisql.node.replication.damage;
  * @param positionMax a page that the WAL up to here has written would be on the disk, unless it was truncated or dropped since
  */
 record Gap(Blocks blocks, long positionMax) {
-    /** The same blocks, for the question whether a member has any valid page there. */
+    /** These blocks without a position, for the question whether a member has any valid page there. */
     Gap ofAnyAge() {
         return new Gap(blocks, Long.MAX_VALUE);
     }

@@ -29,7 +29,7 @@ public record Copy(
     public enum Kind {
         /** There are no data, or they are damaged or have diverged. */
         MISSING,
-        /** The same, but the cluster had data before its log began, so initdb must not create them. */
+        /** There are no usable data, and the cluster had data before its log began, so initdb must not create them. */
         AWAITED,
         /** All WAL of the data is decided, and durable in this node's log. */
         STANDBY,

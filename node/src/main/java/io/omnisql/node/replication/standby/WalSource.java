@@ -86,7 +86,7 @@ public final class WalSource implements AutoCloseable {
         return xmin;
     }
 
-    /** The same for the catalog rows that its logical slots need. */
+    /** The oldest transaction whose catalog rows the standby's logical slots need; 0 if unknown. */
     public long catalogXmin() {
         return catalogXmin;
     }

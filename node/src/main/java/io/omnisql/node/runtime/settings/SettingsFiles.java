@@ -89,7 +89,7 @@ public final class SettingsFiles extends AbstractLocationConfigSourceFactory {
             return getName().replaceFirst("\\?.*", "").replaceFirst(".*/", "").replace("%20", " ");
         }
 
-        /** The same object if the file is unchanged or not local; otherwise its new settings. */
+        /** This object if the file is unchanged or not local; otherwise its new settings. */
         Source readAgain() throws IOException {
             String current =
                     getName().startsWith("file:") ? read(URI.create(getName()).toURL()) : text;

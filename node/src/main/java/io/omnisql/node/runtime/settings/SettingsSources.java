@@ -66,7 +66,7 @@ public final class SettingsSources {
         return builder().build();
     }
 
-    /** The same as a node would read them at its start. Throws {@code ConfigValidationException} for a wrong key or type. */
+    /** The settings of the last poll, as a node would read them at its start. Throws {@code ConfigValidationException} for a wrong key or type. */
     NodeConfig mapped() {
         return builder()
                 .withConverter(Duration.class, CONVERTER_PRIORITY, new DurationConverter())

@@ -192,7 +192,7 @@ public final class Target {
         return answer;
     }
 
-    /** The same for any number of Syncs. The target is given up if the answer takes longer than the limit. */
+    /** Sends messages with any number of Syncs, and collects the answer. The target is given up if that takes longer than the limit. */
     public Future<Answer> call(Buffer messages, int syncs, Duration limit) {
         Future<Answer> answer = limited(expect(syncs), limit);
         write(messages);

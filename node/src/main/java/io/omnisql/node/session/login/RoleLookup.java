@@ -76,7 +76,7 @@ public final class RoleLookup implements AutoCloseable {
         return whenCurrent(() -> readVerifier(role, checksLogin));
     }
 
-    /** The same from what this node knows now. It checks LOGIN. */
+    /** Like {@link #find}, from what this node knows now. It checks LOGIN. */
     public CompletionStage<ScramVerifier> findLocally(String role) {
         var lookup = new Lookup<>(() -> readVerifier(role, true));
         thread.execute(() -> attempt(lookup));

@@ -49,7 +49,7 @@ enum ReplicationCommand {
         throw new SqlFailure(SqlState.FEATURE_NOT_SUPPORTED, "only commands of logical replication are supported");
     }
 
-    /** The same for a connection of physical replication. */
+    /** Reads a command on a connection of physical replication. */
     static ReplicationCommand ofPhysical(String query) {
         if (matches(START_PHYSICAL, query)) {
             return START;

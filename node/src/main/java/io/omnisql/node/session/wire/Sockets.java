@@ -28,7 +28,7 @@ public final class Sockets implements AutoCloseable {
         return open(address).map(Link.class::cast);
     }
 
-    /** The same for a session with this StartupMessage, which the caller sends. Its lines in the log get the client's address. */
+    /** Connects for a session with this StartupMessage, which the caller sends. Its lines in the log get the client's address. */
     public Future<Link> connect(UnixDomainSocketAddress address, Buffer startup) {
         return open(address).map(link -> {
             BackendRegistration.install(link.channel(), startup, log);

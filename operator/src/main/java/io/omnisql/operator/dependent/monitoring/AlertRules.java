@@ -27,7 +27,7 @@ final class AlertRules {
         return groups().stream().map(group -> narrowed(group, names)).toList();
     }
 
-    /** The same without the alerts that would always fire for a standby cluster, which has no leader. */
+    /** The rule groups for a standby cluster. It has no leader, so they lack the alerts that would always fire. */
     static List<Map<String, Object>> ofStandby(Names names) {
         var groups = of(names);
         groups.forEach(group -> group.computeIfPresent(

@@ -21,7 +21,7 @@ public final class BackupStatus {
     /** Reason of a condition before the first backup or verification. It needs no action. */
     public static final String NOT_YET = "NotYet";
 
-    /** The same limit as in the alert OmniSqlArchiveLag. */
+    /** The alert OmniSqlArchiveLag has this limit too. */
     private static final Duration LAG_MAX = Duration.ofSeconds(15);
 
     private static final Set<String> OF_BASE_BACKUPS = Set.of("backup_failed", "wal_gap");

@@ -39,7 +39,7 @@ public record Voters(Configuration configuration, ClusterView view) {
         return keepsUp(member) && podOf(member).filter(PodView::takesClients).isPresent();
     }
 
-    /** The same, but its pod need not be ready. */
+    /** Like {@link #isHealthy}, but the voter's pod need not be ready. */
     private boolean keepsUp(Member member) {
         return podOf(member)
                 .filter(pod -> !pod.terminating() && !pod.lacksLeader() && pod.is(MemberAnswer.State.VOTING))

@@ -12,7 +12,7 @@ public record VolumeStatus(VolumePlan plan, StatusContext context) {
     /** Reason while an expansion is in progress. It needs no action. */
     public static final String RESIZING = "Resizing";
 
-    /** The same limit as in the alert OmniSqlDiskSpaceLow. */
+    /** The alert OmniSqlDiskSpaceLow has this limit too. */
     private static final int USED_PERCENT_MAX = 85;
 
     /** The condition. {@code refusal} is null unless Kubernetes has just refused an expansion. */

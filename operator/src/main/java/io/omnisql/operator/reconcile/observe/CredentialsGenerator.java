@@ -46,7 +46,7 @@ public final class CredentialsGenerator {
                 existing(database, names.routers(), RouterSecret.SECRET).orElseGet(this::randomText));
     }
 
-    /** The same with the password of an existing cluster that is group 1. Empty while that has none. */
+    /** The credentials of a sharded database with the password of an existing cluster that is group 1. Empty while that has none. */
     public Optional<DesiredRouters.Credentials> credentialsFor(OmniSqlShardedDatabase database, OmniSqlCluster first) {
         return existing(first, Names.of(first).connection(), ConnectionSecret.PASSWORD)
                 .map(password -> new DesiredRouters.Credentials(

@@ -142,7 +142,7 @@ public final class GroupClusters {
         return new Result.Unchanged();
     }
 
-    /** The same for the cluster of {@code firstGroup}, of which only the metadata change. */
+    /** Brings the cluster of {@code firstGroup} to this stage. Only its metadata change. */
     public Result adopt(DesiredRouters desired, GroupStage stage, OmniSqlCluster cluster) {
         if (AdoptedCluster.metadata(cluster, desired, stage).equals(cluster.getMetadata())) {
             return new Result.Unchanged();
