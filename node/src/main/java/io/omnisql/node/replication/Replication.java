@@ -4,7 +4,7 @@ import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
-import io.omnisql.postgres.jdbc.Queries;
+import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.postgres.protocol.SqlError;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
@@ -56,7 +56,7 @@ public interface Replication {
     }
 
     /** The pool of this node's PostgreSQL. Its calls block, and its answers count only while there is a {@link #primary} or a {@link #standby}. */
-    Queries queries();
+    QueryPool queries();
 
     /** Registers a listener that runs after {@link #term}, {@link #primary} or {@link #standby} has changed. */
     void onChange(Runnable listener);

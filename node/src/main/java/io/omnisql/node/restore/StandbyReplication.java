@@ -10,7 +10,7 @@ import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
-import io.omnisql.postgres.jdbc.Queries;
+import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
@@ -98,7 +98,7 @@ final class StandbyReplication implements Replication, FailureCauses {
     }
 
     @Override
-    public Queries queries() {
+    public QueryPool queries() {
         return server.queries();
     }
 

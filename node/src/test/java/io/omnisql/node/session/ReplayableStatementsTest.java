@@ -2,11 +2,16 @@ package io.omnisql.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.api.client.LocalClient;
+import io.omnisql.node.api.roles.AdminSession;
+import io.omnisql.node.session.leader.PrimarySessions;
+import io.omnisql.postgres.server.Names;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,6 +87,29 @@ class ReplayableStatementsTest {
             assertThat(client.query(sql)).isEqualTo("C[CREATE DATABASE] Z[I]");
         }
         assertCopiedThroughWal();
+    }
+
+    /** The role may not end a superuser's session, and PostgreSQL does not wait for it either. */
+    @ParameterizedTest
+    @ValueSource(ints = {LEADER, FOLLOWER})
+    void choreOfTheSuperuserGivesWayToAForcedDrop(int node) throws IOException, SQLException {
+        TestCluster.execute(superuser, "CREATE DATABASE copy OWNER app");
+        var startup = Map.of(
+                "user",
+                Names.SUPERUSER,
+                "database",
+                "copy",
+                "application_name",
+                PrimarySessions.CHORE,
+                "omnisql.read_level",
+                "leader");
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        try (var chore = new AdminSession(LocalClient.open(cluster.server(node), startup, deadline), deadline);
+                WireClient client = cluster.open(LEADER)) {
+            assertThat(chore.rows("SELECT 1")).hasSize(1);
+
+            assertThat(client.query("DROP DATABASE copy WITH (FORCE)")).isEqualTo("C[DROP DATABASE] Z[I]");
+        }
     }
 
     @Test

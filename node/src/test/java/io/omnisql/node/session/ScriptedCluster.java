@@ -14,7 +14,6 @@ import io.omnisql.node.replication.WatchedWrite.Outcome;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
-import io.omnisql.postgres.jdbc.Queries;
 import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;
@@ -287,7 +286,7 @@ final class ScriptedCluster implements AutoCloseable {
         }
 
         @Override
-        public Queries queries() {
+        public QueryPool queries() {
             return queries;
         }
 

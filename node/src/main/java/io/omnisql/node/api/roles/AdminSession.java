@@ -5,6 +5,7 @@ import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Result;
 import io.omnisql.node.api.client.Statement;
 import io.omnisql.node.session.PgServer;
+import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlState;
@@ -25,7 +26,7 @@ public record AdminSession(LocalClient client, long deadlineNanos) implements Au
         var startup = new HashMap<>(role.equals(Names.SUPERUSER) ? Superuser.SETTINGS : Superuser.UNPRIVILEGED);
         startup.put("user", role);
         startup.put("database", database);
-        startup.put("application_name", "omnisql-admin");
+        startup.put("application_name", PrimarySessions.CHORE);
         startup.put("omnisql.read_level", ReadLevel.LINEARIZABLE.text());
         startup.put("omnisql.timeout", timeoutMillis + "ms");
         return new AdminSession(LocalClient.open(sessions, startup, deadlineNanos), deadlineNanos);

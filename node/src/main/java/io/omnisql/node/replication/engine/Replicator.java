@@ -43,7 +43,7 @@ import io.omnisql.omnipaxos.Entry;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.omnipaxos.Output.ReadOutcome;
 import io.omnisql.omnipaxos.Status;
-import io.omnisql.postgres.jdbc.Queries;
+import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.server.PostgresServer;
 import io.vertx.core.Context;
@@ -559,7 +559,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
     }
 
     @Override
-    public Queries queries() {
+    public QueryPool queries() {
         return parts.server.queries();
     }
 

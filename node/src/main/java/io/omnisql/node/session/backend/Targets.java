@@ -1,6 +1,7 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.base.time.ClusterTime;
+import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.client.SessionDefaults;
@@ -111,6 +112,7 @@ public final class Targets {
         var all = new HashMap<>(startup);
         String database = parameters.getOrDefault("database", "");
         all.put("database", database.isEmpty() ? parameters.getOrDefault("user", "") : database);
+        all.put("application_name", PrimarySessions.CHORE);
         // The owner only handles its events: the messages and the loss of this target are not the client's.
         var beside = new Target(loop, target.server(), event -> owner.handle(event));
         return beside.open(startup(all), FrontendMessage.query(SessionDefaults.IGNORE + ";" + sql), limit)

@@ -43,6 +43,7 @@ final class PrimaryLink implements Link {
     private final FailureCauses causes;
     private final Link postgres;
     private final boolean isRelayed;
+    private final ChoreVisit visit;
     private final StallWatch stall;
     private final ReplayableStatements replayable;
     private final BackendEnd backendEnd = new BackendEnd();
@@ -90,7 +91,8 @@ final class PrimaryLink implements Link {
         private char status;
     }
 
-    PrimaryLink(Context loop, PrimarySessions.Tenure tenure, Link postgres, boolean isRelayed) {
+    PrimaryLink(Context loop, PrimarySessions.Tenure tenure, Link postgres, boolean isRelayed, ChoreVisit visit) {
+        this.visit = visit;
         this.loop = loop;
         this.isRelayed = isRelayed;
         this.tenure = tenure;
@@ -131,6 +133,7 @@ final class PrimaryLink implements Link {
             listener = null;
             stall.close();
             postgres.close();
+            visit.end();
             leaveTransaction();
             tenure.links().remove(this);
         }
@@ -241,6 +244,7 @@ final class PrimaryLink implements Link {
         backendEnd.answer(frame);
         if (frame.type() == 'K') {
             processId = frame.bytes().getInt(Frames.HEADER_BYTES);
+            visit.entered(processId);
         }
         if (hasUndecidedIds && running != null && WITH_VALUES.indexOf(frame.type()) >= 0) {
             running.showsIds = true;

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /** The client sessions of this node's primary. They end with its term. Thread-safe. */
@@ -23,6 +24,12 @@ public final class PrimarySessions implements ClientSessions {
     /** The application name of the superuser's sessions that only run the barriers of a replication connection. */
     public static final String BARRIERS = "omnisql-replication";
 
+    /** The application name of the node's short sessions in a client's database. Those of the superuser are a {@link ChoreVisit}. */
+    public static final String CHORE = "omnisql-admin";
+
+    private static final int CHORES_MAX = 2;
+
+    private final Semaphore chores = new Semaphore(CHORES_MAX);
     private final Replication replication;
     private final Sockets sockets;
     private @Nullable Tenure tenure;
@@ -60,9 +67,21 @@ public final class PrimarySessions implements ClientSessions {
         if (current == null) {
             return Future.failedFuture("This node does not run the primary of that term");
         }
+        String database = superusersDatabase(startup, CHORE);
+        if (database == null || database.equals(Names.MAINTENANCE_DATABASE)) {
+            return connect(loop, current, startup, isRelayed, ChoreVisit.none());
+        }
+        ChoreVisit visit = ChoreVisit.start(replication.queries(), database, chores);
+        return Future.fromCompletionStage(visit.begun(), loop)
+                .compose(_ -> connect(loop, current, startup, isRelayed, visit))
+                .onFailure(_ -> visit.end());
+    }
+
+    private Future<Link> connect(Context loop, Tenure current, Buffer startup, boolean isRelayed, ChoreVisit visit) {
         return sockets.connect(current.primary().socketAddress(), startup).map(postgres -> {
-            var link =
-                    new PrimaryLink(loop, isOfBarriers(startup) ? current.neverHeld() : current, postgres, isRelayed);
+            // Sessions for barriers go on during a hold, so that change feeds get the last writes.
+            Tenure shared = superusersDatabase(startup, BARRIERS) != null ? current.neverHeld() : current;
+            var link = new PrimaryLink(loop, shared, postgres, isRelayed, visit);
             current.links().add(link);
             if (!current.isCurrent()) {
                 link.termEnded();
@@ -72,13 +91,15 @@ public final class PrimarySessions implements ClientSessions {
         });
     }
 
-    /** These sessions go on during a {@link #hold}, so that change feeds get the last writes. */
-    private static boolean isOfBarriers(Buffer startup) {
-        return startup.toString(StandardCharsets.ISO_8859_1).contains(BARRIERS)
-                && StartupPacket.decode(startup.slice(Integer.BYTES, startup.length()))
-                        instanceof StartupPacket.StartupMessage message
-                && Names.SUPERUSER.equals(message.parameters().get("user"))
-                && BARRIERS.equals(message.parameters().get("application_name"));
+    /** The database of a session of the superuser with this application name; null for any other session. */
+    private static @Nullable String superusersDatabase(Buffer startup, String application) {
+        return startup.toString(StandardCharsets.ISO_8859_1).contains(application)
+                        && StartupPacket.decode(startup.slice(Integer.BYTES, startup.length()))
+                                instanceof StartupPacket.StartupMessage message
+                        && Names.SUPERUSER.equals(message.parameters().get("user"))
+                        && application.equals(message.parameters().get("application_name"))
+                ? message.parameters().getOrDefault("database", Names.SUPERUSER)
+                : null;
     }
 
     /** Cancels the statement of a backend. Completes when PostgreSQL has handled the request. */
