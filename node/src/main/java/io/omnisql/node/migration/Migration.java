@@ -153,7 +153,7 @@ public final class Migration {
 
     /** Returns whether the folder has today's format now. */
     private boolean step(DiscoveryMessage.Asking asking) throws IOException {
-        Survey survey = Survey.take(identity, own(), asking);
+        MemberReports survey = MemberReports.take(identity, own(), asking);
         Optional<ClusterMembership> first = survey.firstConfiguration();
         if (first.isPresent()) {
             seal();
@@ -179,7 +179,7 @@ public final class Migration {
     }
 
     /** A member is also absent for a moment after its migration, until its components run. */
-    private boolean waitsForLateMembers(Survey survey) {
+    private boolean waitsForLateMembers(MemberReports survey) {
         if (survey.hasAllMembers()) {
             lateMembersNanos = null;
             return false;
@@ -190,7 +190,7 @@ public final class Migration {
         return System.nanoTime() - lateMembersNanos < 0;
     }
 
-    private void explainNoSource(Survey survey) {
+    private void explainNoSource(MemberReports survey) {
         if (own().isSealed()) {
             waitFor("the member that has all data", survey);
         } else if (inspectionNanos != null) {
@@ -231,7 +231,7 @@ public final class Migration {
         LOG.infof("Upgrade step: step=finished source=%s configuration=%d", isSource, configuration.id());
     }
 
-    private void waitFor(String what, Survey survey) {
+    private void waitFor(String what, MemberReports survey) {
         report(
                 RUNS + "waiting for " + what + (survey.hasAllMembers() ? "" : "; " + survey.absences()),
                 survey.failures());

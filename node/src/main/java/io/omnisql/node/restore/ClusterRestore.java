@@ -49,7 +49,7 @@ public final class ClusterRestore implements FirstData {
     private final RestoreSettings settings;
     private final Path folder;
     private final NodeId self;
-    private final Servers servers;
+    private final RecoveryServers servers;
     private final RestoreHost host;
     private volatile boolean isPrepared;
     private @Nullable Following standby;
@@ -68,7 +68,8 @@ public final class ClusterRestore implements FirstData {
         void run(Archive archive, BaseBackup backup, PostgresServer server, Restoration restoration) throws IOException;
     }
 
-    private ClusterRestore(RestoreSettings settings, Path folder, NodeId self, Servers servers, RestoreHost host) {
+    private ClusterRestore(
+            RestoreSettings settings, Path folder, NodeId self, RecoveryServers servers, RestoreHost host) {
         this.settings = settings;
         this.folder = folder;
         this.self = self;
@@ -83,7 +84,11 @@ public final class ClusterRestore implements FirstData {
      *     a restore has begun
      */
     public static FirstData of(
-            RestoreConfig config, Path dataFolder, ClusterBootstrap.Plan plan, Servers servers, RestoreHost host)
+            RestoreConfig config,
+            Path dataFolder,
+            ClusterBootstrap.Plan plan,
+            RecoveryServers servers,
+            RestoreHost host)
             throws IOException {
         Optional<RestoreSettings> settings = RestoreSettings.of(config);
         checkStandby(config, dataFolder, plan);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param folder of that PostgreSQL; it exists only during a verification
  * @param servers creates a PostgreSQL in that folder
  */
-public record ScratchVerifier(Path folder, Servers servers) implements Verifier {
+public record ScratchVerifier(Path folder, RecoveryServers servers) implements Verifier {
     /** The name of the scratch folder within each folder of the node's PostgreSQL. The sidecar's entrypoint knows it too. */
     public static final String FOLDER = "verify";
 

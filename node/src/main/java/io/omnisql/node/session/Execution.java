@@ -15,10 +15,10 @@ import io.omnisql.node.session.leader.BackendErrors;
 import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.Effects;
 import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.routing.RequestRouter;
 import io.omnisql.node.session.routing.Route;
 import io.omnisql.node.session.routing.Route.Delivery;
 import io.omnisql.node.session.routing.Route.Freshness;
-import io.omnisql.node.session.routing.Router;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.login.ClientSettings;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes one request from its arrival to its answer. Each attempt gets its target from the {@link Preparation} and runs as an {@link
- * Exchange}. After a lost attempt, the {@link Recovery} says whether another one is safe. Event loop only.
+ * Exchange}. After a lost attempt, the {@link RequestRecovery} says whether another one is safe. Event loop only.
  */
 final class Execution {
     private sealed interface Step {}
@@ -67,7 +67,7 @@ final class Execution {
     private final Request request;
     private final Effects effects;
     private final long arrivalNanos = System.nanoTime();
-    private final Recovery recovery;
+    private final RequestRecovery recovery;
     private final Preparation preparation;
     private Step step = PREPARING;
     private Transaction transaction;
@@ -83,7 +83,7 @@ final class Execution {
         this.request = request;
         this.transaction = transaction;
         this.effects = new Effects(isInBlock(), request.executed());
-        this.recovery = new Recovery(session, effects);
+        this.recovery = new RequestRecovery(session, effects);
         this.preparation = new Preparation(session, request, recovery);
     }
 
@@ -235,7 +235,7 @@ final class Execution {
         Running running = (Running) step;
         Exchange exchange = running.exchange;
         if (!exchange.effects().endsInBlock() && !exchange.hasFailed()) {
-            Router.refuseKeyedWrite(part, state.view(null));
+            RequestRouter.refuseKeyedWrite(part, state.view(null));
         }
         preparation.restartTimeout();
         Route route = part.executed().isEmpty() ? running.route : preparation.route(part, running.route.site());
@@ -339,7 +339,7 @@ final class Execution {
             refuse(Errors.UNKNOWN_OUTCOME);
             return;
         }
-        if (!Router.seesNoData(exchange.effects()) || exchange.effects().mayCommit()) {
+        if (!RequestRouter.seesNoData(exchange.effects()) || exchange.effects().mayCommit()) {
             state.saw(appliedIndex, target.site() == Site.LEADER && mayWrite(exchange.effects()));
         }
         boolean isIdle = exchange.status() == 'I' && target.loss() == null;
@@ -409,16 +409,16 @@ final class Execution {
     private void interrupted(Exchange exchange, Loss loss) {
         call(recovery.after(exchange, loss), verdict -> {
             switch (verdict.result()) {
-                case Recovery.Repeat() -> {
+                case RequestRecovery.Repeat() -> {
                     discard();
                     repeat();
                 }
-                case Recovery.Replay(Buffer answer, long index) -> {
+                case RequestRecovery.Replay(Buffer answer, long index) -> {
                     discard();
                     play(announced(exchange.target()), List.of(answer), index);
                 }
-                case Recovery.Suspect() -> session.end(BackendErrors.SUSPECTED);
-                case Recovery.Fail(SqlError error) -> abandon(exchange, error);
+                case RequestRecovery.Suspect() -> session.end(BackendErrors.SUSPECTED);
+                case RequestRecovery.Fail(SqlError error) -> abandon(exchange, error);
             }
         });
     }

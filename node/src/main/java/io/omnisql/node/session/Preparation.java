@@ -9,9 +9,9 @@ import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
 import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.routing.RequestRouter;
 import io.omnisql.node.session.routing.Route;
 import io.omnisql.node.session.routing.Route.Freshness;
-import io.omnisql.node.session.routing.Router;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.login.ClientSettings;
@@ -72,7 +72,7 @@ final class Preparation {
     private final SessionState state;
     private final Replication replication;
     private final Request request;
-    private final Recovery recovery;
+    private final RequestRecovery recovery;
 
     /** The sites whose servers have just failed the request. */
     private final Set<Site> unreachable = EnumSet.noneOf(Site.class);
@@ -87,7 +87,7 @@ final class Preparation {
     private boolean hasReadAhead;
     private long sinceNanos = System.nanoTime();
 
-    Preparation(Session session, Request request, Recovery recovery) {
+    Preparation(Session session, Request request, RequestRecovery recovery) {
         this.session = session;
         this.state = session.state();
         this.replication = session.shared().replication();
@@ -142,8 +142,8 @@ final class Preparation {
 
     /** The route of the request or of a later part, with the servers that it can use now. */
     Route route(Request part, @Nullable Site block) {
-        Route route =
-                Router.route(part, state.view(block), session.shared().servers().view(unreachable));
+        Route route = RequestRouter.route(
+                part, state.view(block), session.shared().servers().view(unreachable));
         SqlError refusal = block == Site.STANDBY && route instanceof Route.Run ? refusalAtStandby(part) : null;
         return refusal == null ? route : new Route.Refuse(refusal);
     }
@@ -161,7 +161,7 @@ final class Preparation {
             return Errors.CATCHES_STANDBY_ERROR;
         }
         return footprint.traits().contains(Trait.ADVISORY_LOCK)
-                ? Router.lockRefusal(replication.isReadReplica())
+                ? RequestRouter.lockRefusal(replication.isReadReplica())
                 : null;
     }
 

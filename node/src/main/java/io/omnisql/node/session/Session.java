@@ -8,8 +8,8 @@ import io.omnisql.node.session.routing.PlainRequest;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.RequestReader;
-import io.omnisql.node.session.routing.Router;
-import io.omnisql.node.session.routing.Router.ClusterView;
+import io.omnisql.node.session.routing.RequestRouter;
+import io.omnisql.node.session.routing.RequestRouter.ClusterView;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Stages;
@@ -238,7 +238,7 @@ final class Session implements Link.Listener, Target.Owner {
 
     /** PostgreSQL runs a statement, and reports its error, without a Sync or Flush. Only an idempotency key needs the whole request. */
     private void clientPaused() {
-        if (reader.isBetweenMessages() && !Router.hasKey(reader.waiting(), state.view(null))) {
+        if (reader.isBetweenMessages() && !RequestRouter.hasKey(reader.waiting(), state.view(null))) {
             reader.endPart();
         }
     }

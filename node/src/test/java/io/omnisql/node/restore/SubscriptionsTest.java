@@ -2,7 +2,7 @@ package io.omnisql.node.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.postgres.TransactionIdLimit;
+import io.omnisql.node.postgres.NearWraparound;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.TestPostgres;
 import java.io.IOException;
@@ -24,7 +24,7 @@ class SubscriptionsTest {
             session.execute(
                     "CREATE SUBSCRIPTION feed CONNECTION 'host=/nonexistent' PUBLICATION p WITH (connect = false)");
             session.execute("ALTER SUBSCRIPTION feed ENABLE");
-            TransactionIdLimit.reach(postgres);
+            NearWraparound.reach(postgres);
             var status = new CompletableFuture<String>();
             var disabling = new FutureTask<>(() -> {
                 Subscriptions.disable(postgres.server(), status::complete);

@@ -21,7 +21,7 @@ import io.omnisql.router.pushdown.FilteredCopy;
 import io.omnisql.router.snapshot.SnapshotMode;
 import io.omnisql.router.state.HeldCursors;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
@@ -62,7 +62,7 @@ public final class Across implements AutoCloseable {
     private final Shared shared;
     private final Gateway gateway;
     private final Targets targets;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Blocks blocks;
     private final Channel client;
     private final Relay relay;
@@ -73,7 +73,13 @@ public final class Across implements AutoCloseable {
     private int cursorDepth = NO_CURSOR;
 
     /** For one client. */
-    public Across(Shared shared, Gateway gateway, Targets targets, Settings settings, Blocks blocks, Channel client) {
+    public Across(
+            Shared shared,
+            Gateway gateway,
+            Targets targets,
+            SessionParameters settings,
+            Blocks blocks,
+            Channel client) {
         this.shared = shared;
         this.gateway = gateway;
         this.targets = targets;
@@ -188,7 +194,7 @@ public final class Across implements AutoCloseable {
                     .forEach((group, sql) ->
                             statements.put(requireNonNull(all.get(group)).backend(), sql));
             if (!statements.isEmpty()) {
-                if (reach.mayDraw()) {
+                if (reach.mayAdvanceSequence()) {
                     targets.lastValues().drawsAnywhere(layout);
                 }
                 client.write(request.describes() ? Target.NO_DATA : Buffer.buffer());
@@ -306,7 +312,7 @@ public final class Across implements AutoCloseable {
         Map<String, String> all = settings.forServers();
         for (Map.Entry<String, String> hint : request.outline().traits().hints().entrySet()) {
             if (ClientSettings.NAMES.contains(hint.getKey())) {
-                all = Settings.with(all, ClientSettings.PREFIX + hint.getKey(), hint.getValue());
+                all = SessionParameters.with(all, ClientSettings.PREFIX + hint.getKey(), hint.getValue());
             }
         }
         return all;
@@ -333,7 +339,7 @@ public final class Across implements AutoCloseable {
     private void noteDraws(Reach reach) {
         if (reach.mayDrawInTriggers()) {
             targets.lastValues().drawsAnywhere(shared.catalog().layout());
-        } else if (reach.mayDraw()) {
+        } else if (reach.mayAdvanceSequence()) {
             targets.lastValues().drawsIn(Layout.FIRST_GROUP);
         }
     }
@@ -369,7 +375,7 @@ public final class Across implements AutoCloseable {
         applySettings(holder);
         relay.listenTo(holder);
         Map<String, String> forGroups = blocks.transaction().hasSavepoints()
-                ? Settings.with(settings.forServers(), Scans.SYNCHRONIZED, "off")
+                ? SessionParameters.with(settings.forServers(), Scans.SYNCHRONIZED, "off")
                 : settings.forServers();
         try {
             relay.during(blocks.transaction(), forGroups, OwnWrites.ofCursor(isAfterWrite), ofCursor, work);

@@ -7,7 +7,7 @@ import io.omnisql.router.catalog.Catalog;
 import io.omnisql.router.catalog.HistoryEntry;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Range;
-import io.omnisql.router.code.StoredCode;
+import io.omnisql.router.code.SchemaCode;
 import io.omnisql.router.commit.Participant;
 import io.omnisql.router.commit.TwoPhaseCommit;
 import io.omnisql.router.engine.Engine;
@@ -103,9 +103,9 @@ public final class SchemaChange implements AutoCloseable {
     }
 
     /** An entry that cannot be replayed would stop all statements across groups. */
-    private StoredCode rehearse(HistoryEntry entry) throws IOException {
+    private SchemaCode rehearse(HistoryEntry entry) throws IOException {
         try {
-            return engine.rehearse(entry, change.layout().version(), StoredCode::read);
+            return engine.rehearse(entry, change.layout().version(), SchemaCode::read);
         } catch (SqlFailure e) {
             throw new SqlFailure(
                     new SqlError(

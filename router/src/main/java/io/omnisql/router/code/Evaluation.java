@@ -107,7 +107,7 @@ public final class Evaluation {
     }
 
     /** Throws 0A000 if the result could differ from that in one PostgreSQL. */
-    public void check(StoredCode code) {
+    public void check(SchemaCode code) {
         Limits.checkEvaluation(code.reachOf(text(), stored), table.isEmpty() || code.isInSeveralGroups(table));
     }
 }

@@ -27,7 +27,7 @@ public final class Limits {
         }
     }
 
-    static void checkAnywhere(Definition definition, StoredCode code) {
+    static void checkAnywhere(Definition definition, SchemaCode code) {
         Usage usage = definition.usage();
         if (usage.has(Feature.ROW_ADDRESS) && code.mayUseShardedTable(usage, Use.READ)) {
             throw refusal(
@@ -61,7 +61,7 @@ public final class Limits {
         }
     }
 
-    private static void checkWithoutShardKey(Definition definition, StoredCode code) {
+    private static void checkWithoutShardKey(Definition definition, SchemaCode code) {
         Usage usage = definition.usage();
         if (usage.has(Feature.SNAPSHOT_EXPORT)) {
             throw refusal(
@@ -78,7 +78,7 @@ public final class Limits {
     }
 
     /** A handler must not hide an error of DDL that one PostgreSQL would have run. */
-    private static void checkHandlerOfDefinitions(Definition handler, StoredCode code) {
+    private static void checkHandlerOfDefinitions(Definition handler, SchemaCode code) {
         Usage usage = handler.usage();
         boolean hidesGuards = usage.has(Feature.CATCH_GUARDS);
         if ((hidesGuards || usage.has(Feature.CATCH_ALL) || usage.has(Feature.CATCH_PARTITIONING))

@@ -12,12 +12,12 @@ public final class Reach {
     private static final Set<Feature> DRAWING =
             EnumSet.of(Feature.SHARDED_DEFAULT, Feature.NEXT_VALUE, Feature.SET_VALUE, Feature.DYNAMIC);
 
-    private final StoredCode code;
+    private final SchemaCode code;
     private final List<Definition> all;
     private final boolean mayWriteReferenceTable;
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
 
-    Reach(StoredCode code, Definition statement) {
+    Reach(SchemaCode code, Definition statement) {
         this.code = code;
         this.all = code.closure(statement, _ -> true);
         this.mayWriteReferenceTable = code.mayWriteReferenceTable(all);
@@ -25,7 +25,7 @@ public final class Reach {
     }
 
     /** The schema in which it was found. */
-    public StoredCode code() {
+    public SchemaCode code() {
         return code;
     }
 
@@ -57,8 +57,8 @@ public final class Reach {
     }
 
     /** Whether it may change what currval and lastval return. */
-    public boolean mayDraw() {
-        return mayDraw(features);
+    public boolean mayAdvanceSequence() {
+        return mayAdvanceSequence(features);
     }
 
     /** The names of the sequences for which it may do that, without their schemas. Empty if they are not all known. */
@@ -83,10 +83,11 @@ public final class Reach {
     /** Whether its triggers may change what currval and lastval return. */
     public boolean mayDrawInTriggers() {
         return has(Feature.DYNAMIC)
-                || triggered().stream().anyMatch(each -> mayDraw(each.usage().features()));
+                || triggered().stream()
+                        .anyMatch(each -> mayAdvanceSequence(each.usage().features()));
     }
 
-    private static boolean mayDraw(Set<Feature> found) {
+    private static boolean mayAdvanceSequence(Set<Feature> found) {
         return !Collections.disjoint(DRAWING, found);
     }
 

@@ -33,7 +33,7 @@ public final class TemporaryCode {
 
     private record Known(State state, Set<Row> rows) {}
 
-    private record Combined(StoredCode permanent, StoredCode all) {}
+    private record Combined(SchemaCode permanent, SchemaCode all) {}
 
     private final Map<Backend, Known> sessions = new HashMap<>();
     private Set<Row> rows = Set.of();
@@ -78,7 +78,7 @@ public final class TemporaryCode {
     private static Set<Row> read(Backend session) throws IOException {
         List<Row> objects = session.execute(OBJECTS);
         if (!objects.stream().allMatch(object -> object.flag(0))) {
-            return Set.copyOf(StoredCode.rows(session, true));
+            return Set.copyOf(SchemaCode.rows(session, true));
         }
         return objects.stream().anyMatch(object -> object.flag(1))
                 ? Set.copyOf(session.query(Scripts.read("stored-code.sql"), "true"))
@@ -86,7 +86,7 @@ public final class TemporaryCode {
     }
 
     /** All code that the client can reach. It stays the same object until that changes. */
-    public StoredCode addedTo(StoredCode permanent) {
+    public SchemaCode addedTo(SchemaCode permanent) {
         if (rows.isEmpty()) {
             return permanent;
         }

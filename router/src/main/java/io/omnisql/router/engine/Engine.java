@@ -11,7 +11,7 @@ import io.omnisql.router.catalog.Json;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.catalog.Scripts;
-import io.omnisql.router.code.StoredCode;
+import io.omnisql.router.code.SchemaCode;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Row;
@@ -95,7 +95,7 @@ public final class Engine {
     private final Map<Backend, String> keptCopies = new ConcurrentHashMap<>();
     private final Semaphore spareSessions = new Semaphore(SPARE_SESSIONS);
     private long copies;
-    private volatile StoredCode code = StoredCode.NONE;
+    private volatile SchemaCode code = SchemaCode.NONE;
     private boolean isCodeOutdated;
 
     /** Starts PostgreSQL. The calling thread must live as long as it shall run. */
@@ -175,14 +175,14 @@ public final class Engine {
     }
 
     /** The stored code of the schema, as far as this router has followed the history. It stays the same object until that changes. */
-    public StoredCode code() {
+    public SchemaCode code() {
         return code;
     }
 
     private void readCode() throws IOException {
         if (isCodeOutdated) {
             try (Backend system = openSystem(SCHEMA_DATABASE)) {
-                code = StoredCode.read(system);
+                code = SchemaCode.read(system);
             }
             isCodeOutdated = false;
         }

@@ -12,7 +12,7 @@ import io.omnisql.router.change.TableSharding;
 import io.omnisql.router.reference.ReferenceTables;
 import io.omnisql.router.state.Request;
 import io.omnisql.router.state.Services;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
 import io.omnisql.router.transaction.Blocks;
@@ -36,7 +36,7 @@ final class Commands {
 
     private final Services services;
     private final Targets targets;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Blocks blocks;
     private final Channel client;
     private final Everywhere everywhere;
@@ -44,7 +44,7 @@ final class Commands {
     Commands(
             Services services,
             Targets targets,
-            Settings settings,
+            SessionParameters settings,
             Blocks blocks,
             Channel client,
             Everywhere everywhere) {

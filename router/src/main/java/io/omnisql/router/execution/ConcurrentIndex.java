@@ -9,7 +9,7 @@ import io.omnisql.postgres.server.Names;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.change.SchemaChange;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
 import io.omnisql.router.statement.Outline;
@@ -169,7 +169,8 @@ final class ConcurrentIndex {
     void discard() {
         for (int group : begun) {
             try {
-                Backend session = session(group, Settings.with(unguarded, "lock_timeout", Transaction.LOCK_TIMEOUT))
+                Backend session = session(
+                                group, SessionParameters.with(unguarded, "lock_timeout", Transaction.LOCK_TIMEOUT))
                         .backend();
                 for (Row index : session.query(BUILT, prefix)) {
                     session.execute("DROP INDEX CONCURRENTLY IF EXISTS " + index.text(0));
@@ -184,7 +185,7 @@ final class ConcurrentIndex {
     private Target session(int group, Map<String, String> settings) throws IOException {
         Target target = targets.group(group);
         target.settings()
-                .apply(Settings.with(
+                .apply(SessionParameters.with(
                         settings, ClientSettings.PREFIX + ClientSettings.READ_LEVEL, ReadLevel.LINEARIZABLE.text()));
         return target;
     }

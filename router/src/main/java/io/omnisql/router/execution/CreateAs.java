@@ -10,7 +10,7 @@ import io.omnisql.router.catalog.Refusal;
 import io.omnisql.router.state.Prepared;
 import io.omnisql.router.state.RangePlans;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.statement.QueryRelation;
 import io.omnisql.router.statement.QueryRelation.Form;
 import io.omnisql.router.statement.Tokens;
@@ -52,7 +52,7 @@ final class CreateAs {
     private static final String INSERTED = "INSERT 0 ";
 
     private final Dispatcher dispatcher;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Blocks blocks;
     private final Channel client;
     private final Direct direct;
@@ -61,7 +61,7 @@ final class CreateAs {
 
     CreateAs(
             Dispatcher dispatcher,
-            Settings settings,
+            SessionParameters settings,
             Channel client,
             Direct direct,
             Everywhere everywhere,
@@ -115,7 +115,8 @@ final class CreateAs {
     private Optional<String> runInFirstGroup(Request request) throws IOException {
         return tagOf(() -> referenceWrites.run(
                 request,
-                () -> direct.tryInFirstGroup(request, Settings.with(settings.forServers(), Modes.CREATES, "on"))));
+                () -> direct.tryInFirstGroup(
+                        request, SessionParameters.with(settings.forServers(), Modes.CREATES, "on"))));
     }
 
     private void repeatElsewhere(QueryRelation relation, Row created) throws IOException {

@@ -14,7 +14,7 @@ import io.omnisql.router.code.Reach;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.state.RangePlans;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
@@ -45,7 +45,7 @@ final class Direct {
 
     private final Shared shared;
     private final Targets targets;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Blocks blocks;
     private final Channel client;
     private final Across across;
@@ -53,7 +53,7 @@ final class Direct {
     /** The search that has preceded the running statement, if any. */
     private @Nullable KeyedRetry search;
 
-    Direct(Shared shared, Targets targets, Settings settings, Blocks blocks, Channel client, Across across) {
+    Direct(Shared shared, Targets targets, SessionParameters settings, Blocks blocks, Channel client, Across across) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
@@ -70,7 +70,7 @@ final class Direct {
         Outline outline = request.outline();
         boolean hasShardKey = settings.tenant(layout) != null;
         if (hasShardKey) {
-            Settings.checkKeepsShardKey(blocks.changesOf(request));
+            SessionParameters.checkKeepsShardKey(blocks.changesOf(request));
         } else {
             Limits.checkSettings(blocks.reachOf(request), blocks.changesOf(request));
         }
@@ -203,7 +203,7 @@ final class Direct {
     /** Null if the statement may run in any group that has its rows. */
     private @Nullable Route pinnedRoute(Request request, Layout layout) throws IOException {
         Outline outline = request.outline();
-        Settings.Tenant tenant = settings.tenant(layout);
+        SessionParameters.Tenant tenant = settings.tenant(layout);
         // COPY of a table is not planned, so no guard would see it.
         boolean copiesTable = outline.has(0, "copy")
                 && !outline.has(1, "(")
@@ -385,7 +385,10 @@ final class Direct {
                 }
                 isSent = false;
                 target.settings()
-                        .apply(key == null ? route.settings : Settings.with(route.settings, Settings.KEY, key));
+                        .apply(
+                                key == null
+                                        ? route.settings
+                                        : SessionParameters.with(route.settings, SessionParameters.KEY, key));
                 isSent = true;
                 blocks.codeSettings().follow(target, changes, () -> target.run(request));
                 return target;
@@ -400,7 +403,7 @@ final class Direct {
                 }
             } finally {
                 if (key != null) { // The node clears it.
-                    target.settings().forget(List.of(Settings.KEY));
+                    target.settings().forget(List.of(SessionParameters.KEY));
                 }
             }
         }

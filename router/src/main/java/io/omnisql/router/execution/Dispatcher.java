@@ -16,7 +16,7 @@ import io.omnisql.router.pushdown.FilteredCopy;
 import io.omnisql.router.state.Prepared;
 import io.omnisql.router.state.RangePlans;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
@@ -47,7 +47,7 @@ public final class Dispatcher implements AutoCloseable {
 
     private final Shared shared;
     private final Targets targets;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Blocks blocks;
     private final Across across;
     private final Direct direct;
@@ -63,7 +63,7 @@ public final class Dispatcher implements AutoCloseable {
     private long statementBytes;
 
     /** For a client that has just logged in. */
-    public Dispatcher(Shared shared, Gateway gateway, Targets targets, Settings settings, Channel client) {
+    public Dispatcher(Shared shared, Gateway gateway, Targets targets, SessionParameters settings, Channel client) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
@@ -277,7 +277,7 @@ public final class Dispatcher implements AutoCloseable {
             return request;
         }
         String hints = new String(sql, 0, request.outline().word(0).start(), StandardCharsets.UTF_8);
-        Settings.Tenant tenant = settings.tenant(shared.catalog().layout());
+        SessionParameters.Tenant tenant = settings.tenant(shared.catalog().layout());
         int group = tenant == null
                 ? blocks.confinement().orElse(Layout.FIRST_GROUP)
                 : tenant.range().group();

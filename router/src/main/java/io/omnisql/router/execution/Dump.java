@@ -14,7 +14,7 @@ import io.omnisql.router.engine.Engine;
 import io.omnisql.router.snapshot.SnapshotMode;
 import io.omnisql.router.state.Prepared;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
@@ -59,13 +59,13 @@ final class Dump implements AutoCloseable {
 
     private final Shared shared;
     private final Targets targets;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Blocks blocks;
     private final Channel client;
     private @Nullable Source source;
     private boolean isAnnounced;
 
-    Dump(Shared shared, Targets targets, Settings settings, Blocks blocks, Channel client) {
+    Dump(Shared shared, Targets targets, SessionParameters settings, Blocks blocks, Channel client) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
@@ -172,7 +172,7 @@ final class Dump implements AutoCloseable {
 
     /** The restored sequence must continue after the blocks of all groups. Finding them needs views, which pg_dump has forbidden. */
     private void readSequence(Request request, String sequence) throws IOException {
-        List<Backend> all = joinAll(Settings.with(forGroups(), PgDump.RESTRICTION, "")).stream()
+        List<Backend> all = joinAll(SessionParameters.with(forGroups(), PgDump.RESTRICTION, "")).stream()
                 .map(Target::backend)
                 .toList();
         OptionalLong highest = new SequenceBlocks(all).highestBeyondFirstGroup(sequence);

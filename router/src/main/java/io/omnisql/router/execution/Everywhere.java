@@ -17,7 +17,7 @@ import io.omnisql.router.code.Reach;
 import io.omnisql.router.reference.ReferenceTables;
 import io.omnisql.router.state.Prepared;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
@@ -59,11 +59,11 @@ final class Everywhere {
 
     private final Shared shared;
     private final Targets targets;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Blocks blocks;
     private final Channel client;
 
-    Everywhere(Shared shared, Targets targets, Settings settings, Blocks blocks, Channel client) {
+    Everywhere(Shared shared, Targets targets, SessionParameters settings, Blocks blocks, Channel client) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
@@ -90,7 +90,7 @@ final class Everywhere {
     private void createConcurrently(Request plain) throws IOException {
         Evaluation.of(Tokens.of(plain.statement().sql()))
                 .ifPresent(index -> index.check(shared.engine().code()));
-        Map<String, String> forGroups = Settings.with(unguarded(), Modes.GUARDS_CODE, "on");
+        Map<String, String> forGroups = SessionParameters.with(unguarded(), Modes.GUARDS_CODE, "on");
         var index = new ConcurrentIndex(targets, forGroups, plain);
         long start = client.position();
         try {
@@ -128,7 +128,7 @@ final class Everywhere {
                     return;
                 }
                 SortedMap<Integer, Target> all =
-                        join(transaction, layout, Settings.with(unguarded(), Modes.GUARDS_CODE, "on"));
+                        join(transaction, layout, SessionParameters.with(unguarded(), Modes.GUARDS_CODE, "on"));
                 checkEvaluation(request.statement(), all.firstEntry().getValue(), transaction);
                 if (isDefinition) {
                     define(all, request, transaction.change());
@@ -188,8 +188,8 @@ final class Everywhere {
     /** Gives the other groups and the history a definition whose effect group 1 already has, in the open block. */
     void repeatAfterFirstGroup(Request definition) throws IOException {
         SchemaChange change = blocks.transaction().change();
-        SortedMap<Integer, Target> all =
-                join(blocks.transaction(), change.layout(), Settings.with(unguarded(), Modes.GUARDS_CODE, "on"));
+        SortedMap<Integer, Target> all = join(
+                blocks.transaction(), change.layout(), SessionParameters.with(unguarded(), Modes.GUARDS_CODE, "on"));
         spread(all, change, () -> {
             change.add(step(definition, all.firstEntry().getValue().backend()));
             return List.of(definition.statement());
@@ -217,7 +217,7 @@ final class Everywhere {
         try {
             blocks.atomically(null, transaction -> {
                 SchemaChange change = transaction.change();
-                Map<String, String> forDefinitions = Settings.with(unguarded(), Modes.GUARDS_CODE, "on");
+                Map<String, String> forDefinitions = SessionParameters.with(unguarded(), Modes.GUARDS_CODE, "on");
                 SortedMap<Integer, Target> all = join(transaction, change.layout(), forDefinitions);
                 spread(all, change, () -> {
                     Target first = transaction.join(Layout.FIRST_GROUP, settings.forServers());
@@ -312,7 +312,7 @@ final class Everywhere {
     }
 
     private Map<String, String> unguarded() throws IOException {
-        return Settings.with(settings.forServers(), Modes.MODE, Modes.SCHEMA);
+        return SessionParameters.with(settings.forServers(), Modes.MODE, Modes.SCHEMA);
     }
 
     private void runIn(Collection<Target> all, Request request) throws IOException {

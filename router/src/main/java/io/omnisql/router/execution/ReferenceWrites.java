@@ -9,7 +9,7 @@ import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.commit.Participant;
 import io.omnisql.router.reference.Permit;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.statement.Outline;
@@ -26,11 +26,11 @@ import java.util.Map;
 /** Runs a statement that may write to reference tables with a {@link Permit} in group 1, and then repeats its changes in the copies. */
 final class ReferenceWrites {
     private final Shared shared;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Blocks blocks;
     private final Channel client;
 
-    ReferenceWrites(Shared shared, Settings settings, Blocks blocks, Channel client) {
+    ReferenceWrites(Shared shared, SessionParameters settings, Blocks blocks, Channel client) {
         this.shared = shared;
         this.settings = settings;
         this.blocks = blocks;
@@ -71,7 +71,7 @@ final class ReferenceWrites {
                         && outline.traits().kind() != Kind.COPY_IN)) {
             return false;
         }
-        Settings.Tenant tenant = settings.tenant(shared.catalog().layout());
+        SessionParameters.Tenant tenant = settings.tenant(shared.catalog().layout());
         return tenant == null || tenant.range().group() == Layout.FIRST_GROUP;
     }
 

@@ -5,7 +5,7 @@ import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 final class SetCommands {
     private final Shared shared;
     private final Targets targets;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Blocks blocks;
     private final Channel client;
 
-    SetCommands(Shared shared, Targets targets, Settings settings, Blocks blocks, Channel client) {
+    SetCommands(Shared shared, Targets targets, SessionParameters settings, Blocks blocks, Channel client) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
@@ -39,7 +39,7 @@ final class SetCommands {
     void run(Request request) throws IOException {
         Statement statement = request.statement().traits();
         Parameters bound = request.parameters();
-        Settings.check(statement);
+        SessionParameters.check(statement);
         SettingChanges changes = blocks.changesOf(request);
         blocks.codeSettings().count(changes);
         Target group = blocks.confinement().isPresent()
@@ -93,7 +93,7 @@ final class SetCommands {
         if (blocks.begun().filter(open -> open.has(group)).isPresent()) {
             return true;
         }
-        return !Settings.valuesIn(blocks.inGroup(group).backend(), names)
-                .equals(Settings.valuesIn(targets.control().backend(), names));
+        return !SessionParameters.valuesIn(blocks.inGroup(group).backend(), names)
+                .equals(SessionParameters.valuesIn(targets.control().backend(), names));
     }
 }

@@ -15,7 +15,7 @@ import io.omnisql.router.execution.FunctionCalls;
 import io.omnisql.router.state.Account;
 import io.omnisql.router.state.Prepared;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Targets;
 import io.omnisql.router.state.Types;
@@ -86,7 +86,13 @@ final class Session implements AutoCloseable {
     private long boundBytes;
     private @Nullable Message ahead;
 
-    Session(Shared shared, Gateway gateway, RangeNames rangeNames, Channel client, Targets targets, Settings settings) {
+    Session(
+            Shared shared,
+            Gateway gateway,
+            RangeNames rangeNames,
+            Channel client,
+            Targets targets,
+            SessionParameters settings) {
         this.client = client;
         this.targets = targets;
         this.dispatcher = new Dispatcher(shared, gateway, targets, settings, client);

@@ -19,7 +19,7 @@ import io.omnisql.router.pushdown.Analyzer;
 import io.omnisql.router.snapshot.CommitBarrier;
 import io.omnisql.router.state.Account;
 import io.omnisql.router.state.Services;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Targets;
 import io.omnisql.router.state.Types;
@@ -163,7 +163,7 @@ public final class SqlPort implements AutoCloseable {
                         rangeNames,
                         client,
                         new Targets(shared, account, client, control),
-                        new Settings(control, parameters))) {
+                        new SessionParameters(control, parameters))) {
             CancelKey key = cancellations.register(session::cancel);
             try {
                 client.write(

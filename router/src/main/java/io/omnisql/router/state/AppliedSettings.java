@@ -83,7 +83,7 @@ public final class AppliedSettings {
             genericRuns = 0;
         }
         if (!allowsGenericPlans() && ++genericRuns == GENERIC_RUNS_MIN) {
-            generic = Settings.with(wanted, "plan_cache_mode", "auto");
+            generic = SessionParameters.with(wanted, "plan_cache_mode", "auto");
         }
         change(allowsGenericPlans() ? generic : wanted);
     }
@@ -200,7 +200,7 @@ public final class AppliedSettings {
             setLocally.addAll(changed);
             lasting.stream()
                     .filter(setLocally::contains)
-                    .forEach(name -> outside = Settings.with(outside, name, UNKNOWN));
+                    .forEach(name -> outside = SessionParameters.with(outside, name, UNKNOWN));
         }
     }
 
@@ -215,8 +215,9 @@ public final class AppliedSettings {
         changedByCode(own, own);
         for (String name : names) {
             if (name.contains(".") && !outside.containsKey(name)) {
-                outside = Settings.with(outside, name, "");
-                atSavepoints.replaceAll(saved -> saved.containsKey(name) ? saved : Settings.with(saved, name, ""));
+                outside = SessionParameters.with(outside, name, "");
+                atSavepoints.replaceAll(
+                        saved -> saved.containsKey(name) ? saved : SessionParameters.with(saved, name, ""));
                 setLocally.add(name);
             }
         }
@@ -225,7 +226,7 @@ public final class AppliedSettings {
     /** These settings may have any value after the open transaction. */
     public void forgetAfterTransaction(Set<String> names) {
         setLocally.addAll(names);
-        names.forEach(name -> outside = Settings.with(outside, name, UNKNOWN));
+        names.forEach(name -> outside = SessionParameters.with(outside, name, UNKNOWN));
     }
 
     /** These settings may have any value now. */

@@ -4,7 +4,7 @@ import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.code.Feature;
 import io.omnisql.router.code.Reach;
-import io.omnisql.router.code.StoredCode;
+import io.omnisql.router.code.SchemaCode;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Rejected;
 import io.omnisql.router.wire.Sql;
@@ -50,7 +50,7 @@ public final class LastValues {
     private final Draws ofAll = new Draws();
     private final Map<String, Draws> byName = new HashMap<>();
     private Draws ofOtherNames = new Draws();
-    private StoredCode namedIn = StoredCode.NONE;
+    private SchemaCode namedIn = SchemaCode.NONE;
     private boolean isAsked;
 
     /** The group that may have drawn last from the sequence that this statement asks for. */
@@ -65,13 +65,13 @@ public final class LastValues {
             byName.clear();
             ofOtherNames = ofAll.copy();
         }
-        Set<String> names = reach.mayDraw() ? Set.of() : reach.recalledSequences();
+        Set<String> names = reach.mayAdvanceSequence() ? Set.of() : reach.recalledSequences();
         return names.size() == 1 ? byName.getOrDefault(names.iterator().next(), ofOtherNames) : ofAll;
     }
 
     /** This statement is about to run in a group's session. */
     public void before(Reach reach, Target target) throws IOException {
-        if (!reach.mayDraw() && !reach.has(Feature.LAST_VALUE)) {
+        if (!reach.mayAdvanceSequence() && !reach.has(Feature.LAST_VALUE)) {
             return;
         }
         int group = target.site().group();
@@ -84,7 +84,7 @@ public final class LastValues {
                     session.status() == 'I' ? "BEGIN READ WRITE; DISCARD SEQUENCES; COMMIT" : "DISCARD SEQUENCES");
             forEach(draws -> draws.outdated.remove(group));
         }
-        if (reach.mayDraw()) {
+        if (reach.mayAdvanceSequence()) {
             drawsIn(group, reach.drawnSequences());
         }
     }

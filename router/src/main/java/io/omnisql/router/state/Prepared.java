@@ -10,7 +10,7 @@ import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.code.Reach;
-import io.omnisql.router.code.StoredCode;
+import io.omnisql.router.code.SchemaCode;
 import io.omnisql.router.statement.Action;
 import io.omnisql.router.statement.KeyGuess;
 import io.omnisql.router.statement.KeyLookup;
@@ -151,7 +151,7 @@ public final class Prepared {
     }
 
     @SuppressWarnings("ReferenceEquality") // The object stays until the schema changes.
-    Reach reach(StoredCode code) {
+    Reach reach(SchemaCode code) {
         if (reach == null || reach.code() != code) {
             reach = code.reachOf(sql, types);
         }

@@ -3,7 +3,7 @@ package io.omnisql.router.state;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.router.code.Reach;
-import io.omnisql.router.code.StoredCode;
+import io.omnisql.router.code.SchemaCode;
 import io.omnisql.router.statement.Outline;
 import io.omnisql.router.statement.Parameters;
 import io.vertx.core.buffer.Buffer;
@@ -70,7 +70,7 @@ public record Request(
     }
 
     /** The arguments of an EXECUTE can call functions too. */
-    public Reach reach(StoredCode code) {
+    public Reach reach(SchemaCode code) {
         return executed == null
                 ? statement.reach(code)
                 : code.reachOf((executed.text() + "\n;" + statement.text()).getBytes(StandardCharsets.ISO_8859_1));

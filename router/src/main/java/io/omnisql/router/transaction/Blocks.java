@@ -10,7 +10,7 @@ import io.omnisql.router.code.TemporaryCode;
 import io.omnisql.router.state.HeldCursors;
 import io.omnisql.router.state.Prepared;
 import io.omnisql.router.state.Request;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
@@ -52,7 +52,7 @@ public final class Blocks {
 
     private final Shared shared;
     private final Targets targets;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Channel client;
     private final Target control;
     private final HeldCursors.Storing storing;
@@ -63,7 +63,8 @@ public final class Blocks {
     private boolean hadOwnTimeout;
 
     /** Before a commit, {@code storing} gets each new cursor WITH HOLD. */
-    public Blocks(Shared shared, Targets targets, Settings settings, Channel client, HeldCursors.Storing storing) {
+    public Blocks(
+            Shared shared, Targets targets, SessionParameters settings, Channel client, HeldCursors.Storing storing) {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;

@@ -3,7 +3,7 @@ package io.omnisql.router.transaction;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.code.SettingChanges;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Errors;
@@ -30,7 +30,7 @@ public final class CodeSettings {
 
     private final Set<String> named = new HashSet<>();
     private final Target control;
-    private final Settings settings;
+    private final SessionParameters settings;
     private final Channel client;
     private final Supplier<Subtransaction> subtransaction;
     private final LastingValues lasting = new LastingValues();
@@ -46,7 +46,7 @@ public final class CodeSettings {
     private boolean hasCopiedInBlock;
     private boolean hasComputedLocal;
 
-    CodeSettings(Target control, Settings settings, Channel client, Supplier<Subtransaction> subtransaction) {
+    CodeSettings(Target control, SessionParameters settings, Channel client, Supplier<Subtransaction> subtransaction) {
         this.control = control;
         this.settings = settings;
         this.client = client;
@@ -82,7 +82,8 @@ public final class CodeSettings {
                 && !changes.lasting().isEmpty()
                 && !(isCopied && Collections.disjoint(changes.lasting(), setLocally));
         Map<String, String> markers = mayHideChange ? lasting.mark(target, setLocally) : Map.of();
-        Map<String, String> before = Settings.valuesIn(target.backend(), isCopied ? changes.names() : Set.of());
+        Map<String, String> before =
+                SessionParameters.valuesIn(target.backend(), isCopied ? changes.names() : Set.of());
         long start = client.position();
         try {
             statement.run();
@@ -124,7 +125,7 @@ public final class CodeSettings {
 
     private void copy(Target target, SettingChanges changes, Map<String, String> before, Map<String, String> markers)
             throws IOException {
-        Map<String, String> changed = Settings.valuesIn(target.backend(), changes.names());
+        Map<String, String> changed = SessionParameters.valuesIn(target.backend(), changes.names());
         Set<String> unclear = new HashSet<>(changed.keySet());
         if (isInBlock()) {
             changes.local().stream().filter(changed::containsKey).forEach(setLocally::add);
@@ -158,7 +159,7 @@ public final class CodeSettings {
         groupOfBlock = OptionalInt.of(group);
         Set<String> builtIn = new HashSet<>(names);
         builtIn.removeIf(name -> name.contains(".") || !setLocally.contains(name));
-        Settings.valuesIn(target.backend(), builtIn).forEach((name, value) -> {
+        SessionParameters.valuesIn(target.backend(), builtIn).forEach((name, value) -> {
             if (lasting.isMarker(name, value)) {
                 throw unclearValue(name);
             }
@@ -233,7 +234,8 @@ public final class CodeSettings {
                 && mayBeVolatile
                 && changes.canBeCopied()
                 && !changes.lasting().isEmpty()) {
-            group.backend().execute(assignments(Settings.valuesIn(control.backend(), changes.lasting()), Set.of()));
+            group.backend()
+                    .execute(assignments(SessionParameters.valuesIn(control.backend(), changes.lasting()), Set.of()));
         }
     }
 

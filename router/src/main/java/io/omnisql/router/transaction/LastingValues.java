@@ -1,7 +1,7 @@
 package io.omnisql.router.transaction;
 
 import io.omnisql.router.state.AppliedSettings;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.wire.Sql;
 import java.io.IOException;
@@ -41,7 +41,7 @@ final class LastingValues {
         group.settings().forgetAfterTransaction(names);
         Map<String, String> set = new HashMap<>();
         for (Map.Entry<String, String> present :
-                Settings.valuesIn(group.backend(), names).entrySet()) {
+                SessionParameters.valuesIn(group.backend(), names).entrySet()) {
             String name = Sql.literal(present.getKey());
             String value = Sql.literal(present.getValue());
             String sql = "SELECT pg_catalog.set_config(%1$s, %2$s, false), pg_catalog.set_config(%1$s, %3$s, true)"
@@ -76,7 +76,7 @@ final class LastingValues {
 
     /** After the group's commit: the values that the control session must get. */
     Map<String, String> read(Target group) throws IOException {
-        Map<String, String> values = Settings.valuesIn(group.backend(), changed);
+        Map<String, String> values = SessionParameters.valuesIn(group.backend(), changed);
         values.entrySet()
                 .removeIf(each -> changedElsewhere.contains(each.getKey())
                         && (!isMarked(each.getKey()) || isMarker(each.getKey(), each.getValue())));

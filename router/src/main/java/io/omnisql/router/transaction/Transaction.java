@@ -10,12 +10,12 @@ import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.catalog.Refusal;
 import io.omnisql.router.change.SchemaChange;
-import io.omnisql.router.code.StoredCode;
+import io.omnisql.router.code.SchemaCode;
 import io.omnisql.router.commit.Participant;
 import io.omnisql.router.commit.TwoPhaseCommit;
 import io.omnisql.router.snapshot.CommitBarrier;
 import io.omnisql.router.snapshot.SnapshotMode;
-import io.omnisql.router.state.Settings;
+import io.omnisql.router.state.SessionParameters;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
 import io.omnisql.router.state.Targets;
@@ -149,7 +149,7 @@ public final class Transaction {
     private Mode mode;
     private Snapshot snapshot = new Snapshot.Pending();
     private @Nullable SchemaChange change;
-    private @Nullable StoredCode changedCode;
+    private @Nullable SchemaCode changedCode;
     private boolean mayHaveWritten;
     private boolean mayHaveLostNotifications;
     private boolean hasOwnTimeout;
@@ -345,7 +345,7 @@ public final class Transaction {
     private Map<String, String> withLockTimeout(Map<String, String> settings, long usedGroups) {
         hasOwnTimeout =
                 usedGroups > 1 && settings.getOrDefault("lock_timeout", "0").equals("0");
-        return hasOwnTimeout ? Settings.with(settings, "lock_timeout", OWN_LOCK_TIMEOUT) : settings;
+        return hasOwnTimeout ? SessionParameters.with(settings, "lock_timeout", OWN_LOCK_TIMEOUT) : settings;
     }
 
     private List<Backend> usedSessions() {
@@ -508,13 +508,13 @@ public final class Transaction {
     }
 
     /** The stored code, with the definitions of this transaction. */
-    public StoredCode code() throws IOException {
+    public SchemaCode code() throws IOException {
         Part first = parts.get(Layout.FIRST_GROUP);
         if (change == null || first == null || change.mark().steps() == 0) {
             return shared.engine().code();
         }
         if (changedCode == null) {
-            changedCode = StoredCode.read(first.target.backend());
+            changedCode = SchemaCode.read(first.target.backend());
         }
         return changedCode;
     }

@@ -40,7 +40,7 @@ class UsageScannerTest {
             SELECT 'FROM a' /* FROM b */ FROM c                                          | READ   | c
             """)
     void findsTheRelationsOfAStatement(String sql, Reference.Use use, String names) {
-        assertThat(StoredCode.NONE
+        assertThat(SchemaCode.NONE
                         .reachOf(sql.getBytes(UTF_8))
                         .all()
                         .getFirst()

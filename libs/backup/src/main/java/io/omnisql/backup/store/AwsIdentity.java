@@ -28,7 +28,7 @@ final class AwsIdentity {
 
     /** After one failure of a pod's token service, the SDK's default chain would use the machine's role from then on. */
     private static AwsCredentialsProvider ofPlatform(Map<String, String> environment) {
-        boolean hasKeys = environment.containsKey(Credentials.AWS_KEY_ID);
+        boolean hasKeys = environment.containsKey(StoreCredentials.AWS_KEY_ID);
         if (!hasKeys && environment.containsKey("AWS_WEB_IDENTITY_TOKEN_FILE")) {
             return WebIdentityTokenFileCredentialsProvider.create();
         }

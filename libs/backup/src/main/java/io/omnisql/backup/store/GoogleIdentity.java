@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The access token of a pod on GKE or of a machine on Compute Engine. OpenDAL would fetch one for each {@link Client}, which is several
+ * The access token of a pod on GKE or of a machine on Compute Engine. OpenDAL would fetch one for each {@link OpenDalClient}, which is several
  * times a second during a restore, and it ignores {@code GCE_METADATA_HOST}. Thread-safe.
  */
 final class GoogleIdentity {
@@ -44,7 +44,7 @@ final class GoogleIdentity {
                 environment.getOrDefault("XDG_CONFIG_HOME", environment.getOrDefault("HOME", "") + "/.config");
         boolean isNeeded = settings.workloadIdentity()
                 && settings.location().startsWith("gs://")
-                && !environment.containsKey(Credentials.GOOGLE_KEY_FILE)
+                && !environment.containsKey(StoreCredentials.GOOGLE_KEY_FILE)
                 && !Files.exists(Path.of(configuration, "gcloud", "application_default_credentials.json"));
         String host = environment.getOrDefault("GCE_METADATA_HOST", "metadata.google.internal");
         return isNeeded ? Optional.of(new GoogleIdentity(settings, host)) : Optional.empty();

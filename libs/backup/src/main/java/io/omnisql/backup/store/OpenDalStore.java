@@ -46,9 +46,9 @@ final class OpenDalStore implements ObjectStore {
     private final Map<String, Integer> listingDeadlines = new ConcurrentHashMap<>();
 
     /** The current client, and the retired ones that are not closed yet. Guarded by this. */
-    private final Set<Client> open = new HashSet<>();
+    private final Set<OpenDalClient> open = new HashSet<>();
 
-    private @Nullable Client client; // Guarded by this.
+    private @Nullable OpenDalClient client; // Guarded by this.
     private boolean isClosed; // Guarded by this.
 
     OpenDalStore(StoreSettings settings, Duration deadline) {
@@ -170,8 +170,8 @@ final class OpenDalStore implements ObjectStore {
             Function<AsyncOperator, CompletableFuture<T>> request,
             int attempt)
             throws IOException {
-        BooleanSupplier wasAnyClosed = Client.watchClosings();
-        Client used;
+        BooleanSupplier wasAnyClosed = OpenDalClient.watchClosings();
+        OpenDalClient used;
         CompletableFuture<T> answer;
         synchronized (this) { // Otherwise a retired client could be closed in between.
             used = client();
@@ -201,7 +201,7 @@ final class OpenDalStore implements ObjectStore {
         }
     }
 
-    private synchronized Client client() throws IOException {
+    private synchronized OpenDalClient client() throws IOException {
         if (isClosed) {
             throw new InterruptedIOException("The store is closed");
         }
@@ -211,7 +211,7 @@ final class OpenDalStore implements ObjectStore {
         if (client == null) {
             Service service = service();
             try {
-                client = new Client(service);
+                client = new OpenDalClient(service);
                 open.add(client);
             } catch (IOException | RuntimeException e) {
                 throw Failures.of(settings, "open it", e.toString());
@@ -240,14 +240,14 @@ final class OpenDalStore implements ObjectStore {
     }
 
     /** Further requests get a new client. Those that still run may end first. */
-    private synchronized void retire(Client used) {
+    private synchronized void retire(OpenDalClient used) {
         if (used.equals(client)) {
             client = null;
             var _ = inBackground(used::closeWhenIdle).thenRun(() -> forget(used));
         }
     }
 
-    private synchronized void forget(Client closed) {
+    private synchronized void forget(OpenDalClient closed) {
         open.remove(closed);
     }
 

@@ -41,7 +41,7 @@ record Service(String scheme, Map<String, String> options) {
         options.put("root", Objects.requireNonNullElse(url.group(3), "/"));
         options.put(url.group(1).equals("azblob") ? "container" : "bucket", url.group(2));
         settings.endpoint().ifPresent(endpoint -> options.put("endpoint", endpoint));
-        Credentials credentials = Credentials.read(settings.credentialsFile(), environment);
+        StoreCredentials credentials = StoreCredentials.read(settings.credentialsFile(), environment);
         return switch (url.group(1)) {
             case "s3" -> s3(settings, credentials, options);
             case "gs" -> google(settings, credentials, options);
@@ -50,23 +50,27 @@ record Service(String scheme, Map<String, String> options) {
     }
 
     /** The AWS SDK reads the address and the keys. The other options let tests run OpenDAL, whose clouds they lack, against an S3 server. */
-    private static Service s3(StoreSettings settings, Credentials credentials, Map<String, String> options) {
+    private static Service s3(StoreSettings settings, StoreCredentials credentials, Map<String, String> options) {
         options.put("region", settings.region().orElse("us-east-1"));
         options.put("checksum_algorithm", "md5"); // Object Lock demands a checksum, and every S3 server knows this one.
         if (!settings.workloadIdentity()) {
-            options.put("access_key_id", required(credentials.get(Credentials.AWS_KEY_ID), Credentials.AWS_KEY_ID));
-            options.put("secret_access_key", required(credentials.get(Credentials.AWS_SECRET), Credentials.AWS_SECRET));
-            credentials.get(Credentials.AWS_TOKEN).ifPresent(token -> options.put("session_token", token));
+            options.put(
+                    "access_key_id",
+                    required(credentials.get(StoreCredentials.AWS_KEY_ID), StoreCredentials.AWS_KEY_ID));
+            options.put(
+                    "secret_access_key",
+                    required(credentials.get(StoreCredentials.AWS_SECRET), StoreCredentials.AWS_SECRET));
+            credentials.get(StoreCredentials.AWS_TOKEN).ifPresent(token -> options.put("session_token", token));
             options.put("disable_config_load", "true");
             options.put("disable_ec2_metadata", "true");
         }
         return new Service("s3", options);
     }
 
-    private static Service google(StoreSettings settings, Credentials credentials, Map<String, String> options) {
+    private static Service google(StoreSettings settings, StoreCredentials credentials, Map<String, String> options) {
         if (!settings.workloadIdentity()) {
-            byte[] key =
-                    required(credentials.googleKey(), Credentials.GOOGLE_KEY).getBytes(StandardCharsets.UTF_8);
+            byte[] key = required(credentials.googleKey(), StoreCredentials.GOOGLE_KEY)
+                    .getBytes(StandardCharsets.UTF_8);
             options.put("credential", Base64.getEncoder().encodeToString(key));
             options.put("disable_config_load", "true");
             options.put("disable_vm_metadata", "true");
@@ -74,22 +78,24 @@ record Service(String scheme, Map<String, String> options) {
         return new Service("gcs", options);
     }
 
-    private static Service azure(StoreSettings settings, Credentials credentials, Map<String, String> options) {
-        Optional<String> account = credentials.get(Credentials.AZURE_ACCOUNT);
+    private static Service azure(StoreSettings settings, StoreCredentials credentials, Map<String, String> options) {
+        Optional<String> account = credentials.get(StoreCredentials.AZURE_ACCOUNT);
         account.ifPresent(name -> options.put("account_name", name));
         if (settings.endpoint().isEmpty()) {
             options.put(
-                    "endpoint", "https://" + required(account, Credentials.AZURE_ACCOUNT) + ".blob.core.windows.net");
+                    "endpoint",
+                    "https://" + required(account, StoreCredentials.AZURE_ACCOUNT) + ".blob.core.windows.net");
         }
         if (settings.workloadIdentity()) {
             return new Service("azblob", options);
         }
-        Optional<String> token = credentials.get(Credentials.AZURE_TOKEN);
+        Optional<String> token = credentials.get(StoreCredentials.AZURE_TOKEN);
         if (token.isPresent()) {
             options.put("sas_token", token.get().replaceFirst("^\\?", ""));
         } else { // With a key but no account, OpenDAL would go on to the metadata service.
-            options.put("account_name", required(account, Credentials.AZURE_ACCOUNT));
-            options.put("account_key", required(credentials.get(Credentials.AZURE_KEY), Credentials.AZURE_KEY));
+            options.put("account_name", required(account, StoreCredentials.AZURE_ACCOUNT));
+            options.put(
+                    "account_key", required(credentials.get(StoreCredentials.AZURE_KEY), StoreCredentials.AZURE_KEY));
         }
         return new Service("azblob", options);
     }

@@ -63,7 +63,7 @@ class ObjectStoreTest {
             }
 
             assertThat(Thread.getAllStackTraces().values().stream().flatMap(Stream::of))
-                    .noneMatch(frame -> frame.getClassName().equals(Client.class.getName()));
+                    .noneMatch(frame -> frame.getClassName().equals(OpenDalClient.class.getName()));
         }
     }
 

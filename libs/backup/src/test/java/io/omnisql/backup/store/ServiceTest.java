@@ -77,13 +77,13 @@ class ServiceTest {
                 "[default]\r\naws_access_key_id = one\r\nexport AWS_SECRET_ACCESS_KEY='a=b'\r\n");
         Files.writeString(folder.resolve("AWS_ACCESS_KEY_ID"), "two\n");
 
-        assertThat(Credentials.read(Optional.of(file), AWS).get(Credentials.AWS_KEY_ID))
+        assertThat(StoreCredentials.read(Optional.of(file), AWS).get(StoreCredentials.AWS_KEY_ID))
                 .contains("one");
-        assertThat(Credentials.read(Optional.of(file), AWS).get(Credentials.AWS_SECRET))
+        assertThat(StoreCredentials.read(Optional.of(file), AWS).get(StoreCredentials.AWS_SECRET))
                 .contains("a=b");
-        assertThat(Credentials.read(Optional.of(folder), AWS).get(Credentials.AWS_KEY_ID))
+        assertThat(StoreCredentials.read(Optional.of(folder), AWS).get(StoreCredentials.AWS_KEY_ID))
                 .contains("two");
-        assertThat(Credentials.read(Optional.of(folder), AWS).get(Credentials.AWS_SECRET))
+        assertThat(StoreCredentials.read(Optional.of(folder), AWS).get(StoreCredentials.AWS_SECRET))
                 .isEmpty();
     }
 }

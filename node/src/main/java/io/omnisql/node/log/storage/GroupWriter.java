@@ -36,7 +36,7 @@ final class GroupWriter implements Closeable {
         }
     }
 
-    GroupWriter(SegmentFolder folder, SpareSegment spare, Recovery.Recovered recovered, int segmentBytes) {
+    GroupWriter(SegmentFolder folder, SpareSegment spare, LogRecovery.Recovered recovered, int segmentBytes) {
         this.folder = folder;
         this.spare = spare;
         this.index = recovered.index();

@@ -39,7 +39,7 @@ public final class WriteAheadLog implements DurableLog, LogActivity {
     private WriteAheadLog(
             FolderLock lock,
             SegmentFolder folder,
-            Recovery.Recovered found,
+            LogRecovery.Recovered found,
             WalSettings settings,
             DurableLog.Listener listener) {
         this.lock = lock;
@@ -77,7 +77,7 @@ public final class WriteAheadLog implements DurableLog, LogActivity {
         FolderLock lock = FolderLock.take(path);
         try {
             var folder = new SegmentFolder(path, opener);
-            var recovery = new Recovery(folder, configurationId, settings.retainedBytes());
+            var recovery = new LogRecovery(folder, configurationId, settings.retainedBytes());
             var log =
                     new WriteAheadLog(lock, folder, recovery.recover(settings.firstSegmentBytes()), settings, listener);
             log.spare.prepare();

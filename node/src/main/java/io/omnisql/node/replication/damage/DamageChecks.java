@@ -17,7 +17,7 @@ public final class DamageChecks {
     private final DamageCalls calls;
     private final Verdicts verdicts;
     private final Scrubber scrubber;
-    private final BackgroundChecks background;
+    private final CheckSchedule background;
     private final Map<Purpose, Verification> verifications = new EnumMap<>(Purpose.class); // Guarded by this.
 
     /** Who waits for a {@link Verification}. */
@@ -36,7 +36,7 @@ public final class DamageChecks {
         this.calls = new DamageCalls(peers);
         this.verdicts = new Verdicts(own, calls);
         this.scrubber = new Scrubber(own, settings, suspects);
-        this.background = new BackgroundChecks(own, verdicts, suspects, settings);
+        this.background = new CheckSchedule(own, verdicts, suspects, settings);
     }
 
     /** Checks in the background until {@code periodic} is closed. */
@@ -46,7 +46,7 @@ public final class DamageChecks {
             scrubber.hurry();
         });
         periodic.start("damage-scrub", Scrubber.STEP, scrubber::step);
-        periodic.start("damage-check", BackgroundChecks.STEP, background::step);
+        periodic.start("damage-check", CheckSchedule.STEP, background::step);
         periodic.start("damage-review", Duration.ofSeconds(1), verdicts::review);
         periodic.start("damage-surplus", Surplus.REVIEW_PERIOD, verdicts.surplus()::review);
         var replaced = new ReplacedCopy(own.server().files(), () -> own.node().run() != null);

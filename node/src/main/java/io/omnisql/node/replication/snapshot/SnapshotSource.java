@@ -35,10 +35,11 @@ public record SnapshotSource(
 
     /** Returns the rate. Throws {@link IllegalArgumentException} with the key's name if PostgreSQL would refuse it. */
     public static int checkedRate(int rateKib) {
-        if (rateKib != UNLIMITED && (rateKib < BaseBackup.RATE_KIB_MIN || rateKib > BaseBackup.RATE_KIB_MAX)) {
+        if (rateKib != UNLIMITED
+                && (rateKib < BaseBackupReader.RATE_KIB_MIN || rateKib > BaseBackupReader.RATE_KIB_MAX)) {
             throw new IllegalArgumentException(
                     "omnisql.snapshot.rate-kib: " + rateKib + " is neither 0 (no limit) nor between "
-                            + BaseBackup.RATE_KIB_MIN + " and " + BaseBackup.RATE_KIB_MAX);
+                            + BaseBackupReader.RATE_KIB_MIN + " and " + BaseBackupReader.RATE_KIB_MAX);
         }
         return rateKib;
     }

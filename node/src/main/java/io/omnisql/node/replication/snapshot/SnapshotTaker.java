@@ -58,7 +58,7 @@ final class SnapshotTaker {
     private SnapshotContents taken() throws IOException {
         var applied = new AppliedPoints(upload.point());
         Optional<Verification> verification = source.verification().get();
-        BaseBackup.Written backup;
+        BaseBackupReader.Written backup;
         try (var sampling = new Periodic()) {
             sampling.start("snapshot-points", SAMPLE_PERIOD, () -> sample(applied));
             sampling.start(
@@ -66,7 +66,8 @@ final class SnapshotTaker {
                     StalledBackup.PERIOD,
                     new StalledBackup(source.server(), upload::bytes, upload::fail)::check);
             checkSource(verification);
-            backup = BaseBackup.write(source.server(), source.currentRateKib(), bytes -> send(bytes, verification));
+            backup = BaseBackupReader.write(
+                    source.server(), source.currentRateKib(), bytes -> send(bytes, verification));
         }
         LogPoint point = applied.coveredBy(backup.end())
                 .orElseThrow(() -> new IOException("The backup ends before the applied position: take it again"));

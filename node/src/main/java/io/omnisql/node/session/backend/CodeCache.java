@@ -168,7 +168,7 @@ public final class CodeCache {
     }
 
     private static Future<StoredCode> load(Target idle) {
-        Script script = script().add(DEFINITIONS, Survey.list(StoredCode.TRACKED));
+        Script script = script().add(DEFINITIONS, SessionProbe.list(StoredCode.TRACKED));
         return idle.callForBytes(script.end(), CODE_BYTES_MAX, READ_MAX)
                 .compose(answer -> idle.loop().executeBlocking(() -> parse(answer), false));
     }

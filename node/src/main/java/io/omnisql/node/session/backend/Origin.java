@@ -27,14 +27,14 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
     private static final String ROLE_ID = "role_id";
     private static final String DATABASE_ID = "database_id";
 
-    /** Returns rows of name and value, which {@link Survey#of} puts into {@link Survey#changed}. */
+    /** Returns rows of name and value, which {@link SessionProbe#of} puts into {@link SessionProbe#changed}. */
     private static final String READ = """
             VALUES ('search_path'::pg_catalog.bytea, pg_catalog.convert_to(pg_catalog.current_setting('search_path'), 'UTF8')),
               ('%s', pg_catalog.textsend(pg_catalog.to_regrole(pg_catalog.quote_ident(session_user))::pg_catalog.oid::pg_catalog.text)),
               ('%s', %s)""".formatted(ROLE_ID, DATABASE_ID, DATABASE);
 
     /** The script that every new PostgreSQL session runs first. */
-    static final Buffer SCRIPT = Survey.script().add(READ).end();
+    static final Buffer SCRIPT = SessionProbe.script().add(READ).end();
 
     /** The same for the superuser, whose sessions ignore what the owner of a database has set. */
     static final Buffer SUPERUSER_SCRIPT =
@@ -48,7 +48,7 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
 
     /** Reads the answer to a startup and to {@link #SCRIPT}. */
     static Origin of(Answer greeting) {
-        Survey survey = Survey.of(greeting);
+        SessionProbe survey = SessionProbe.of(greeting);
         var defaults = new HashMap<>(survey.basics());
         defaults.putAll(survey.changed());
         for (Buffer report : greeting.all('S')) {
@@ -57,9 +57,9 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
                 defaults.put(name, Messages.text(report, Frames.HEADER_BYTES + name.length() + 1));
             }
         }
-        defaults.keySet().removeAll(Set.of(ROLE_ID, DATABASE_ID, Survey.AUTHORIZATION));
+        defaults.keySet().removeAll(Set.of(ROLE_ID, DATABASE_ID, SessionProbe.AUTHORIZATION));
         // A switch to read-only must reach sessions without a backend, which pg_terminate_backend cannot end.
-        defaults.remove(Survey.READ_ONLY, "off");
+        defaults.remove(SessionProbe.READ_ONLY, "off");
         defaults.values().removeIf(STARTUP_VALUE.asMatchPredicate().negate());
         return new Origin(
                 survey.changed().getOrDefault(ROLE_ID, ""),

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the statements since the last {@link Survey} may have changed in the session. Their words are looked up in the {@link StoredCode}
+ * What the statements since the last {@link SessionProbe} may have changed in the session. Their words are looked up in the {@link StoredCode}
  * when their request ends. If the node lacks the current code then, they are deferred, at most until the session moves.
  */
 final class PendingChanges {

@@ -11,7 +11,7 @@ import java.util.Set;
 public final class Routines {
     private static final String FIND_VOLATILE = """
             SELECT true FROM pg_catalog.pg_proc WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[])
-            AND oid OPERATOR(pg_catalog.>=) 16384 AND provolatile OPERATOR(pg_catalog.=) 'v' LIMIT 1""".formatted(Survey.LIST);
+            AND oid OPERATOR(pg_catalog.>=) 16384 AND provolatile OPERATOR(pg_catalog.=) 'v' LIMIT 1""".formatted(SessionProbe.LIST);
 
     private Routines() {}
 
@@ -22,7 +22,7 @@ public final class Routines {
         if (names.isEmpty()) {
             return Future.succeededFuture(false);
         }
-        Script script = Script.readCommitted().add(FIND_VOLATILE, Survey.list(names));
+        Script script = Script.readCommitted().add(FIND_VOLATILE, SessionProbe.list(names));
         return idle.call(script.end(), 1, limit).map(answer -> !answer.rows().isEmpty());
     }
 }

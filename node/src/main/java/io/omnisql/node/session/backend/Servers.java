@@ -5,7 +5,7 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.Standby;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.session.leader.PrimarySessions;
-import io.omnisql.node.session.routing.Router.ClusterView;
+import io.omnisql.node.session.routing.RequestRouter.ClusterView;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.SocketLink;

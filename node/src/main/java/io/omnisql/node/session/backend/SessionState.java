@@ -2,7 +2,7 @@ package io.omnisql.node.session.backend;
 
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.PreparedStatements;
-import io.omnisql.node.session.routing.Router;
+import io.omnisql.node.session.routing.RequestRouter;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.login.ClientSettings;
@@ -89,7 +89,7 @@ public final class SessionState {
 
     /** Takes the first target's settings. Throws {@link SqlFailure} if the role or the database has an invalid one. */
     public void start(Targets.Opened first) {
-        initialBasics = Survey.of(first.greeting()).basics();
+        initialBasics = SessionProbe.of(first.greeting()).basics();
         List<SqlError> invalid = adopt(initialBasics);
         if (!invalid.isEmpty()) {
             throw new SqlFailure(invalid.getFirst());
@@ -104,8 +104,8 @@ public final class SessionState {
     }
 
     /** The session for the router. */
-    public Router.SessionView view(@Nullable Site block) {
-        return new Router.SessionView(
+    public RequestRouter.SessionView view(@Nullable Site block) {
+        return new RequestRouter.SessionView(
                 inTransaction,
                 initial,
                 block,
@@ -244,7 +244,7 @@ public final class SessionState {
     public boolean commitsWithoutWaiting() {
         return !isCommitSynchronous
                 || pending.has(Trait.COMMIT_MODE)
-                || (pending.has(Trait.RESETS) && changed.containsKey(Survey.COMMIT_MODE));
+                || (pending.has(Trait.RESETS) && changed.containsKey(SessionProbe.COMMIT_MODE));
     }
 
     /** An applied index that covers the session's writes. */
@@ -331,7 +331,7 @@ public final class SessionState {
     /** A SET has succeeded. A rollback to a savepoint may undo it, so reads keep the stronger settings until the transaction ends. */
     public void completed(Statement set) {
         try {
-            inTransaction = Router.after(set, inTransaction, initial).strongerOf(inTransaction);
+            inTransaction = RequestRouter.after(set, inTransaction, initial).strongerOf(inTransaction);
         } catch (SqlFailure invalid) {
             pending.add(Trait.OWN_SETTINGS); // The survey warns the client.
         }
@@ -409,7 +409,7 @@ public final class SessionState {
      * @param mustBeReadOnly whether the next transaction must be READ ONLY
      */
     public Future<Void> copyTo(Target target, boolean mustBeReadOnly, Duration limit) {
-        Map<String, String> wanted = mustBeReadOnly ? with(changed, Survey.READ_ONLY, "on") : changed;
+        Map<String, String> wanted = mustBeReadOnly ? with(changed, SessionProbe.READ_ONLY, "on") : changed;
         Future<Void> copied = StateCopy.settings(target, wanted, limit);
         if (isAt(target) && hasLastAllStatements) {
             return copied;
@@ -483,23 +483,23 @@ public final class SessionState {
         boolean resets = pending.has(Trait.RESETS) && !changed.isEmpty();
         boolean forSettings = pending.has(Trait.SETTINGS)
                 || forAll
-                || (resets && !changed.keySet().stream().allMatch(Survey::isCopiedAsBasic));
+                || (resets && !changed.keySet().stream().allMatch(SessionProbe::isCopiedAsBasic));
         boolean forResources =
                 pending.has(Trait.RESOURCES) || forAll || (pending.has(Trait.RELEASES) && holder != null);
         if (!forSettings && !forResources && !resets && !hasUnknownCode && !pending.has(Trait.OWN_SETTINGS)) {
             pending.clear();
             return null;
         }
-        Script script = Survey.script();
+        Script script = SessionProbe.script();
         if (forSettings) {
-            Survey.addSettings(script, pending.customNames());
+            SessionProbe.addSettings(script, pending.customNames());
         }
         if (forResources) {
-            Survey.addResources(script);
+            SessionProbe.addResources(script);
         }
         return copyTo(target, false, SURVEY_MAX)
                 .compose(ignored -> target.call(script.end(), 1, SURVEY_MAX))
-                .map(answer -> surveyed(target, Survey.of(answer), forSettings, forResources));
+                .map(answer -> surveyed(target, SessionProbe.of(answer), forSettings, forResources));
     }
 
     /** The state at the leader is unknown until a later survey succeeds. */
@@ -515,10 +515,10 @@ public final class SessionState {
                 .toList();
     }
 
-    private List<SqlError> surveyed(Target target, Survey survey, boolean hasSettings, boolean hasResources) {
+    private List<SqlError> surveyed(Target target, SessionProbe survey, boolean hasSettings, boolean hasResources) {
         Map<String, String> now = new HashMap<>(hasSettings ? survey.changed() : changed);
         survey.basics().forEach((name, value) -> {
-            if (Survey.isCopiedAsBasic(name)) {
+            if (SessionProbe.isCopiedAsBasic(name)) {
                 String _ = value.equals(initialBasics.get(name)) ? now.remove(name) : now.put(name, value);
             }
         });
@@ -551,9 +551,9 @@ public final class SessionState {
         }
         basics = surveyed;
         pin = isPinning() ? pin : null;
-        isReadOnly = "on".equals(basics.get(Survey.READ_ONLY));
-        isSerializable = "serializable".equals(basics.get(Survey.ISOLATION));
-        isCommitSynchronous = WAITING_COMMIT_MODES.contains(basics.getOrDefault(Survey.COMMIT_MODE, ""));
+        isReadOnly = "on".equals(basics.get(SessionProbe.READ_ONLY));
+        isSerializable = "serializable".equals(basics.get(SessionProbe.ISOLATION));
+        isCommitSynchronous = WAITING_COMMIT_MODES.contains(basics.getOrDefault(SessionProbe.COMMIT_MODE, ""));
         inTransaction = settings;
         return invalid;
     }

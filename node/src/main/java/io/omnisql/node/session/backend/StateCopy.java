@@ -20,7 +20,7 @@ final class StateCopy {
     private static final String SET =
             "SELECT pg_catalog.set_config(pg_catalog.convert_from($1, 'UTF8'), pg_catalog.convert_from($2, 'UTF8'), false)";
 
-    private static final List<String> ROLES = List.of(Survey.AUTHORIZATION, Survey.ROLE);
+    private static final List<String> ROLES = List.of(SessionProbe.AUTHORIZATION, SessionProbe.ROLE);
 
     /** Follows each definition. PostgreSQL answers it only if the definition has succeeded. */
     private static final Buffer CONFIRMATION = FrontendMessage.parse("omnisql:copied", "", List.of())

@@ -45,8 +45,8 @@ public record PlainRequest(Statement statement, Buffer bytes) {
     }
 
     /** Its route, which is the same for all plain statements of a kind. */
-    public Route route(Router.SessionView session, Router.ClusterView cluster) {
-        return Router.route(isRead() ? ANY_READ : ANY_WRITE, session, cluster);
+    public Route route(RequestRouter.SessionView session, RequestRouter.ClusterView cluster) {
+        return RequestRouter.route(isRead() ? ANY_READ : ANY_WRITE, session, cluster);
     }
 
     private static boolean isPlain(Statement statement) {

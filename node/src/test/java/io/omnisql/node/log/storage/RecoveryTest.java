@@ -63,9 +63,9 @@ class RecoveryTest {
     }
 
     private DurableState recover() throws IOException {
-        Recovery recovery =
-                new Recovery(new SegmentFolder(folder, ChannelFile.OPENER), CONFIGURATION, SETTINGS.retainedBytes());
-        Recovery.Recovered recovered = recovery.recover(SETTINGS.firstSegmentBytes());
+        LogRecovery recovery =
+                new LogRecovery(new SegmentFolder(folder, ChannelFile.OPENER), CONFIGURATION, SETTINGS.retainedBytes());
+        LogRecovery.Recovered recovered = recovery.recover(SETTINGS.firstSegmentBytes());
         recovered.active().close();
         return recovered.state();
     }

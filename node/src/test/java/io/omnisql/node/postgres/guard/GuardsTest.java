@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.base.health.Warning;
-import io.omnisql.node.postgres.TransactionIdLimit;
+import io.omnisql.node.postgres.NearWraparound;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.PostgresServer;
 import io.omnisql.postgres.server.TestPostgres;
@@ -58,13 +58,13 @@ class GuardsTest {
         try (var postgres = TestPostgres.start();
                 PostgresSession session = postgres.session()) {
             subscribe(postgres, session, "hasty", "local");
-            TransactionIdLimit.reach(postgres);
+            NearWraparound.reach(postgres);
             var guard = new SubscriptionGuard(postgres.server());
             assertThatThrownBy(guard::disableUnsecured).hasMessageStartingWith("54000");
             guard.secure();
             assertThat(guard.warnings()).extracting(Warning::kind).containsExactly("subscription_not_secured");
 
-            TransactionIdLimit.lift(postgres);
+            NearWraparound.lift(postgres);
             subscribe(postgres, session, "later", "local");
             // No log acknowledges the commits of the guard.
             postgres.server().reload(Map.of("synchronous_standby_names", ""), Duration.ofMinutes(1));

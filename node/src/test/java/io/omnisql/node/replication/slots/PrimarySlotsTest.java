@@ -9,7 +9,7 @@ import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.health.Warning;
 import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.node.cluster.transport.PeerCalls;
-import io.omnisql.node.postgres.TransactionIdLimit;
+import io.omnisql.node.postgres.NearWraparound;
 import io.omnisql.node.postgres.guard.SlotGuard;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalProgress;
@@ -177,7 +177,7 @@ class PrimarySlotsTest {
 
     @Test
     void slotIsRestoredAndDroppedWithoutTransactionIds() throws IOException {
-        TransactionIdLimit.reach(postgres);
+        NearWraparound.reach(postgres);
 
         PrimarySlots primary = promoted(2, 1);
 
@@ -191,14 +191,14 @@ class PrimarySlotsTest {
     @Test
     void membersLearnWithoutTransactionIdsThatTheLastSlotIsGone() throws IOException {
         PrimarySlots primary = primary(1);
-        TransactionIdLimit.reach(postgres);
+        NearWraparound.reach(postgres);
 
         request(primary, "SELECT pg_drop_replication_slot('feed')");
         primary.prepare(); // Its consumer connects again.
 
         assertThat(session.rows("TABLE pg_replication_slots")).isEmpty();
         assertThat(viewOfMembers().needsAnchors()).isFalse();
-        TransactionIdLimit.lift(postgres);
+        NearWraparound.lift(postgres);
         awaitNoWarnings(primary);
         assertThat(new SlotTable(postgres.server().queries()).read()).isEqualTo(SlotState.EMPTY);
         assertThat(session.rows("TABLE pg_replication_origin")).isEmpty();
@@ -223,7 +223,7 @@ class PrimarySlotsTest {
         PrimarySlots restarted = primary(1);
         assertThat(viewOfMembers().slots()).isEmpty();
 
-        TransactionIdLimit.lift(postgres);
+        NearWraparound.lift(postgres);
         awaitNoWarnings(restarted);
 
         position = session.single(POSITION);
@@ -235,7 +235,7 @@ class PrimarySlotsTest {
         var primary = new PrimarySlots(postgres.server(), anchor, List::of, 1, Duration.ZERO);
         primary.takeOver(List.of());
         primary.restored().join();
-        TransactionIdLimit.reach(postgres);
+        NearWraparound.reach(postgres);
         request(primary, "SELECT pg_replication_slot_advance('feed', pg_current_wal_flush_lsn())");
         await().atMost(Duration.ofMinutes(1)).until(() -> {
             primary.refresh();
@@ -247,7 +247,7 @@ class PrimarySlotsTest {
     @Test
     void newSlotIsNotAcknowledgedWhileTheTableCannotBeWritten() throws IOException {
         PrimarySlots primary = primary(1);
-        TransactionIdLimit.reach(postgres);
+        NearWraparound.reach(postgres);
 
         assertThatThrownBy(() -> request(primary, "SELECT pg_copy_logical_replication_slot('feed', 'new')"))
                 .hasMessageContaining("cannot be written");

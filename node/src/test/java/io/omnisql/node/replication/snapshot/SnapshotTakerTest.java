@@ -70,8 +70,8 @@ class SnapshotTakerTest {
         var tar = new ByteArrayOutputStream();
         var hasWal = new AtomicBoolean();
 
-        BaseBackup.Written backup =
-                BaseBackup.write(postgres.server(), SnapshotSource.UNLIMITED, Channels.newChannel(tar)::write);
+        BaseBackupReader.Written backup =
+                BaseBackupReader.write(postgres.server(), SnapshotSource.UNLIMITED, Channels.newChannel(tar)::write);
         Files.delete(orphan);
         SnapshotArchive.extract(new ByteArrayInputStream(tar.toByteArray()), target, () -> {
             assertThat(target.resolve("global/pg_control")).exists();

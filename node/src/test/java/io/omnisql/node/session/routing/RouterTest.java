@@ -3,8 +3,8 @@ package io.omnisql.node.session.routing;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnisql.node.session.routing.Router.ClusterView;
-import io.omnisql.node.session.routing.Router.SessionView;
+import io.omnisql.node.session.routing.RequestRouter.ClusterView;
+import io.omnisql.node.session.routing.RequestRouter.SessionView;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.FrontendMessage;
@@ -73,7 +73,7 @@ class RouterTest {
     void routesARequest(String situation, String sql, String expected) {
         List<String> facts = List.of(situation.split(" ", -1));
 
-        String route = switch (Router.route(request(sql), session(facts), cluster(facts))) {
+        String route = switch (RequestRouter.route(request(sql), session(facts), cluster(facts))) {
             case Route.Refuse refuse -> refuse.error().sqlState();
             case Route.Wait _ -> "wait";
             case Route.Run run -> run.site() + " " + run.freshness() + " " + run.delivery();

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** Creates the PostgreSQL that recovers a backup. */
 @FunctionalInterface
-public interface Servers {
+public interface RecoveryServers {
     /** Returns a server that does not run yet. These parameters override the node's. */
     PostgresServer open(Map<String, String> parameters) throws IOException;
 }

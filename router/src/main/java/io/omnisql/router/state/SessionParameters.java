@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of one client. Its control session keeps them, so SET LOCAL, RESET and rollbacks work as always; this reads them. */
-public final class Settings {
+public final class SessionParameters {
     /** The name of the setting for the idempotency key. */
     public static final String KEY = ClientSettings.PREFIX + ClientSettings.IDEMPOTENCY_KEY;
 
@@ -74,7 +74,7 @@ public final class Settings {
     public record Tenant(Range range, Map<String, String> settings) {}
 
     /** Throws {@link SqlFailure} if the startup parameters have a setting that cannot be used. */
-    public Settings(Backend control, Map<String, String> startup) throws IOException {
+    public SessionParameters(Backend control, Map<String, String> startup) throws IOException {
         this.control = control;
         this.isOfDump = "pg_dump".equals(startup.get("application_name"));
         List<String> texts = new ArrayList<>(startup.keySet());

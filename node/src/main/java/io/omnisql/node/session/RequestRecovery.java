@@ -21,7 +21,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what happens with a request whose target is lost, and remembers what its attempts may have done. Event loop only. */
-final class Recovery {
+final class RequestRecovery {
     /** One failover can cost two attempts. */
     private static final int LOSSES_MAX = 2;
 
@@ -64,7 +64,7 @@ final class Recovery {
     private int longLosses;
     private long attemptNanos;
 
-    Recovery(Session session, Effects effects) {
+    RequestRecovery(Session session, Effects effects) {
         this.session = session;
         this.effects = effects;
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * An operator of OpenDAL with threads of its own. OpenDAL cannot cancel a single request, but closing the client cancels all. Its threads
  * also keep a JNI reference to every answer until they end, so a client must be replaced when it {@link #isFull}.
  */
-final class Client implements AutoCloseable {
+final class OpenDalClient implements AutoCloseable {
     private static final int THREADS = 2;
     private static final long KEPT_BYTES_MAX = 32L << 20;
 
@@ -41,7 +41,7 @@ final class Client implements AutoCloseable {
     private long requests; // Guarded by this.
     private boolean isClosed; // Guarded by this.
 
-    Client(Service service) throws IOException {
+    OpenDalClient(Service service) throws IOException {
         Optional<Path> folder = service.folder();
         if (folder.isPresent()
                 && !Files.isDirectory(folder.get())) { // Backups contain all data and password verifiers.

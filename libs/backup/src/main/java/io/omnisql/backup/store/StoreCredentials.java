@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The secrets for a store, by the names of the providers' environment variables. */
-final class Credentials {
+final class StoreCredentials {
     static final String AWS_KEY_ID = "AWS_ACCESS_KEY_ID";
     static final String AWS_SECRET = "AWS_SECRET_ACCESS_KEY";
     static final String AWS_TOKEN = "AWS_SESSION_TOKEN";
@@ -31,13 +31,13 @@ final class Credentials {
 
     private final Map<String, String> values;
 
-    private Credentials(Map<String, String> values) {
+    private StoreCredentials(Map<String, String> values) {
         this.values = values;
     }
 
     /** Reads the file or folder, or else takes the environment. Throws {@link IllegalArgumentException} if it cannot be read. */
-    static Credentials read(Optional<Path> source, Map<String, String> environment) {
-        return new Credentials(source.map(path -> Files.isDirectory(path) ? ofFolder(path) : ofFile(path))
+    static StoreCredentials read(Optional<Path> source, Map<String, String> environment) {
+        return new StoreCredentials(source.map(path -> Files.isDirectory(path) ? ofFolder(path) : ofFile(path))
                 .orElse(environment));
     }
 

@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The views, functions, triggers and defaults of one version of the schema, by the use that runs them. Immutable. */
-public final class StoredCode {
+public final class SchemaCode {
     /** That of an empty database. */
-    public static final StoredCode NONE = new StoredCode(Map.of(), Set.of(), Set.of(), Set.of());
+    public static final SchemaCode NONE = new SchemaCode(Map.of(), Set.of(), Set.of(), Set.of());
 
     private static final int FIRST_CLIENT_OID = 16_384;
 
@@ -50,7 +50,7 @@ public final class StoredCode {
     private final Set<String> shardedIndexesAndSequences;
     private final Set<String> referenceTables;
 
-    private StoredCode(
+    private SchemaCode(
             Map<Reference, List<Definition>> definitions,
             Set<String> shardedTables,
             Set<String> shardedIndexesAndSequences,
@@ -63,8 +63,8 @@ public final class StoredCode {
     }
 
     /** Reads the schema that this session sees, in a group or in the router's PostgreSQL, without temporary objects. */
-    public static StoredCode read(Backend session) throws IOException {
-        return new StoredCode(
+    public static SchemaCode read(Backend session) throws IOException {
+        return new SchemaCode(
                         Map.of(),
                         names(session, SHARDED_TABLES),
                         names(session, INDEXES_AND_SEQUENCES),
@@ -88,7 +88,7 @@ public final class StoredCode {
     }
 
     /** This code with further code. Implicit code that only computes a value is left out, so it restricts no statement. */
-    StoredCode with(Collection<Row> rows) {
+    SchemaCode with(Collection<Row> rows) {
         Set<Reference> wanted = new HashSet<>(implicitUses);
         rows.forEach(row -> usesOf(row).forEach(use -> addImplicit(wanted, use, conditionOf(row))));
         Map<Reference, List<Definition>> all = new HashMap<>();
@@ -99,14 +99,14 @@ public final class StoredCode {
                     .forEach(use ->
                             all.computeIfAbsent(use, _ -> new ArrayList<>()).add(definition));
         }
-        var whole = new StoredCode(all, shardedTables, shardedIndexesAndSequences, referenceTables);
+        var whole = new SchemaCode(all, shardedTables, shardedIndexesAndSequences, referenceTables);
         Map<Reference, List<Definition>> kept = new HashMap<>();
         all.forEach((use, run) -> kept.put(
                 use,
                 run.stream()
                         .filter(each -> !each.isImplicit() || !whole.onlyComputes(each))
                         .toList()));
-        return new StoredCode(kept, shardedTables, shardedIndexesAndSequences, referenceTables);
+        return new SchemaCode(kept, shardedTables, shardedIndexesAndSequences, referenceTables);
     }
 
     private static Stream<Reference> usesOf(Row row) {
@@ -178,7 +178,7 @@ public final class StoredCode {
     }
 
     /** Throws 0A000 if a trigger that the earlier schema lacked would get all writes to its table refused. */
-    public void checkTriggersSince(StoredCode earlier) {
+    public void checkTriggersSince(SchemaCode earlier) {
         List<String> known =
                 earlier.triggersThatSeeRanges().map(Definition::title).toList();
         triggersThatSeeRanges()

@@ -9,10 +9,10 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** Makes a PostgreSQL refuse transaction ids as it does before a wraparound, without using two billion of them. */
-public final class TransactionIdLimit {
+public final class NearWraparound {
     private static final String NEW_ID = "SELECT pg_current_xact_id()";
 
-    private TransactionIdLimit() {}
+    private NearWraparound() {}
 
     /** A database gets an age of almost 2^31. A prepared transaction keeps autovacuum out of it, and new logical slots waiting. */
     public static void reach(TestPostgres postgres) throws IOException {

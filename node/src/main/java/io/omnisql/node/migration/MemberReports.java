@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The reports of the members at one time. */
-final class Survey {
+final class MemberReports {
     private final Belonging identity;
     private final DiscoveryMessage.Asking asking;
     private final Map<Long, Report> reports = new TreeMap<>();
@@ -26,14 +26,14 @@ final class Survey {
     private final StringBuilder failures = new StringBuilder();
     private @Nullable ClusterMembership firstConfiguration;
 
-    private Survey(Belonging identity, DiscoveryMessage.Asking asking) {
+    private MemberReports(Belonging identity, DiscoveryMessage.Asking asking) {
         this.identity = identity;
         this.asking = asking;
     }
 
     /** Asks the members of the latest configuration that this node or one of them knows. Blocks for a limited time per member. */
-    static Survey take(Belonging identity, Report own, DiscoveryMessage.Asking asking) {
-        var survey = new Survey(identity, asking);
+    static MemberReports take(Belonging identity, Report own, DiscoveryMessage.Asking asking) {
+        var survey = new MemberReports(identity, asking);
         survey.reports.put(identity.self().value(), own);
         for (long asked = 0; survey.latest().id() > asked; ) {
             asked = survey.latest().id();
@@ -127,7 +127,7 @@ final class Survey {
                 .map(state -> "at member " + state.memberId() + " " + state.obstacle())
                 .findFirst()
                 .orElseGet(() -> states.stream()
-                        .map(Survey::describe)
+                        .map(MemberReports::describe)
                         .collect(Collectors.joining(
                                 "; ", "no member is known to have applied every decided entry (", ")")));
     }

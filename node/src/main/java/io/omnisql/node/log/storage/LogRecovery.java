@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the log when the node starts: every acknowledged batch, in order. Cuts off an incomplete end that a crash left; rejects any
  * other damage with a {@link LogCorruptionException}.
  */
-final class Recovery {
-    private static final Logger LOG = Logger.getLogger(Recovery.class);
+final class LogRecovery {
+    private static final Logger LOG = Logger.getLogger(LogRecovery.class);
 
     private final SegmentFolder folder;
     private final long configurationId;
@@ -27,7 +27,7 @@ final class Recovery {
     /** The recovered log. */
     record Recovered(DurableState state, LogHead head, SlotIndex index, Segment active) {}
 
-    Recovery(SegmentFolder folder, long configurationId, long retainedBytes) {
+    LogRecovery(SegmentFolder folder, long configurationId, long retainedBytes) {
         this.folder = folder;
         this.configurationId = configurationId;
         this.window = new RetainedWindow(retainedBytes);

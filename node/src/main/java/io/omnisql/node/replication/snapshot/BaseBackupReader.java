@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a physical base backup of PostgreSQL over a replication session, as one tar archive that includes the necessary write-ahead
  * log. PostgreSQL recovers from it to a state at or after the start of the backup.
  */
-final class BaseBackup {
+final class BaseBackupReader {
     /** The range of MAX_RATE in PostgreSQL, in KiB/s. */
     static final int RATE_KIB_MIN = 32;
 
@@ -45,7 +45,7 @@ final class BaseBackup {
         void write(ByteBuffer bytes) throws IOException;
     }
 
-    private BaseBackup(PostgresSession session, Sink tar) {
+    private BaseBackupReader(PostgresSession session, Sink tar) {
         this.session = session;
         this.tar = tar;
     }
@@ -64,7 +64,7 @@ final class BaseBackup {
             session.deadline(SILENCE_MAX);
             // Keeps the WAL of the backup until its end.
             session.execute("CREATE_REPLICATION_SLOT snapshot_" + session.pid() + " TEMPORARY PHYSICAL (RESERVE_WAL)");
-            var backup = new BaseBackup(session, tar);
+            var backup = new BaseBackupReader(session, tar);
             backup.run(rateKib);
             return new Written(Lsn.parse(backup.lastPosition), backup.hasInvalidPages);
         }

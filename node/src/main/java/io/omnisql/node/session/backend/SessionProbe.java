@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param changed the other settings that the session has changed; complete only if they were asked for
  * @param hasResources whether the session has state that cannot be copied; known only if it was asked for
  */
-record Survey(Map<String, String> basics, Map<String, String> changed, boolean hasResources) {
+record SessionProbe(Map<String, String> basics, Map<String, String> changed, boolean hasResources) {
     static final String ROLE = "role";
     static final String AUTHORIZATION = "session_authorization";
     static final String READ_ONLY = "default_transaction_read_only";
@@ -88,7 +88,7 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
     }
 
     /** Reads the answer. The number of columns tells which query a row belongs to. */
-    static Survey of(Answer answer) {
+    static SessionProbe of(Answer answer) {
         Map<String, String> basics = new HashMap<>();
         Map<String, String> changed = new HashMap<>();
         boolean hasResources = false;
@@ -104,7 +104,7 @@ record Survey(Map<String, String> basics, Map<String, String> changed, boolean h
             }
         }
         changed.keySet().removeIf(name -> TRANSIENT.contains(name) || isCopiedAsBasic(name));
-        return new Survey(basics, changed, hasResources);
+        return new SessionProbe(basics, changed, hasResources);
     }
 
     /** Whether only the basics tell if the session has changed this setting. */

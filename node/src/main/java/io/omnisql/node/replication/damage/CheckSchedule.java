@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Decides when the node checks its copy by itself: regularly, after each start or promotion of PostgreSQL, and after a report of
  * corruption. Clients can fake reports, so the pause between the checks that they cause grows. One thread calls {@link #step}.
  */
-final class BackgroundChecks {
+final class CheckSchedule {
     /** The pause between two steps. */
     static final Duration STEP = Duration.ofMillis(500);
 
-    private static final Logger LOG = Logger.getLogger(BackgroundChecks.class);
+    private static final Logger LOG = Logger.getLogger(CheckSchedule.class);
     private static final long EARLY_PAUSE_MIN_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long PAUSE_MIN_NANOS = Duration.ofSeconds(15).toNanos();
 
@@ -40,7 +40,7 @@ final class BackgroundChecks {
     private long earlyPauseNanos = EARLY_PAUSE_MIN_NANOS;
     private int badControlReads;
 
-    BackgroundChecks(Witness own, Verdicts verdicts, Suspects suspects, CheckSettings settings) {
+    CheckSchedule(Witness own, Verdicts verdicts, Suspects suspects, CheckSettings settings) {
         this.own = own;
         this.verdicts = verdicts;
         this.suspects = suspects;

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides where a request runs. A pure function. The leader is always right, so every doubt leads there. */
-public final class Router {
+public final class RequestRouter {
     /** Statements that see no data. Any server can run them, so a client can change its read level while there is no leader. */
     private static final Set<Kind> WITHOUT_DATA =
             EnumSet.of(Kind.SET, Kind.SHOW, Kind.SESSION, Kind.COMMIT, Kind.ROLLBACK);
@@ -73,7 +73,7 @@ public final class Router {
     private final ClientSettings settings;
     private final Effects executed;
 
-    private Router(Request request, SessionView session, ClusterView cluster) {
+    private RequestRouter(Request request, SessionView session, ClusterView cluster) {
         this.request = request;
         this.session = session;
         this.cluster = cluster;
@@ -84,7 +84,7 @@ public final class Router {
     /** The route of a request, or of its first part. */
     public static Route route(Request request, SessionView session, ClusterView cluster) {
         try {
-            return new Router(request, session, cluster).route();
+            return new RequestRouter(request, session, cluster).route();
         } catch (SqlFailure invalidSetting) {
             return new Route.Refuse(invalidSetting.error());
         }
