@@ -21,7 +21,7 @@ record ReplacedCopy(DataFolder files, BooleanSupplier serves) {
     /** More than the share at which the alert for a full disk fires. */
     private static final int FREE_SHARE_MIN = 5;
 
-    /** Whether the disk is far from full, and has room for one more copy, which the verification of a backup needs. */
+    /** Whether the disk is far from full, and has space for one more copy, which the verification of a backup needs. */
     static boolean fits(long copyBytes, long freeBytes, long volumeBytes) {
         return freeBytes >= Math.max(copyBytes, volumeBytes / FREE_SHARE_MIN);
     }
