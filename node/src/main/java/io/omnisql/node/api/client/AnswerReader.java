@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class AnswerReader {
     private static final int CHUNK_BYTES = 64 << 10;
 
-    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private final CompletableFuture<TransactionEnd> answer = new CompletableFuture<>();
     private final IntPredicate memory;
     private final Runnable cancel;
     private final Predicate<Frames> filter;
@@ -48,7 +48,7 @@ final class AnswerReader {
     }
 
     /** Never completes exceptionally. */
-    CompletableFuture<Answer> answer() {
+    CompletableFuture<TransactionEnd> answer() {
         return answer;
     }
 
@@ -103,18 +103,18 @@ final class AnswerReader {
         return !isTooLarge;
     }
 
-    private Answer ended() {
+    private TransactionEnd ended() {
         if (error != null && error.sqlState().equals(SqlState.STATEMENT_COMPLETION_UNKNOWN)) {
-            return new Answer.Unknown(error.message());
+            return new TransactionEnd.Unknown(error.message());
         }
         if (isTooLarge) {
-            return new Answer.TooLarge(error == null);
+            return new TransactionEnd.TooLarge(error == null);
         }
-        return error == null ? new Answer.Committed(results) : new Answer.Failed(error, results.size());
+        return error == null ? new TransactionEnd.Committed(results) : new TransactionEnd.Failed(error, results.size());
     }
 
     /** The session has ended. Without ReadyForQuery even an error proves nothing: it may have ended the session during the commit. */
     void closed() {
-        answer.complete(new Answer.Unknown(error == null ? "the session has ended" : error.message()));
+        answer.complete(new TransactionEnd.Unknown(error == null ? "the session has ended" : error.message()));
     }
 }

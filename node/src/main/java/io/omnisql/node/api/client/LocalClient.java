@@ -78,7 +78,7 @@ public final class LocalClient implements AutoCloseable {
     }
 
     /** Executes statements whose results are small; see {@link #execute(List, long, IntPredicate)}. */
-    public Answer execute(List<Statement> statements, long deadlineNanos) {
+    public TransactionEnd execute(List<SqlWithParameters> statements, long deadlineNanos) {
         return execute(statements, deadlineNanos, ownMemory());
     }
 
@@ -87,7 +87,7 @@ public final class LocalClient implements AutoCloseable {
      *
      * @param memory reserves this many bytes for the results, or returns false; called on an event loop
      */
-    public Answer execute(List<Statement> statements, long deadlineNanos, IntPredicate memory) {
+    public TransactionEnd execute(List<SqlWithParameters> statements, long deadlineNanos, IntPredicate memory) {
         Buffer messages = Buffer.buffer();
         statements.forEach(
                 statement -> messages.appendBuffer(FrontendMessage.run(statement.sql(), statement.parameters())));
@@ -99,7 +99,7 @@ public final class LocalClient implements AutoCloseable {
      *
      * @param isUnwanted asked regularly; once it is true, the statement is cancelled
      */
-    public Answer execute(String sql, RowLimit limit, BooleanSupplier isUnwanted) {
+    public TransactionEnd execute(String sql, RowLimit limit, BooleanSupplier isUnwanted) {
         // One more row shows whether the result is cut.
         Buffer messages = FrontendMessage.parse("", Messages.raw(sql), List.of())
                 .appendBuffer(FrontendMessage.bind("", List.of(), List.of(), List.of()))
@@ -107,7 +107,7 @@ public final class LocalClient implements AutoCloseable {
                 .appendBuffer(Messages.message(
                         'E', Buffer.buffer().appendByte((byte) 0).appendInt(limit.rowsMax() + 1)))
                 .appendBuffer(FrontendMessage.SYNC);
-        Future<Answer> answer = send(messages, new AnswerReader(limit));
+        Future<TransactionEnd> answer = send(messages, new AnswerReader(limit));
         awaitUnless(answer, isUnwanted);
         // PostgreSQL ignores a cancel that arrives before the statement, so it is repeated.
         long graceEnd = System.nanoTime() + GRACE.toNanos();
@@ -118,10 +118,10 @@ public final class LocalClient implements AutoCloseable {
         return answer.isDone() ? answer.resultNow() : abandon();
     }
 
-    private static void awaitUnless(Future<Answer> answer, BooleanSupplier condition) {
+    private static void awaitUnless(Future<TransactionEnd> answer, BooleanSupplier condition) {
         while (!answer.isDone() && !Thread.currentThread().isInterrupted() && !condition.getAsBoolean()) {
             try {
-                Answer _ = await(answer, System.nanoTime() + CANCEL_CHECK_INTERVAL.toNanos());
+                TransactionEnd _ = await(answer, System.nanoTime() + CANCEL_CHECK_INTERVAL.toNanos());
             } catch (TimeoutException | ExecutionException _) {
                 // The condition is checked again.
             }
@@ -139,12 +139,12 @@ public final class LocalClient implements AutoCloseable {
     }
 
     /** Executes a text by the simple protocol, and cancels it at the deadline. */
-    public Answer query(String sql, long deadlineNanos) {
+    public TransactionEnd query(String sql, long deadlineNanos) {
         return awaitAnswer(start(sql), deadlineNanos);
     }
 
     /** Sends a text by the simple protocol without waiting. The future never fails; no other request may be sent until it completes. */
-    public CompletableFuture<Answer> start(String sql) {
+    public CompletableFuture<TransactionEnd> start(String sql) {
         return send(FrontendMessage.query(Messages.raw(sql)), ownMemory());
     }
 
@@ -159,14 +159,14 @@ public final class LocalClient implements AutoCloseable {
         session.close();
     }
 
-    private CompletableFuture<Answer> send(Buffer messages, IntPredicate memory) {
+    private CompletableFuture<TransactionEnd> send(Buffer messages, IntPredicate memory) {
         return send(messages, new AnswerReader(memory, this::cancel));
     }
 
-    private CompletableFuture<Answer> send(Buffer messages, AnswerReader reader) {
+    private CompletableFuture<TransactionEnd> send(Buffer messages, AnswerReader reader) {
         inbox.reader = reader;
         if (inbox.isClosed) { // Checked after the reader is set, so that a concurrent end of the session is not missed.
-            return CompletableFuture.completedFuture(new Answer.Failed(
+            return CompletableFuture.completedFuture(new TransactionEnd.Failed(
                     ErrorFields.error(SqlState.CANNOT_CONNECT_NOW, "the session ended before the request was sent"),
                     0));
         }
@@ -174,7 +174,7 @@ public final class LocalClient implements AutoCloseable {
         return reader.answer();
     }
 
-    private Answer awaitAnswer(Future<Answer> answer, long deadlineNanos) {
+    private TransactionEnd awaitAnswer(Future<TransactionEnd> answer, long deadlineNanos) {
         try {
             try {
                 return await(answer, deadlineNanos + CANCEL_DELAY.toNanos());
@@ -187,9 +187,9 @@ public final class LocalClient implements AutoCloseable {
         }
     }
 
-    private Answer abandon() {
+    private TransactionEnd abandon() {
         close();
-        return new Answer.Unknown("the request did not end in time");
+        return new TransactionEnd.Unknown("the request did not end in time");
     }
 
     private void cancel() {

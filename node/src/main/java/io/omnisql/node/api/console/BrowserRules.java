@@ -40,9 +40,9 @@ final class BrowserRules {
     }
 
     /** Refuses a call that may come from a page of another origin, even one of another port of this host. */
-    static void checkOrigin(HttpServerRequest request) throws Refusal {
+    static void checkOrigin(HttpServerRequest request) throws CallRefusal {
         if (request.getHeader(KEY_HEADER) == null || !isSameOrigin(request)) {
-            throw new Refusal(Refusal.Reason.CROSS_SITE, "only the console's own page may make this call");
+            throw new CallRefusal(CallRefusal.Reason.CROSS_SITE, "only the console's own page may make this call");
         }
     }
 

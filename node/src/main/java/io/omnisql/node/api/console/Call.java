@@ -29,7 +29,7 @@ final class Call {
     /** Answers a call, or refuses it. It may block. */
     @FunctionalInterface
     interface Handler {
-        void handle(Call call) throws Refusal, RequestRefused, IOException;
+        void handle(Call call) throws CallRefusal, RequestRefused, IOException;
     }
 
     private Call(HttpServerRequest request) {
@@ -47,19 +47,19 @@ final class Call {
     private void run(Handler handler) {
         try {
             handler.handle(this);
-        } catch (Refusal refusal) {
+        } catch (CallRefusal refusal) {
             refuse(refusal);
         } catch (RequestRefused refused) {
-            refuse(Refusal.of(refused.error()));
+            refuse(CallRefusal.of(refused.error()));
         } catch (IOException e) {
             abort(e);
         } catch (RuntimeException e) {
             LOG.error("A request of the console failed", e);
-            refuse(new Refusal(Refusal.Reason.INTERNAL, "the request failed; the node's log has the cause"));
+            refuse(new CallRefusal(CallRefusal.Reason.INTERNAL, "the request failed; the node's log has the cause"));
         }
     }
 
-    private void refuse(Refusal refusal) {
+    private void refuse(CallRefusal refusal) {
         try {
             if (request.response().headWritten()) {
                 throw new IOException("a part of the response was sent", refusal);
@@ -86,18 +86,18 @@ final class Call {
     }
 
     /** Reads the body as a record. Its constructor may refuse values with an {@link IllegalArgumentException}. */
-    <T> T read(Class<T> type, RequestBodies bodies) throws Refusal, RequestRefused, IOException {
+    <T> T read(Class<T> type, RequestBodies bodies) throws CallRefusal, RequestRefused, IOException {
         try (RequestBodies.Body body = bodies.open()) {
             T value = JSON.readValue(body.read(new BodyStream(request, SILENCE_MAX), null), type);
             if (value == null) {
-                throw Refusal.badRequest("the body must be one JSON object");
+                throw CallRefusal.badRequest("the body must be one JSON object");
             }
             return value;
         } catch (ValueInstantiationException refused) {
             Throwable cause = refused.getCause();
-            throw Refusal.badRequest("missing or wrong: " + (cause == null ? "" : cause.getMessage()));
+            throw CallRefusal.badRequest("missing or wrong: " + (cause == null ? "" : cause.getMessage()));
         } catch (JsonProcessingException malformed) {
-            throw Refusal.badRequest(JsonProblem.of(malformed));
+            throw CallRefusal.badRequest(JsonProblem.of(malformed));
         }
     }
 

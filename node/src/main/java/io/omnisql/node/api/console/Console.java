@@ -2,7 +2,7 @@ package io.omnisql.node.api.console;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.node.api.client.LocalClient;
-import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.node.api.http.ClientPool;
 import io.omnisql.node.api.http.HttpRules;
 import io.omnisql.node.api.http.Login;
@@ -93,7 +93,7 @@ final class Console {
     }
 
     /** Checks the password, and opens a session. Only this response contains the session's key. */
-    void login(Call call) throws Refusal, RequestRefused, IOException {
+    void login(Call call) throws CallRefusal, RequestRefused, IOException {
         HttpServerRequest request = call.request();
         Credentials credentials = call.read(Credentials.class, logins);
         var caller = service.login(credentials.role, credentials.password, HttpRules.clientOf(request));
@@ -105,24 +105,24 @@ final class Console {
     }
 
     /** The session of a call. Refuses the call if it has none, or if the role's password or its right to log in has changed. */
-    BrowserSession authenticate(Call call, Check check) throws Refusal, RequestRefused {
+    BrowserSession authenticate(Call call, Check check) throws CallRefusal, RequestRefused {
         HttpServerRequest request = call.request();
         long now = System.nanoTime();
         String key = request.getHeader(BrowserRules.KEY_HEADER);
         if (key == null) {
-            throw Refusal.noSession();
+            throw CallRefusal.noSession();
         }
         BrowserSession session =
-                sessions.use(SessionCookie.read(request), key, now).orElseThrow(Refusal::noSession);
+                sessions.use(SessionCookie.read(request), key, now).orElseThrow(CallRefusal::noSession);
         try {
             Blocking.await(session.check(_ -> refresh(session), check.ageMax(), now), check.waitMax(), "No verifier");
         } catch (IOException e) {
             if (check == Check.STRICT) {
-                throw new Refusal(Refusal.Reason.UNAVAILABLE, "this node's PostgreSQL does not answer");
+                throw new CallRefusal(CallRefusal.Reason.UNAVAILABLE, "this node's PostgreSQL does not answer");
             }
         }
         if (session.hasEnded()) {
-            throw Refusal.noSession();
+            throw CallRefusal.noSession();
         }
         // Each call may come from another address than the login.
         HttpRules.checkAnyDatabase(session.rules(), HttpRules.clientOf(request));
@@ -170,13 +170,13 @@ final class Console {
     }
 
     /** Runs a script in a new SQL session. The memory of its results counts until the browser has read them. */
-    void runScript(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
+    void runScript(Call call, BrowserSession session) throws CallRefusal, RequestRefused, IOException {
         ScriptRequest request = call.read(ScriptRequest.class, bodies);
         Login login = loginTo(request.database(), call, session);
         ReadLevel level = request.level().orElse(service.defaultLevel());
         try (SqlService.Place _ = service.admit();
                 ResultMemory.Claim memory = service.claimMemory(RESULT_BYTES_MAX)) {
-            Script script = Script.parse(request.sql());
+            ConsoleScript script = ConsoleScript.parse(request.sql());
             ScriptAnswer answer;
             try (RunningScripts.Entry running = session.scripts().add(request.id());
                     LocalClient client = clients.open(login, request.database(), level, OPENING_MAX)) {
@@ -187,31 +187,31 @@ final class Console {
         }
     }
 
-    void cancelScript(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
+    void cancelScript(Call call, BrowserSession session) throws CallRefusal, RequestRefused, IOException {
         call.send(Map.of("cancelled", session.scripts().cancel(call.read(ScriptId.class, bodies).id)));
     }
 
-    void activity(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
+    void activity(Call call, BrowserSession session) throws CallRefusal, RequestRefused, IOException {
         String database;
         try {
             database = call.request().getParam("database");
         } catch (IllegalArgumentException malformed) {
-            throw Refusal.badRequest("the query of the address is malformed");
+            throw CallRefusal.badRequest("the query of the address is malformed");
         }
         try (SqlService.Place _ = service.admit()) {
             call.sendJson(activity.list(loginTo(database, call, session), database));
         }
     }
 
-    void shards(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
+    void shards(Call call, BrowserSession session) throws CallRefusal, RequestRefused, IOException {
         try (SqlService.Place _ = service.admit();
                 ClientPool.Lease lease =
                         clients.borrow(loginTo(null, call, session), null, ReadLevel.LOCAL, RoleClients.ANSWER_MAX)) {
-            call.send(ShardReport.read(sql -> RoleClients.ask(lease.client(), Statement.of(sql))));
+            call.send(ShardReport.read(sql -> RoleClients.ask(lease.client(), SqlWithParameters.of(sql))));
         }
     }
 
-    void signal(Call call, BrowserSession session) throws Refusal, RequestRefused, IOException {
+    void signal(Call call, BrowserSession session) throws CallRefusal, RequestRefused, IOException {
         ServerActivity.Signal signal = call.read(ServerActivity.Signal.class, bodies);
         try (SqlService.Place _ = service.admit()) {
             call.send(Map.of("signalled", activity.signal(loginTo(signal.database(), call, session), signal)));

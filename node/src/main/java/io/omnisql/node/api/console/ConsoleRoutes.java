@@ -57,7 +57,7 @@ public class ConsoleRoutes {
     /** A call that needs a session. */
     @FunctionalInterface
     private interface Operation {
-        void answer(Console console, Call call, BrowserSession session) throws Refusal, RequestRefused, IOException;
+        void answer(Console console, Call call, BrowserSession session) throws CallRefusal, RequestRefused, IOException;
     }
 
     @Inject
@@ -155,11 +155,12 @@ public class ConsoleRoutes {
         };
     }
 
-    private Console running(Call call) throws Refusal {
+    private Console running(Call call) throws CallRefusal {
         BrowserRules.checkOrigin(call.request());
         Console running = console;
         if (running == null) {
-            throw new Refusal(Refusal.Reason.UNAVAILABLE, "the node is starting, stopping, or belongs to no cluster");
+            throw new CallRefusal(
+                    CallRefusal.Reason.UNAVAILABLE, "the node is starting, stopping, or belongs to no cluster");
         }
         return running;
     }
@@ -170,7 +171,7 @@ public class ConsoleRoutes {
         Context loop = routing.vertx().getOrCreateContext();
         if (admin == null || !ADMIN_CALLS.contains(routing.request().method() + " " + below(API, routing))) {
             Call.start(routing, call -> {
-                throw new Refusal(Refusal.Reason.NOT_FOUND, "the console has no such call");
+                throw new CallRefusal(CallRefusal.Reason.NOT_FOUND, "the console has no such call");
             });
             return;
         }

@@ -26,7 +26,7 @@ final class Pages {
     private final Map<String, byte[]> loaded = new ConcurrentHashMap<>();
 
     /** Answers with the file at this path below the console's address. Blocks. */
-    void serve(Call call, String path) throws Refusal, IOException {
+    void serve(Call call, String path) throws CallRefusal, IOException {
         String name = path.isEmpty() ? INDEX : path;
         String type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
         if (type == null || !NAME.matcher(name).matches()) {
@@ -39,7 +39,7 @@ final class Pages {
         call.send(type, content);
     }
 
-    private byte[] load(String name) throws Refusal, IOException {
+    private byte[] load(String name) throws CallRefusal, IOException {
         byte[] content = loaded.get(name);
         if (content == null) {
             try (InputStream file = Pages.class.getResourceAsStream(FOLDER + name)) {
@@ -53,7 +53,7 @@ final class Pages {
         return content;
     }
 
-    private static Refusal notFound() {
-        return new Refusal(Refusal.Reason.NOT_FOUND, "the console has no such file");
+    private static CallRefusal notFound() {
+        return new CallRefusal(CallRefusal.Reason.NOT_FOUND, "the console has no such file");
     }
 }

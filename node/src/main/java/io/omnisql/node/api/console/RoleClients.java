@@ -1,9 +1,9 @@
 package io.omnisql.node.api.console;
 
-import io.omnisql.node.api.client.Answer;
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Result;
-import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.api.client.SqlWithParameters;
+import io.omnisql.node.api.client.TransactionEnd;
 import io.omnisql.node.api.http.ClientPool;
 import io.omnisql.node.api.http.Login;
 import io.omnisql.node.session.PgServer;
@@ -39,32 +39,33 @@ final class RoleClients {
     }
 
     /** Opens a new session, without a name in the default database. Blocks for at most about {@code openingMax}. */
-    LocalClient open(Login login, @Nullable String database, ReadLevel level, Duration openingMax) throws Refusal {
+    LocalClient open(Login login, @Nullable String database, ReadLevel level, Duration openingMax) throws CallRefusal {
         try {
             return LocalClient.open(server, startup(login, database, level), System.nanoTime() + openingMax.toNanos());
         } catch (PostgresError refused) {
-            throw Refusal.of(refused.error());
+            throw CallRefusal.of(refused.error());
         }
     }
 
     /** Like {@link #open}, for a query that a page repeats: starting a process of PostgreSQL costs far more than the query. */
     ClientPool.Lease borrow(Login login, @Nullable String database, ReadLevel level, Duration openingMax)
-            throws Refusal {
+            throws CallRefusal {
         var key = new ClientPool.Key(login, startup(login, database, level));
         try {
             return pool.acquire(key, System.nanoTime() + openingMax.toNanos());
         } catch (PostgresError refused) {
-            throw Refusal.of(refused.error());
+            throw CallRefusal.of(refused.error());
         }
     }
 
-    private static Map<String, String> startup(Login login, @Nullable String database, ReadLevel level) throws Refusal {
+    private static Map<String, String> startup(Login login, @Nullable String database, ReadLevel level)
+            throws CallRefusal {
         String name = database == null ? Names.DATABASE : database;
         if (name.isEmpty()
                 || name.indexOf('\0') >= 0
                 || !StandardCharsets.UTF_8.newEncoder().canEncode(name)
                 || name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
-            throw Refusal.badRequest("no database can have this name");
+            throw CallRefusal.badRequest("no database can have this name");
         }
         return Map.of(
                 "user",
@@ -78,7 +79,7 @@ final class RoleClients {
     }
 
     /** Returns the first row. The open block keeps the query at the server of its read level, whatever functions it calls. */
-    static List<@Nullable String> ask(LocalClient client, Statement query) throws Refusal {
+    static List<@Nullable String> ask(LocalClient client, SqlWithParameters query) throws CallRefusal {
         long deadline = System.nanoTime() + ANSWER_MAX.toNanos();
         List<Result> _ = results(client.query(BEGIN, deadline));
         List<Result> _ = results(client.query(SAFE_PATH, deadline));
@@ -93,15 +94,15 @@ final class RoleClients {
         return rows.next();
     }
 
-    private static List<Result> results(Answer answer) throws Refusal {
+    private static List<Result> results(TransactionEnd answer) throws CallRefusal {
         return switch (answer) {
-            case Answer.Committed(List<Result> results) -> results;
-            case Answer.Failed(ErrorFields error, int _) -> throw Refusal.of(error.toError());
-            case Answer.TooLarge _, Answer.Unknown _ -> throw unavailable();
+            case TransactionEnd.Committed(List<Result> results) -> results;
+            case TransactionEnd.Failed(ErrorFields error, int _) -> throw CallRefusal.of(error.toError());
+            case TransactionEnd.TooLarge _, TransactionEnd.Unknown _ -> throw unavailable();
         };
     }
 
-    private static Refusal unavailable() {
-        return new Refusal(Refusal.Reason.UNAVAILABLE, "this PostgreSQL does not answer now");
+    private static CallRefusal unavailable() {
+        return new CallRefusal(CallRefusal.Reason.UNAVAILABLE, "this PostgreSQL does not answer now");
     }
 }

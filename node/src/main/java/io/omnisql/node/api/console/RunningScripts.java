@@ -11,10 +11,11 @@ final class RunningScripts {
     private final List<Entry> running = new ArrayList<>();
 
     /** Registers a script until the entry is closed. Without an id it cannot be cancelled by a call. */
-    synchronized Entry add(@Nullable String id) throws Refusal {
+    synchronized Entry add(@Nullable String id) throws CallRefusal {
         if (running.size() >= SCRIPTS_MAX) {
-            throw new Refusal(
-                    Refusal.Reason.TOO_MANY, SCRIPTS_MAX + " scripts of this session are running: wait, or cancel one");
+            throw new CallRefusal(
+                    CallRefusal.Reason.TOO_MANY,
+                    SCRIPTS_MAX + " scripts of this session are running: wait, or cancel one");
         }
         var entry = new Entry(id);
         running.add(entry);

@@ -2,7 +2,7 @@ package io.omnisql.node.api.console;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import io.omnisql.node.api.client.LocalClient;
-import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.node.api.http.ClientPool;
 import io.omnisql.node.api.http.Login;
 import io.omnisql.node.cluster.membership.Json;
@@ -117,7 +117,8 @@ final class ServerActivity {
     private Server list(Viewer viewer, String place) {
         try (ClientPool.Lease lease = borrow(viewer, place)) {
             LocalClient client = lease.client();
-            List<@Nullable String> row = RoleClients.ask(client, Statement.of(LIST, Names.SUPERUSER, isStandby(place)));
+            List<@Nullable String> row =
+                    RoleClients.ask(client, SqlWithParameters.of(LIST, Names.SUPERUSER, isStandby(place)));
             NodeId node = client.answeredBy();
             return new Server(
                     place,
@@ -125,13 +126,13 @@ final class ServerActivity {
                     null,
                     Objects.requireNonNull(row.getFirst()),
                     Objects.requireNonNull(row.getLast()));
-        } catch (Refusal refusal) {
+        } catch (CallRefusal refusal) {
             return new Server(place, null, refusal.getMessage(), NONE, NONE);
         }
     }
 
     /** Sends the signal if PostgreSQL allows it. Returns false if the statement is over. */
-    boolean signal(Login login, Signal signal) throws Refusal {
+    boolean signal(Login login, Signal signal) throws CallRefusal {
         List<@Nullable String> parameters = Arrays.asList(
                 String.valueOf(Boolean.TRUE.equals(signal.terminate)),
                 String.valueOf(signal.pid),
@@ -139,14 +140,14 @@ final class ServerActivity {
                 isStandby(signal.place));
         try (ClientPool.Lease lease = borrow(new Viewer(login, signal.database), signal.place)) {
             boolean isSent = "t"
-                    .equals(RoleClients.ask(lease.client(), new Statement(SIGNAL, parameters))
+                    .equals(RoleClients.ask(lease.client(), new SqlWithParameters(SIGNAL, parameters))
                             .getFirst());
             lists.keySet().removeIf(viewer -> viewer.login.equals(login));
             return isSent;
         }
     }
 
-    private ClientPool.Lease borrow(Viewer viewer, String place) throws Refusal {
+    private ClientPool.Lease borrow(Viewer viewer, String place) throws CallRefusal {
         ReadLevel level = place.equals(STANDBY) ? ReadLevel.LOCAL : ReadLevel.LEADER;
         return clients.borrow(viewer.login, viewer.database, level, RoleClients.ANSWER_MAX);
     }

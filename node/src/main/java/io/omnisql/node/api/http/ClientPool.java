@@ -1,7 +1,7 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.api.client.Answer;
 import io.omnisql.node.api.client.LocalClient;
+import io.omnisql.node.api.client.TransactionEnd;
 import io.omnisql.node.session.PgServer;
 import io.omnisql.postgres.client.PostgresError;
 import java.time.Duration;
@@ -33,7 +33,7 @@ public final class ClientPool implements AutoCloseable {
     /** Sessions are interchangeable if their keys are equal. The login distinguishes a role from a dropped one of the same name. */
     public record Key(Login login, Map<String, String> startup) {}
 
-    private record Idle(Lease lease, CompletableFuture<Answer> reset) {}
+    private record Idle(Lease lease, CompletableFuture<TransactionEnd> reset) {}
 
     /**
      * Creates an empty pool.
@@ -50,10 +50,10 @@ public final class ClientPool implements AutoCloseable {
     public Lease acquire(Key key, long deadlineNanos) throws PostgresError {
         Idle known = take(key);
         if (known != null) {
-            Answer reset = known.reset
-                    .completeOnTimeout(new Answer.Unknown("late"), RESET_MAX.toNanos(), TimeUnit.NANOSECONDS)
+            TransactionEnd reset = known.reset
+                    .completeOnTimeout(new TransactionEnd.Unknown("late"), RESET_MAX.toNanos(), TimeUnit.NANOSECONDS)
                     .join();
-            if (reset instanceof Answer.Committed && known.lease.client.isReusable()) {
+            if (reset instanceof TransactionEnd.Committed && known.lease.client.isReusable()) {
                 return known.lease;
             }
             known.lease.client.close();

@@ -1,6 +1,6 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.postgres.login.ReadLevel;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings by lower-case name
  */
 record SqlCall(
-        List<Statement> statements,
+        List<SqlWithParameters> statements,
         String database,
         @Nullable ReadLevel level,
         long notBefore,

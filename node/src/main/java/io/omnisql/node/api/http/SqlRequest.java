@@ -57,7 +57,7 @@ record SqlRequest(
         @Nullable
         Map<String, String> settings,
 
-        @Schema(description = "The same as the header Idempotency-Key.", maxLength = RequestReader.KEY_CHARACTERS_MAX)
+        @Schema(description = "The same as the header Idempotency-Key.", maxLength = SqlCallReader.KEY_CHARACTERS_MAX)
         @JsonProperty("idempotency_key")
         @Nullable
         String idempotencyKey,

@@ -114,7 +114,7 @@ public class SqlResource {
                             description =
                                     "Identifies a write. If the client repeats the write with the same key, at any node, it is "
                                             + "executed only once and returns its first result. A key is valid for a day. Reads ignore it.",
-                            schema = @Schema(type = SchemaType.STRING, maxLength = RequestReader.KEY_CHARACTERS_MAX))
+                            schema = @Schema(type = SchemaType.STRING, maxLength = SqlCallReader.KEY_CHARACTERS_MAX))
                     @Nullable
                     String idempotencyKey,
             @HeaderParam("OmniSQL-Read-Level")
@@ -131,7 +131,7 @@ public class SqlResource {
             // The body is read only after the login: an unauthenticated client must not use memory.
             SqlService.Authenticated caller = running.login(authorization, HttpRules.clientOf(request));
             connections.authenticated(request);
-            var headers = new RequestReader.Headers(readLevel, idempotencyKey);
+            var headers = new SqlCallReader.Headers(readLevel, idempotencyKey);
             return switch (running.execute(caller, new BodyStream(request, SILENCE_MAX), length, headers)) {
                 case SqlResponse done -> Response.ok(done).build();
                 case ErrorResponse error -> failed(error);

@@ -3,9 +3,9 @@ package io.omnisql.node.api.http;
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.base.hba.Client;
 import io.omnisql.base.hba.RoleRules;
-import io.omnisql.node.api.client.Answer;
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Result;
+import io.omnisql.node.api.client.TransactionEnd;
 import io.omnisql.node.session.PgServer;
 import io.omnisql.postgres.admission.ClientNetwork;
 import io.omnisql.postgres.client.PostgresError;
@@ -131,10 +131,10 @@ public final class SqlService implements AutoCloseable {
     }
 
     /** Reads a request and executes all its statements as one transaction. */
-    ResponseBody execute(Authenticated caller, BodyStream stream, @Nullable Long length, RequestReader.Headers headers)
+    ResponseBody execute(Authenticated caller, BodyStream stream, @Nullable Long length, SqlCallReader.Headers headers)
             throws RequestRefused {
         try (RequestBodies.Body body = bodies.open()) {
-            SqlCall call = new RequestReader(defaultTimeout).read(body.read(stream, length), headers);
+            SqlCall call = new SqlCallReader(defaultTimeout).read(body.read(stream, length), headers);
             HttpRules.checkDatabase(caller.rules, caller.client, call.database());
             try (Place _ = admit()) {
                 return execute(caller.login, call);
@@ -151,18 +151,18 @@ public final class SqlService implements AutoCloseable {
             LocalClient client = lease.client();
             prepare(client, call, deadline);
             return switch (client.execute(plan.pipeline(), deadline, claim::reserve)) {
-                case Answer.Committed(List<Result> results) ->
+                case TransactionEnd.Committed(List<Result> results) ->
                     new SqlResponse(
                             Outcome.DONE,
                             plan.requested(results).stream()
                                     .map(ResultTable::of)
                                     .toList(),
                             appliedIndex(client, deadline));
-                case Answer.Failed(ErrorFields error, int completed) ->
+                case TransactionEnd.Failed(ErrorFields error, int completed) ->
                     ErrorResponse.of(error, plan.failedIndex(completed));
-                case Answer.TooLarge(boolean isCommitted) ->
+                case TransactionEnd.TooLarge(boolean isCommitted) ->
                     ErrorResponse.of(isCommitted ? Outcome.DONE : Outcome.NOT_DONE, claim.error(isCommitted));
-                case Answer.Unknown(String reason) -> unknown(reason);
+                case TransactionEnd.Unknown(String reason) -> unknown(reason);
             };
         } catch (PostgresError refused) {
             boolean mayNotLogIn = refused.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE)
@@ -203,18 +203,19 @@ public final class SqlService implements AutoCloseable {
     }
 
     private static void set(LocalClient client, String name, String value, long deadline) throws RequestRefused {
-        Answer answer = client.query("SET omnisql." + name + " = '" + value.replace("'", "''") + "'", deadline);
-        if (answer instanceof Answer.Failed failed) {
+        TransactionEnd answer = client.query("SET omnisql." + name + " = '" + value.replace("'", "''") + "'", deadline);
+        if (answer instanceof TransactionEnd.Failed failed) {
             throw new RequestRefused(failed.error().toError());
         }
-        if (!(answer instanceof Answer.Committed)) {
+        if (!(answer instanceof TransactionEnd.Committed)) {
             throw RequestRefused.tryAgain(SqlState.CANNOT_CONNECT_NOW, "the session ended before the request began");
         }
     }
 
     /** Null if the session has ended in the meantime, which does not change the outcome of the request. */
     private static @Nullable Long appliedIndex(LocalClient client, long deadline) {
-        return client.query("SHOW omnisql.applied_index", deadline) instanceof Answer.Committed(List<Result> results)
+        return client.query("SHOW omnisql.applied_index", deadline)
+                        instanceof TransactionEnd.Committed(List<Result> results)
                 ? Long.valueOf(results.getFirst().rows().iterator().next().getFirst())
                 : null;
     }

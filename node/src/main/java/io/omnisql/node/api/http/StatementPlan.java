@@ -1,6 +1,6 @@
 package io.omnisql.node.api.http;
 
-import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * @param count number of the request's statements
  * @param asked the strictest read level that a statement's leading comment requests
  */
-record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<ReadLevel> asked) {
+record StatementPlan(List<SqlWithParameters> pipeline, int offset, int count, Optional<ReadLevel> asked) {
     private static final String HINT_MARK = "omnisql:";
     private static final Pattern LEVEL_HINT = Pattern.compile("(?i)\\bread_level=([^,\\s*]*)");
 
@@ -51,24 +51,24 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
      * @param hasKey whether the request has an idempotency key. The session then puts a block around it, and would ignore the key if the
      *     pipeline had one
      */
-    static StatementPlan of(List<Statement> given, boolean hasKey) throws RequestRefused {
-        List<Statement> statements = new ArrayList<>();
+    static StatementPlan of(List<SqlWithParameters> given, boolean hasKey) throws RequestRefused {
+        List<SqlWithParameters> statements = new ArrayList<>();
         List<String> verbs = new ArrayList<>();
         Optional<ReadLevel> asked = Optional.empty();
-        for (Statement statement : given) {
-            for (Part part : split(statement, RequestReader.STATEMENTS_MAX - statements.size())) {
+        for (SqlWithParameters statement : given) {
+            for (Part part : split(statement, SqlCallReader.STATEMENTS_MAX - statements.size())) {
                 check(part);
                 asked = strictest(asked, part);
-                statements.add(new Statement(withoutHints(part), statement.parameters()));
+                statements.add(new SqlWithParameters(withoutHints(part), statement.parameters()));
                 verbs.add(part.verb());
             }
         }
         int offset = 1;
         if (!hasKey && verbs.stream().anyMatch(NEED_A_BLOCK::contains)) {
-            statements.addFirst(Statement.of("BEGIN"));
-            statements.addLast(Statement.of("COMMIT"));
+            statements.addFirst(SqlWithParameters.of("BEGIN"));
+            statements.addLast(SqlWithParameters.of("COMMIT"));
         } else if (verbs.size() > 1 && MAY_COMMIT.contains(verbs.getFirst())) {
-            statements.addFirst(Statement.of("SELECT"));
+            statements.addFirst(SqlWithParameters.of("SELECT"));
         } else {
             offset = 0;
         }
@@ -85,7 +85,7 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
         return Math.clamp((long) completed - offset, 0, count - 1);
     }
 
-    private static List<Part> split(Statement statement, int countMax) throws RequestRefused {
+    private static List<Part> split(SqlWithParameters statement, int countMax) throws RequestRefused {
         byte[] text = statement.sql().getBytes(StandardCharsets.UTF_8);
         List<Part> parts = Classifier.split(text, countMax + 1).stream()
                 .map(span -> Part.of(text, span))
@@ -94,7 +94,7 @@ record StatementPlan(List<Statement> pipeline, int offset, int count, Optional<R
             throw new RequestRefused(SqlState.SYNTAX_ERROR, "a statement is empty");
         }
         if (parts.size() > countMax) {
-            throw RequestRefused.malformed("a request has at most " + RequestReader.STATEMENTS_MAX + " statements");
+            throw RequestRefused.malformed("a request has at most " + SqlCallReader.STATEMENTS_MAX + " statements");
         }
         if (parts.size() > 1 && !statement.parameters().isEmpty()) {
             throw new RequestRefused(SqlError.withHint(

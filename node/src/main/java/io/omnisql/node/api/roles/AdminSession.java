@@ -1,9 +1,9 @@
 package io.omnisql.node.api.roles;
 
-import io.omnisql.node.api.client.Answer;
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Result;
-import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.api.client.SqlWithParameters;
+import io.omnisql.node.api.client.TransactionEnd;
 import io.omnisql.node.session.PgServer;
 import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.postgres.client.PostgresError;
@@ -35,23 +35,25 @@ public record AdminSession(LocalClient client, long deadlineNanos) implements Au
     /** Returns the rows of a query. Throws {@link PostgresError} if it fails. */
     public List<List<@Nullable String>> rows(String sql, String... parameters) throws PostgresError {
         List<List<@Nullable String>> rows = new ArrayList<>();
-        run(List.of(Statement.of(sql, parameters))).getFirst().rows().forEach(rows::add);
+        run(List.of(SqlWithParameters.of(sql, parameters))).getFirst().rows().forEach(rows::add);
         return rows;
     }
 
     /** Executes statements as one transaction, and returns whether there were any. Throws {@link PostgresError} if it fails. */
     boolean execute(List<String> statements) throws PostgresError {
         return !statements.isEmpty()
-                && !run(statements.stream().map(Statement::of).toList()).isEmpty();
+                && !run(statements.stream().map(SqlWithParameters::of).toList()).isEmpty();
     }
 
-    /** The same for statements with parameters; returns their results. */
-    List<Result> run(List<Statement> statements) throws PostgresError {
+    /** Executes statements with parameters as one transaction, and returns their results. Throws {@link PostgresError} if it fails. */
+    List<Result> run(List<SqlWithParameters> statements) throws PostgresError {
         return switch (client.execute(statements, deadlineNanos)) {
-            case Answer.Committed(List<Result> results) -> results;
-            case Answer.Failed failed -> throw new PostgresError(failed.error().toError());
-            case Answer.TooLarge _ -> throw new PostgresError(SqlState.OUT_OF_MEMORY, "the answer is too large");
-            case Answer.Unknown(String reason) -> throw new PostgresError(SqlState.CANNOT_CONNECT_NOW, reason);
+            case TransactionEnd.Committed(List<Result> results) -> results;
+            case TransactionEnd.Failed failed ->
+                throw new PostgresError(failed.error().toError());
+            case TransactionEnd.TooLarge _ ->
+                throw new PostgresError(SqlState.OUT_OF_MEMORY, "the answer is too large");
+            case TransactionEnd.Unknown(String reason) -> throw new PostgresError(SqlState.CANNOT_CONNECT_NOW, reason);
         };
     }
 

@@ -1,7 +1,7 @@
 package io.omnisql.node.api.roles;
 
 import io.omnisql.admin.DatabaseRequest.Extension;
-import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.server.Names;
 import java.io.IOException;
@@ -39,7 +39,7 @@ final class Extensions {
         if (installed.equals(List.of(List.of("t")))) {
             return false;
         }
-        var _ = superuser.run(List.of(Statement.of(ARGUMENTS, arguments), Statement.of(INSTALLATION)));
+        var _ = superuser.run(List.of(SqlWithParameters.of(ARGUMENTS, arguments), SqlWithParameters.of(INSTALLATION)));
         return true;
     }
 

@@ -18,9 +18,9 @@ public final class DamageChecks {
     private final Verdicts verdicts;
     private final Scrubber scrubber;
     private final CheckSchedule background;
-    private final Map<Purpose, Verification> verifications = new EnumMap<>(Purpose.class); // Guarded by this.
+    private final Map<Purpose, FullCheck> verifications = new EnumMap<>(Purpose.class); // Guarded by this.
 
-    /** Who waits for a {@link Verification}. */
+    /** Who waits for a {@link FullCheck}. */
     public enum Purpose {
         ADMINISTRATOR,
         SNAPSHOT,
@@ -59,22 +59,22 @@ public final class DamageChecks {
     }
 
     /** Starts a verification, unless one runs for this purpose. Does not block. */
-    public synchronized Verification verify(Purpose purpose) {
-        Verification last = verifications.get(purpose);
+    public synchronized FullCheck verify(Purpose purpose) {
+        FullCheck last = verifications.get(purpose);
         if (last == null || !last.isRunning()) {
-            last = Verification.start(own, verdicts, purpose == Purpose.REWIND ? REWIND_BYTES_MAX : Long.MAX_VALUE);
+            last = FullCheck.start(own, verdicts, purpose == Purpose.REWIND ? REWIND_BYTES_MAX : Long.MAX_VALUE);
             verifications.put(purpose, last);
         }
         return last;
     }
 
     /** The state of the administrator's last verification, or the damage that another check has found. */
-    public synchronized Verification.Report report() {
-        Verification last = verifications.get(Purpose.ADMINISTRATOR);
-        Verification.Report report = last == null ? null : last.report();
+    public synchronized FullCheck.Report report() {
+        FullCheck last = verifications.get(Purpose.ADMINISTRATOR);
+        FullCheck.Report report = last == null ? null : last.report();
         List<Finding> marked = mark().findings();
         return report == null || (report.state().equals("intact") && !marked.isEmpty())
-                ? Verification.Report.of(marked)
+                ? FullCheck.Report.of(marked)
                 : report;
     }
 

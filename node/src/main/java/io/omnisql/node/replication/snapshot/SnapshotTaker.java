@@ -2,7 +2,7 @@ package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.base.concurrent.Periodic;
-import io.omnisql.node.replication.damage.Verification;
+import io.omnisql.node.replication.damage.FullCheck;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.SnapshotMark;
 import java.io.IOException;
@@ -57,7 +57,7 @@ final class SnapshotTaker {
 
     private SnapshotContents taken() throws IOException {
         var applied = new AppliedPoints(upload.point());
-        Optional<Verification> verification = source.verification().get();
+        Optional<FullCheck> verification = source.verification().get();
         BaseBackupReader.Written backup;
         try (var sampling = new Periodic()) {
             sampling.start("snapshot-points", SAMPLE_PERIOD, () -> sample(applied));
@@ -85,7 +85,7 @@ final class SnapshotTaker {
         return new SnapshotContents(upload.bytes(), checksum.finish(), mark, point);
     }
 
-    private void send(ByteBuffer bytes, Optional<Verification> verification) throws IOException {
+    private void send(ByteBuffer bytes, Optional<FullCheck> verification) throws IOException {
         if (upload.bytes() >= uncheckedFrom) {
             checkSource(verification);
         }
@@ -94,7 +94,7 @@ final class SnapshotTaker {
     }
 
     /** Waits until the verification is far enough ahead, or has ended. */
-    private void checkSource(Optional<Verification> verification) throws IOException {
+    private void checkSource(Optional<FullCheck> verification) throws IOException {
         while (verification.isPresent()
                 && !verification.get().awaitRead(upload.bytes() + CHECK_LEAD_BYTES, CHECK_POLL)) {
             upload.requireNoFailure();

@@ -57,7 +57,7 @@ public final class PrimarySessions implements ClientSessions {
         return open(loop, term, startup, false);
     }
 
-    /** The same for a client of another node. */
+    /** Like {@link #open}, for a client of another node. */
     Future<Link> openRelayed(Context loop, long term, Buffer startup) {
         return open(loop, term, startup, true);
     }

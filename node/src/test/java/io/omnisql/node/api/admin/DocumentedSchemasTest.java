@@ -32,7 +32,7 @@ import io.omnisql.backup.leader.Job;
 import io.omnisql.backup.leader.Report;
 import io.omnisql.node.api.shards.ShardReport;
 import io.omnisql.node.replication.damage.Finding;
-import io.omnisql.node.replication.damage.Verification;
+import io.omnisql.node.replication.damage.FullCheck;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ class DocumentedSchemasTest {
                 .forEach(type -> records.put(type.getSimpleName(), type));
         records.put("RefusalCause", Refusal.Cause.class);
         records.put("RecoveryResult", QuorumLossRecovery.Outcome.class);
-        records.put("CopyCheck", Verification.Report.class);
+        records.put("CopyCheck", FullCheck.Report.class);
         records.put("BackupSummary", Report.Summary.class);
         records.put("ArchivedWal", Report.Wal.class);
         records.put("BackupJob", Job.View.class);

@@ -23,7 +23,7 @@ class AnswerReaderTest {
             new AnswerReader(bytes -> used.addAndGet(bytes) <= BYTES_MAX, cancels::incrementAndGet);
 
     /** The messages arrive byte by byte, and then the session ends. */
-    private Answer read(Buffer... messages) {
+    private TransactionEnd read(Buffer... messages) {
         var frames = new Frames();
         for (Buffer message : messages) {
             for (int at = 0; at < message.length(); at++) {
@@ -47,7 +47,7 @@ class AnswerReaderTest {
 
     @Test
     void rowsBelongToTheirStatement() {
-        var answer = (Answer.Committed) read(row("ä"), row("b"), COMPLETE, row("c"), COMPLETE, READY);
+        var answer = (TransactionEnd.Committed) read(row("ä"), row("b"), COMPLETE, row("c"), COMPLETE, READY);
 
         assertThat(answer.results()).hasSize(2);
         assertThat(answer.results().getFirst().rows()).containsExactly(List.of("ä"), List.of("b"));
@@ -59,7 +59,7 @@ class AnswerReaderTest {
         String large = "x".repeat(100_000);
         used.set(Integer.MIN_VALUE);
 
-        var answer = (Answer.Committed) read(row("a"), row(large), row(large), row("b"), COMPLETE, READY);
+        var answer = (TransactionEnd.Committed) read(row("a"), row(large), row(large), row("b"), COMPLETE, READY);
 
         assertThat(answer.results().getFirst().rows())
                 .containsExactly(List.of("a"), List.of(large), List.of(large), List.of("b"));
@@ -68,27 +68,28 @@ class AnswerReaderTest {
     @Test
     void errorBeforeReadyForQueryMeansNoEffect() {
         assertThat(read(COMPLETE, error("23505"), READY))
-                .isEqualTo(new Answer.Failed(ErrorFields.error("23505", "why"), 1));
+                .isEqualTo(new TransactionEnd.Failed(ErrorFields.error("23505", "why"), 1));
     }
 
     @Test
     void outcomeIsUnknownIfTheSessionSaysSo() {
-        assertThat(read(error("40003"), READY)).isEqualTo(new Answer.Unknown("why"));
+        assertThat(read(error("40003"), READY)).isEqualTo(new TransactionEnd.Unknown("why"));
     }
 
     @Test
     void outcomeIsUnknownIfAnErrorEndsTheSession() {
-        assertThat(read(COMPLETE, error("57P01"))).isEqualTo(new Answer.Unknown("why"));
+        assertThat(read(COMPLETE, error("57P01"))).isEqualTo(new TransactionEnd.Unknown("why"));
     }
 
     @Test
     void tooLargeResultIsCancelledOnce() {
-        assertThat(read(row("x".repeat(2 * BYTES_MAX)), error("57014"), READY)).isEqualTo(new Answer.TooLarge(false));
+        assertThat(read(row("x".repeat(2 * BYTES_MAX)), error("57014"), READY))
+                .isEqualTo(new TransactionEnd.TooLarge(false));
         assertThat(cancels).hasValue(1);
     }
 
     @Test
     void tooLargeResultCountsAsCommittedIfTheCancelCameTooLate() {
-        assertThat(read(row("x".repeat(2 * BYTES_MAX)), COMPLETE, READY)).isEqualTo(new Answer.TooLarge(true));
+        assertThat(read(row("x".repeat(2 * BYTES_MAX)), COMPLETE, READY)).isEqualTo(new TransactionEnd.TooLarge(true));
     }
 }

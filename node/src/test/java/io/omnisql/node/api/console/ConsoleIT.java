@@ -112,7 +112,7 @@ class ConsoleIT {
                 Map.of("sql", " ; "),
                 Map.of("sql", "SELECT '\0'"),
                 Map.of("sql", "COPY t FROM STDIN"),
-                Map.of("sql", "SELECT;".repeat(Script.STATEMENTS_MAX + 1)),
+                Map.of("sql", "SELECT;".repeat(ConsoleScript.STATEMENTS_MAX + 1)),
                 Map.of("sql", "SELECT", "readLevel", "any"),
                 Map.of("sql", "SELECT", "rowsMax", 0),
                 Map.of("sql", "SELECT", "database", "a\0b"))) {

@@ -3,7 +3,7 @@ package io.omnisql.node.api.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.postgres.login.ReadLevel;
 import java.util.Arrays;
 import java.util.List;
@@ -14,13 +14,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StatementPlanTest {
     private static StatementPlan plan(String... texts) throws RequestRefused {
-        return StatementPlan.of(Arrays.stream(texts).map(Statement::of).toList(), false);
+        return StatementPlan.of(Arrays.stream(texts).map(SqlWithParameters::of).toList(), false);
     }
 
     @Test
     void splitsATextWithSeveralStatements() throws RequestRefused {
         assertThat(plan("SELECT ';'; SELECT 2;").pipeline())
-                .extracting(Statement::sql)
+                .extracting(SqlWithParameters::sql)
                 .map(String::strip)
                 .containsExactly("SELECT ';';", "SELECT 2;");
     }
@@ -43,12 +43,14 @@ class StatementPlanTest {
     void endsAStatementOnlyAtItsOwnSemicolon(String first) throws RequestRefused {
         StatementPlan plan = plan(first + " TABLE näxt");
 
-        assertThat(plan.requested(plan.pipeline())).extracting(Statement::sql).containsExactly(first, " TABLE näxt");
+        assertThat(plan.requested(plan.pipeline()))
+                .extracting(SqlWithParameters::sql)
+                .containsExactly(first, " TABLE näxt");
     }
 
     @Test
     void refusesSeveralStatementsThatShareParameters() {
-        var both = Statement.of("SELECT $1; SELECT $1", "a");
+        var both = SqlWithParameters.of("SELECT $1; SELECT $1", "a");
 
         assertThatThrownBy(() -> StatementPlan.of(List.of(both), false))
                 .isInstanceOf(RequestRefused.class)
@@ -70,16 +72,18 @@ class StatementPlanTest {
     void putsABlockAroundStatementsThatNeedOne(String sql) throws RequestRefused {
         StatementPlan plan = plan("SELECT 1", sql);
 
-        assertThat(plan.pipeline()).extracting(Statement::sql).containsExactly("BEGIN", "SELECT 1", sql, "COMMIT");
+        assertThat(plan.pipeline())
+                .extracting(SqlWithParameters::sql)
+                .containsExactly("BEGIN", "SELECT 1", sql, "COMMIT");
         assertThat(plan.requested(List.of("begin", "a", "b", "commit"))).containsExactly("a", "b");
         assertThat(Stream.of(0, 1, 2, 3).map(plan::failedIndex)).containsExactly(0, 0, 1, 1);
     }
 
     @Test
     void countsTheStatementsOfAllTexts() throws RequestRefused {
-        String half = "SELECT 1;".repeat(RequestReader.STATEMENTS_MAX / 2);
+        String half = "SELECT 1;".repeat(SqlCallReader.STATEMENTS_MAX / 2);
 
-        assertThat(plan(half, half).count()).isEqualTo(RequestReader.STATEMENTS_MAX);
+        assertThat(plan(half, half).count()).isEqualTo(SqlCallReader.STATEMENTS_MAX);
         assertThatThrownBy(() -> plan(half, half, "SELECT 1")).hasMessageContaining("at most");
     }
 

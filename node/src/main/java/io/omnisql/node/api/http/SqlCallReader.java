@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.omnisql.node.api.client.Statement;
+import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.server.Names;
@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a request into a {@link SqlCall}. Refuses unknown fields, because a misspelt one could change what it does. */
-record RequestReader(Duration defaultTimeout) {
+record SqlCallReader(Duration defaultTimeout) {
     static final int STATEMENTS_MAX = 1_000;
     static final int PARAMETERS_MAX = 65_535;
     static final int KEY_CHARACTERS_MAX = 255;
@@ -167,13 +167,13 @@ record RequestReader(Duration defaultTimeout) {
                 throw RequestRefused.malformed("the setting \"" + name + "\" needs one text as its value");
             }
         }
-        if (settings.values().stream().mapToInt(RequestReader::bytes).sum() > SETTINGS_BYTES_MAX) {
+        if (settings.values().stream().mapToInt(SqlCallReader::bytes).sum() > SETTINGS_BYTES_MAX) {
             throw RequestRefused.malformed("the values of the settings have at most " + SETTINGS_BYTES_MAX + " bytes");
         }
         return settings;
     }
 
-    private static List<Statement> statements(SqlRequest request) throws RequestRefused {
+    private static List<SqlWithParameters> statements(SqlRequest request) throws RequestRefused {
         boolean single = request.sql() != null;
         if (single == (request.statements() != null) || (!single && request.parameters() != null)) {
             throw RequestRefused.malformed("a request has either sql (and parameters) or statements");
@@ -185,7 +185,7 @@ record RequestReader(Duration defaultTimeout) {
         if (given.isEmpty() || given.size() > STATEMENTS_MAX) {
             throw RequestRefused.malformed("a request has 1 to " + STATEMENTS_MAX + " statements");
         }
-        List<Statement> statements = new ArrayList<>(given.size());
+        List<SqlWithParameters> statements = new ArrayList<>(given.size());
         for (SqlRequest.@Nullable Statement statement : given) {
             if (statement == null) {
                 throw RequestRefused.malformed("a statement must not be null");
@@ -195,7 +195,8 @@ record RequestReader(Duration defaultTimeout) {
         return statements;
     }
 
-    private static Statement statement(@Nullable String sql, @Nullable List<JsonNode> values) throws RequestRefused {
+    private static SqlWithParameters statement(@Nullable String sql, @Nullable List<JsonNode> values)
+            throws RequestRefused {
         if (sql == null) {
             throw RequestRefused.malformed("a statement needs its text in sql");
         }
@@ -206,7 +207,7 @@ record RequestReader(Duration defaultTimeout) {
         for (JsonNode value : values == null ? List.<JsonNode>of() : values) {
             parameters.add(parameter(value));
         }
-        return new Statement(stored(sql), parameters);
+        return new SqlWithParameters(stored(sql), parameters);
     }
 
     /** Sends every value as text. PostgreSQL infers the type from the statement. */

@@ -5,7 +5,7 @@ import io.omnisql.postgres.protocol.SqlState;
 import java.util.Locale;
 
 /** A call of the page cannot be executed. {@link Call} converts this exception into a response. */
-final class Refusal extends Exception {
+final class CallRefusal extends Exception {
     private static final long serialVersionUID = 1L;
     private static final String UNKNOWN_DATABASE = "3D000";
 
@@ -37,21 +37,21 @@ final class Refusal extends Exception {
     /** A code for the page and a message for its user. */
     record Problem(String code, String message) {}
 
-    Refusal(Reason reason, String message) {
+    CallRefusal(Reason reason, String message) {
         super(message);
         this.reason = reason;
     }
 
-    static Refusal badRequest(String message) {
-        return new Refusal(Reason.BAD_REQUEST, message);
+    static CallRefusal badRequest(String message) {
+        return new CallRefusal(Reason.BAD_REQUEST, message);
     }
 
-    static Refusal noSession() {
-        return new Refusal(Reason.NO_SESSION, "there is no session, or it has ended: log in");
+    static CallRefusal noSession() {
+        return new CallRefusal(Reason.NO_SESSION, "there is no session, or it has ended: log in");
     }
 
     /** The refusal for an error of PostgreSQL or of the node's SQL service. */
-    static Refusal of(SqlError error) {
+    static CallRefusal of(SqlError error) {
         Reason reason = switch (error.sqlState()) {
             case SqlState.INVALID_PASSWORD -> Reason.WRONG_PASSWORD;
             case SqlState.INSUFFICIENT_PRIVILEGE, SqlState.INVALID_AUTHORIZATION_SPECIFICATION, UNKNOWN_DATABASE ->
@@ -60,7 +60,7 @@ final class Refusal extends Exception {
             case SqlState.TOO_MANY_CONNECTIONS, SqlState.OUT_OF_MEMORY -> Reason.TOO_MANY;
             default -> Reason.UNAVAILABLE;
         };
-        return new Refusal(reason, error.message());
+        return new CallRefusal(reason, error.message());
     }
 
     int status() {

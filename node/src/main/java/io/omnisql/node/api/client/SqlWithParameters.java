@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A SQL text and its parameters as text or null. PostgreSQL infers their types. */
-public record Statement(String sql, List<@Nullable String> parameters) {
-    public Statement {
+public record SqlWithParameters(String sql, List<@Nullable String> parameters) {
+    public SqlWithParameters {
         parameters = Collections.unmodifiableList(new ArrayList<>(parameters));
     }
 
     /** A statement whose parameters are not NULL. */
-    public static Statement of(String sql, String... parameters) {
-        return new Statement(sql, List.of(parameters));
+    public static SqlWithParameters of(String sql, String... parameters) {
+        return new SqlWithParameters(sql, List.of(parameters));
     }
 }

@@ -1,9 +1,9 @@
 package io.omnisql.node.api.console;
 
-import io.omnisql.node.api.client.Answer;
 import io.omnisql.node.api.client.LocalClient;
 import io.omnisql.node.api.client.Result;
 import io.omnisql.node.api.client.RowLimit;
+import io.omnisql.node.api.client.TransactionEnd;
 import io.omnisql.node.api.console.ScriptAnswer.Column;
 import io.omnisql.node.api.console.ScriptAnswer.Notice;
 import io.omnisql.node.api.console.ScriptAnswer.StatementError;
@@ -22,7 +22,7 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The statements of a text. They run as in psql with ON_ERROR_STOP: one by one, each with its own commit unless a block is open. */
-final class Script {
+final class ConsoleScript {
     static final int STATEMENTS_MAX = 1_000;
     private static final Duration RUN_MAX = Duration.ofMinutes(10);
     private static final double NANOS_PER_MILLI = 1e6;
@@ -41,23 +41,24 @@ final class Script {
         }
     }
 
-    private Script(List<Part> parts) {
+    private ConsoleScript(List<Part> parts) {
         this.parts = parts;
     }
 
     /** Splits a text. Refuses it if it has no statement, too many, or one that the console cannot run. */
-    static Script parse(String sql) throws Refusal {
+    static ConsoleScript parse(String sql) throws CallRefusal {
         byte[] text = sql.getBytes(StandardCharsets.UTF_8);
         List<Classifier.Span> spans = Classifier.split(text, STATEMENTS_MAX + 1);
         if (spans.isEmpty() || spans.size() > STATEMENTS_MAX) {
-            throw Refusal.badRequest("a script must have from 1 to " + STATEMENTS_MAX + " statements");
+            throw CallRefusal.badRequest("a script must have from 1 to " + STATEMENTS_MAX + " statements");
         }
         List<Part> parts = new ArrayList<>();
         int endBytes = 0;
         int end = 0;
         for (Classifier.Span span : spans) {
             if (span.head().getFirst().equals("copy")) {
-                throw Refusal.badRequest("the console cannot run COPY: use SELECT and export the result, or use psql");
+                throw CallRefusal.badRequest(
+                        "the console cannot run COPY: use SELECT and export the result, or use psql");
             }
             int offset = end + decode(text, endBytes, span.commentsStart()).length();
             int commentsLength =
@@ -67,7 +68,7 @@ final class Script {
             endBytes = span.end();
             end = offset + part.sql.length();
         }
-        return new Script(parts);
+        return new ConsoleScript(parts);
     }
 
     private static String decode(byte[] text, int from, int to) {
@@ -86,20 +87,22 @@ final class Script {
         for (Part part : parts) {
             var limit = new RowLimit(rowsMax, memory);
             long sent = System.nanoTime();
-            Answer answer = isUnwanted.getAsBoolean()
-                    ? new Answer.Failed(ErrorFields.error(SqlState.QUERY_CANCELED, "the script was cancelled"), 0)
+            TransactionEnd answer = isUnwanted.getAsBoolean()
+                    ? new TransactionEnd.Failed(
+                            ErrorFields.error(SqlState.QUERY_CANCELED, "the script was cancelled"), 0)
                     : client.execute(part.sql, limit, isUnwanted);
             switch (answer) {
-                case Answer.Committed(List<Result> done) ->
+                case TransactionEnd.Committed(List<Result> done) ->
                     done.forEach(result -> results.add(describe(result, client.answeredBy(), sent, limit)));
-                case Answer.Failed(ErrorFields error, int _) -> {
+                case TransactionEnd.Failed(ErrorFields error, int _) -> {
                     return new ScriptAnswer(
                             results, describe(error, part, results.size()), client.isInBlock(), millisSince(start));
                 }
-                case Answer.Unknown(String reason) -> {
+                case TransactionEnd.Unknown(String reason) -> {
                     return new ScriptAnswer(results, unknown(reason, part, results.size()), false, millisSince(start));
                 }
-                case Answer.TooLarge _ -> throw new IllegalStateException("A limit of rows cuts a large result");
+                case TransactionEnd.TooLarge _ ->
+                    throw new IllegalStateException("A limit of rows cuts a large result");
             }
         }
         return new ScriptAnswer(results, null, client.isInBlock(), millisSince(start));

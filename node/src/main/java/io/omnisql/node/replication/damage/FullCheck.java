@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A check that reads the pages at full speed, on a thread of its own. It ends at the first damage that it confirms. Thread-safe. */
-public final class Verification {
+public final class FullCheck {
     private static final int SUSPECTS_MAX = 16_384;
     private static final Duration TIME_MAX = Duration.ofDays(1);
 
@@ -47,14 +47,14 @@ public final class Verification {
     /** What the node knew at the end. The {@code difference} describes pages that only some members have. */
     private record Outcome(List<Finding> findings, @Nullable String difference, Set<NodeId> compared) {}
 
-    private Verification(Witness own, Verdicts verdicts) {
+    private FullCheck(Witness own, Verdicts verdicts) {
         this.own = own;
         this.verdicts = verdicts;
     }
 
     /** Starts to check all sizes, and up to this many bytes of the most recently written files. */
-    static Verification start(Witness own, Verdicts verdicts, long bytesMax) {
-        var verification = new Verification(own, verdicts);
+    static FullCheck start(Witness own, Verdicts verdicts, long bytesMax) {
+        var verification = new FullCheck(own, verdicts);
         Thread.ofPlatform().name("verify").daemon().start(() -> verification.run(bytesMax));
         return verification;
     }

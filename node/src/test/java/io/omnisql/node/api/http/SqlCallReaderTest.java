@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.omnisql.node.api.http.RequestReader.Headers;
+import io.omnisql.node.api.http.SqlCallReader.Headers;
 import io.omnisql.postgres.login.ReadLevel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,10 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class RequestReaderTest {
+class SqlCallReaderTest {
     private static final Headers NO_HEADERS = new Headers(null, null);
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
-    private final RequestReader reader = new RequestReader(DEFAULT_TIMEOUT);
+    private final SqlCallReader reader = new SqlCallReader(DEFAULT_TIMEOUT);
 
     private SqlCall read(String json) throws RequestRefused {
         return reader.read(json.getBytes(StandardCharsets.UTF_8), NO_HEADERS);
@@ -179,7 +179,7 @@ class RequestReaderTest {
 
     @Test
     void refusesMoreStatementsThanAllowed() {
-        String many = "\"x\",".repeat(RequestReader.STATEMENTS_MAX) + "\"x\"";
+        String many = "\"x\",".repeat(SqlCallReader.STATEMENTS_MAX) + "\"x\"";
 
         assertThatThrownBy(() -> read("{\"statements\": [" + many + "]}")).isInstanceOf(RequestRefused.class);
     }
