@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.Executable;
 
@@ -36,6 +41,12 @@ final class RecoveryScenarios implements AutoCloseable {
     List<DynamicTest> crash() throws Exception {
         cluster.execute("CREATE DATABASE " + DATABASE);
         List<DynamicTest> checks = List.of(
+                // First, because the prepared transactions of the others hold vacuum back.
+                DynamicTest.dynamicTest(
+                        "048: vacuum ends although a standby's feedback moves its horizon back", returningFeedback()),
+                DynamicTest.dynamicTest("027: each kind of index is replayed", indexes()),
+                DynamicTest.dynamicTest("030: a standby forgets the statistics of a dropped table", droppedStatistics()),
+                DynamicTest.dynamicTest("047: no physical slot outlasts the leadership", physicalSlot()),
                 DynamicTest.dynamicTest(
                         "032, 034: a database that reuses an OID has only its template's rows", reusedDatabase()),
                 DynamicTest.dynamicTest(
@@ -48,7 +59,10 @@ final class RecoveryScenarios implements AutoCloseable {
                         "037: a half dropped database is no damage, and can be dropped", invalidDatabase()),
                 DynamicTest.dynamicTest(
                         "053: standbys admit sessions after a login trigger was dropped", droppedLoginTrigger()),
-                DynamicTest.dynamicTest("060: a lost update that shared a row's lock is rolled back", sharedLock()));
+                DynamicTest.dynamicTest("060: a lost update that shared a row's lock is rolled back", sharedLock()),
+                // Last, because no standby opens after a checkpoint while the transaction of 009 is prepared.
+                DynamicTest.dynamicTest(
+                        "041: a promotion within a restartpoint survives a crash", this::promoteWithinRestartpoint));
         cluster.awaitReady();
         follower.kill();
         cluster.recover();
@@ -61,6 +75,140 @@ final class RecoveryScenarios implements AutoCloseable {
         cluster.awaitLeaderOtherThan(leader.id());
         cluster.recover();
         return checks;
+    }
+
+    /** A restartpoint that the WAL's size has caused is spread over minutes. */
+    private void promoteWithinRestartpoint() throws Exception {
+        String done = "restartpoints_done FROM pg_stat_checkpointer";
+        TestNode former = cluster.leader();
+        List<TestNode> standbys = cluster.followers();
+        for (TestNode standby : standbys) {
+            override(standby, "max_wal_size", "64MB");
+        }
+        former.executeInPostgres("CHECKPOINT");
+        run("CREATE TABLE dirty AS SELECT repeat('x', 1000) FROM generate_series(1, 7000)");
+        for (int i = 0; i < 2; i++) {
+            former.executeInPostgres("SELECT pg_switch_wal()");
+            run("INSERT INTO dirty VALUES ('next segment')");
+        }
+        Map<Integer, String> before = new HashMap<>();
+        for (TestNode standby : standbys) {
+            standby.awaitInPostgres("bool_or(wait_event = 'CheckpointWriteDelay') FROM pg_stat_activity");
+            before.put(standby.id(), standby.queryPostgres("SELECT " + done).getFirst());
+        }
+
+        former.pause();
+        TestNode promoted = cluster.awaitLeaderOtherThan(former.id());
+        promoted.awaitInPostgres("NOT pg_is_in_recovery()");
+        override(promoted, "checkpoint_completion_target", "0");
+        promoted.awaitInPostgres(before.get(promoted.id()) + " < " + done);
+        standbys.forEach(TestNode::killPostgres); // That also ends the overrides.
+        former.resume();
+        for (TestNode standby : standbys) {
+            standby.awaitInPostgres("current_setting('max_wal_size') <> '64MB'");
+        }
+        cluster.recover();
+
+        assertEverywhere(DATABASE, "SELECT count(*) FROM dirty", "7002");
+        run("DROP TABLE dirty");
+    }
+
+    /** Changes a parameter of one server behind its node, until that server restarts. */
+    private static void override(TestNode node, String parameter, String value) throws IOException, SQLException {
+        Files.writeString(
+                node.postgresData().resolve("postgresql.auto.conf"),
+                "\n" + parameter + " = '" + value + "'\n",
+                StandardOpenOption.APPEND);
+        node.executeInPostgres("SELECT pg_reload_conf()");
+        node.awaitInPostgres("current_setting('" + parameter + "') = '" + value + "'");
+    }
+
+    /** The horizon can move back only after no standby has reported one, as at a new leader. */
+    private Executable returningFeedback() throws Exception {
+        String hasFeedback = "bool_or(xmin IS NOT NULL) FROM pg_replication_slots";
+        run(
+                "CREATE TABLE swept (n int) WITH (autovacuum_enabled = false, fillfactor = 10)",
+                "INSERT INTO swept SELECT generate_series(1, 3000)",
+                "CREATE INDEX ON swept (n)",
+                "DELETE FROM swept WHERE n % 2 = 0");
+        cluster.awaitReady();
+        try (Connection reader = follower.connectToPostgres(DATABASE);
+                Connection pin = leader.connectToPostgres(DATABASE)) {
+            execute(reader, "BEGIN ISOLATION LEVEL REPEATABLE READ", "SELECT 1");
+            for (TestNode standby : cluster.followers()) {
+                override(standby, "hot_standby_feedback", "off");
+            }
+            leader.awaitInPostgres("NOT " + hasFeedback);
+            run("INSERT INTO swept VALUES (0)", "DELETE FROM swept WHERE n = 0");
+            execute(pin, "BEGIN", "DECLARE pin CURSOR FOR TABLE public.swept", "FETCH pin");
+            var vacuum = new FutureTask<>(() -> {
+                run("SET maintenance_work_mem = '64kB'", "VACUUM (FREEZE, TRUNCATE false) swept");
+                return true;
+            });
+            Thread.startVirtualThread(vacuum);
+            leader.awaitInPostgres("bool_or(wait_event IN ('BufferPin', 'BufferCleanup')) FROM pg_stat_activity");
+            override(follower, "hot_standby_feedback", "on");
+            leader.awaitInPostgres(hasFeedback);
+            execute(pin, "COMMIT");
+            assertThat(vacuum).succeedsWithin(TestCluster.TIMEOUT);
+        } finally {
+            for (TestNode standby : cluster.followers()) {
+                override(standby, "hot_standby_feedback", "on");
+            }
+        }
+        return () -> assertEverywhere(DATABASE, "SELECT count(*) FROM swept", "1500");
+    }
+
+    private Executable indexes() throws SQLException {
+        Map<String, String> conditions = Map.of(
+                "btree (a)", "a = 7",
+                "hash (b)", "b = 7",
+                "brin (c)", "c = 7",
+                "gin (d)", "d @> '{7}'",
+                "gist (e)", "e @> 7",
+                "spgist (f)", "f = '7'");
+        run("CREATE TABLE indexed (a int, b int, c int, d int[], e int4range, f text)");
+        for (String index : conditions.keySet()) {
+            run("CREATE INDEX ON indexed USING " + index);
+        }
+        String fill =
+                "INSERT INTO indexed SELECT n, n, n, ARRAY[n], int4range(n, n + 1), n FROM generate_series(1, 2000) n";
+        run(fill, "DELETE FROM indexed WHERE a > 500", "VACUUM indexed", fill, "VACUUM FULL pg_class");
+        return () -> {
+            run("ALTER DATABASE " + DATABASE + " SET enable_seqscan = off");
+            for (String condition : conditions.values()) {
+                assertEverywhere(DATABASE, "SELECT count(*) FROM indexed WHERE " + condition, "2");
+            }
+            run("ALTER DATABASE " + DATABASE + " RESET enable_seqscan");
+        };
+    }
+
+    private Executable droppedStatistics() throws SQLException {
+        run("CREATE TABLE counted AS SELECT 1");
+        cluster.awaitReady();
+        String exist;
+        try (Connection reader = connect(follower, DATABASE)) {
+            exist = query(reader, """
+                    SELECT format('pg_stat_have_stats(''relation'', %s, %s)', oid, 'counted'::regclass::oid)
+                    FROM pg_database WHERE datname = current_database()""").getFirst();
+        }
+        try (Connection reader = follower.connectToPostgres(DATABASE)) {
+            execute(reader, "TABLE public.counted");
+        }
+        follower.awaitInPostgres(exist);
+        run("DROP TABLE counted");
+        follower.awaitInPostgres("NOT " + exist);
+        return () -> assertThat(follower.queryPostgres("SELECT " + exist)).containsExactly("f");
+    }
+
+    /** After a crash PostgreSQL has the slot at the position of its last checkpoint. */
+    private Executable physicalSlot() throws SQLException {
+        leader.executeInPostgres("SELECT pg_create_physical_replication_slot('physical', true)");
+        leader.executeInPostgres("CHECKPOINT");
+        leader.executeInPostgres("SELECT pg_replication_slot_advance('physical', pg_current_wal_flush_lsn())");
+        return () -> cluster.running()
+                .forEach(node ->
+                        node.awaitInPostgres("count(*) = 0 FROM pg_replication_slots WHERE slot_name = 'physical'"));
     }
 
     private Executable reusedDatabase() throws SQLException {

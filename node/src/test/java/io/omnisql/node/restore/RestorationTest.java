@@ -66,6 +66,7 @@ class RestorationTest {
             for (int n = 1; n <= LAST; n++) {
                 session.execute("SELECT pg_create_restore_point('before " + n + "'), pg_switch_wal()");
                 session.execute("INSERT INTO public.numbers VALUES (" + n + ")");
+                session.execute("CHECKPOINT");
                 if (n == 2) {
                     session.execute("BEGIN; INSERT INTO public.numbers VALUES (0); PREPARE TRANSACTION 'open'");
                     afterTwo = Instant.now();
@@ -123,9 +124,7 @@ class RestorationTest {
 
     private int restore(Target target, JobProgress progress, String query) throws IOException {
         RestorePlan plan = new Planner(archive, Optional.empty()).plan(target);
-        var settings = new PostgresServer.Settings(
-                folder, PostgresServer.defaultSocketFolder(folder), 10, Map.of("fsync", "off"));
-        try (var server = PostgresServer.embedded(settings, TestPostgres.binaries());
+        try (var server = server(Map.of("fsync", "off"));
                 var restoration = new Restoration(archive, plan, server, progress, true)) {
             var _ = restoration.run();
             restoration.stopWithoutHistory();
@@ -136,6 +135,11 @@ class RestorationTest {
                 return Integer.parseInt(session.single(query));
             }
         }
+    }
+
+    private PostgresServer server(Map<String, String> parameters) throws IOException {
+        var settings = new PostgresServer.Settings(folder, PostgresServer.defaultSocketFolder(folder), 10, parameters);
+        return PostgresServer.embedded(settings, TestPostgres.binaries());
     }
 
     /** Removes the segment with this number until the result is closed. */
@@ -207,6 +211,23 @@ class RestorationTest {
         assertThat(restore(new Target.End(), (phase, _, _) -> phases.add(phase), "SELECT count(*) FROM public.numbers"))
                 .isEqualTo(LAST + 1);
         assertThat(phases).containsExactly(Restoration.REPLAYING);
+    }
+
+    /** Like 045 of PostgreSQL's recovery tests. */
+    @Test
+    void restartpointsRecycleSegmentsWhileTheReplayFetchesOthers() throws IOException {
+        RestorePlan plan = new Planner(archive, Optional.empty()).plan(new Target.End());
+        try (var server = server(Map.of("fsync", "off", "min_wal_size", "32MB", "max_wal_size", "32MB"));
+                var restoration = new Restoration(archive, plan, server, (_, _, _) -> {}, true)) {
+            var _ = restoration.run();
+
+            try (PostgresSession session = server.session(STEP_MAX)) {
+                session.execute("CHECKPOINT"); // Ends the running restartpoint.
+                assertThat(session.single("SELECT restartpoints_req > 0 FROM pg_stat_checkpointer"))
+                        .isEqualTo("t");
+                assertThat(session.rows("TABLE public.numbers")).hasSize(LAST + 1);
+            }
+        }
     }
 
     @Test
