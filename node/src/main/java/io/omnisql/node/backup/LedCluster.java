@@ -61,6 +61,11 @@ record LedCluster(BackupParts parts, Primary primary, BackupCalls calls) impleme
     }
 
     @Override
+    public ClusterTime time(Duration age) {
+        return parts.replicator().clocks().time(age);
+    }
+
+    @Override
     public Map<Integer, String> histories() {
         LogPoint point = decided();
         return point.timelines().stream()

@@ -45,7 +45,8 @@ final class RecoveryScenarios implements AutoCloseable {
                 DynamicTest.dynamicTest(
                         "048: vacuum ends although a standby's feedback moves its horizon back", returningFeedback()),
                 DynamicTest.dynamicTest("027: each kind of index is replayed", indexes()),
-                DynamicTest.dynamicTest("030: a standby forgets the statistics of a dropped table", droppedStatistics()),
+                DynamicTest.dynamicTest(
+                        "030: a standby forgets the statistics of a dropped table", droppedStatistics()),
                 DynamicTest.dynamicTest("047: no physical slot outlasts the leadership", physicalSlot()),
                 DynamicTest.dynamicTest(
                         "032, 034: a database that reuses an OID has only its template's rows", reusedDatabase()),

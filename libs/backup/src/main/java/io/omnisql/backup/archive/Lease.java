@@ -24,8 +24,10 @@ import org.jspecify.annotations.Nullable;
  * says when it ends, so the lease of a lost node ends by itself. A restore that may only read goes on without one. Thread-safe.
  */
 public final class Lease implements AutoCloseable {
+    /** The age at which a lease ends. */
+    public static final Duration VALIDITY = Duration.ofDays(2);
+
     private static final System.Logger LOG = System.getLogger(Lease.class.getName());
-    private static final Duration VALIDITY = Duration.ofDays(2);
     private static final Duration RENEWAL = Duration.ofHours(1);
     private static final Pattern NAME = Pattern.compile("lease\\.(\\d{1,12})\\.[0-9a-f-]+\\.(.+)");
 

@@ -4,6 +4,7 @@ import io.omnisql.backup.archive.ArchiveInfo;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 
 /** The cluster during one term of its leader. Thread-safe. Positions are in bytes, and every wait has a deadline. */
@@ -13,6 +14,9 @@ public interface Cluster {
 
     /** The time by the members' clocks. Does not block. */
     ClusterTime time();
+
+    /** The same for deciding whether something has this age. */
+    ClusterTime time(Duration age);
 
     /** The history files of the decided timelines, by timeline. */
     Map<Integer, String> histories();

@@ -8,6 +8,7 @@ import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.BaseBackup;
 import io.omnisql.backup.archive.Catalog;
 import io.omnisql.backup.archive.Expiry;
+import io.omnisql.backup.archive.Lease;
 import io.omnisql.backup.archive.RestorePoint;
 import io.omnisql.backup.archive.Verification;
 import io.omnisql.backup.store.ObjectStore;
@@ -113,8 +114,8 @@ final class JobRunner {
             Catalog listed = list(archive).catalog();
             // A failure that lasts must not keep the leader listing a large archive.
             nextListingNanos += (System.nanoTime() - begun) * PAUSE_PER_LISTING;
-            ClusterTime time = cluster.time();
-            Expiry plan = Expiry.of(listed, time, policy.retainedSince(time), archive.leased(time));
+            ClusterTime time = cluster.time(Lease.VALIDITY);
+            Expiry plan = Expiry.of(listed, time, policy.retainedSince(cluster), archive.leased(time));
             // A deposed leader would take the running backup of its successor for an abandoned one.
             if (!cluster.confirmLeadership()) {
                 return;

@@ -3,7 +3,7 @@ package io.omnisql.backup.leader;
 import io.omnisql.backup.archive.Keys;
 import io.omnisql.backup.schedule.Schedule;
 import io.omnisql.backup.store.StoreSettings;
-import io.omnisql.base.time.ClusterTime;
+import java.time.Duration;
 import java.time.Instant;
 
 /**
@@ -15,7 +15,8 @@ public record Policy(
         StoreSettings store, Keys keys, Schedule schedule, String retention, Schedule verificationSchedule) {
 
     /** The earliest moment that must stay restorable. */
-    Instant retainedSince(ClusterTime time) {
-        return time.reached().minus(Schedule.interval(retention));
+    Instant retainedSince(Cluster cluster) {
+        Duration age = Schedule.interval(retention);
+        return cluster.time(age).reached().minus(age);
     }
 }

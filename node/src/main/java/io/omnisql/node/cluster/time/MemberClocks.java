@@ -6,6 +6,8 @@ import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.cluster.membership.Progress;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.omnipaxos.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,11 +25,14 @@ public final class MemberClocks {
     /** Bounds the error of a reading. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
+    /** That of an idempotency key. */
+    private static final Duration USUAL_AGE = Duration.ofDays(1);
+
     private final NodeId self;
     private final Supplier<List<NodeId>> members;
     private final PeerCalls peers;
     private final Map<NodeId, Reading> readings = new ConcurrentHashMap<>();
-    private final SoleClock sole = new SoleClock(Instant.now(), System.nanoTime());
+    private final SoleClock sole;
 
     /** The time is empty for a member of a release that does not tell it. */
     private record Reading(Optional<Instant> time, long nanos) {
@@ -40,11 +45,12 @@ public final class MemberClocks {
         }
     }
 
-    /** Knows only the own clock before {@link #start}. */
-    public MemberClocks(NodeId self, Supplier<List<NodeId>> members, PeerCalls peers) {
+    /** Knows only the own clock before {@link #start}. Reads a file in the data folder. */
+    public MemberClocks(NodeId self, Supplier<List<NodeId>> members, PeerCalls peers, Path dataFolder) {
         this.self = self;
         this.members = members;
         this.peers = peers;
+        this.sole = new SoleClock(dataFolder.resolve("clock.json"), System.nanoTime());
     }
 
     /** Asks until {@code periodic} is closed. */
@@ -52,8 +58,7 @@ public final class MemberClocks {
         periodic.start("member-clocks", RETRY, this::renew);
     }
 
-    void renew() {
-        var _ = sole.reached(Instant.now(), System.nanoTime());
+    void renew() throws IOException {
         List<NodeId> current = members.get();
         readings.keySet().retainAll(current);
         for (NodeId member : current) {
@@ -64,16 +69,27 @@ public final class MemberClocks {
                                 readings.put(member, new Reading(Progress.timeIn(answer), System.nanoTime())));
             }
         }
+        ClusterTime time = read(current).time();
+        if (time.isConfirmed()) {
+            sole.observe(time.now(), System.nanoTime());
+        }
+        if (current.size() == 1) {
+            sole.save(System.nanoTime());
+        }
     }
 
-    /** The cluster's time now. */
+    /** The cluster's time now, for what expires at an age of at most a day. */
     public ClusterTime time() {
+        return time(USUAL_AGE);
+    }
+
+    /** The same for what expires at this age. That matters with one member, also at its read replicas. */
+    public ClusterTime time(Duration age) {
         List<NodeId> current = members.get();
-        if (current.equals(List.of(self))) {
-            Instant own = Instant.now();
-            return new ClusterTime(own, sole.reached(own, System.nanoTime()));
-        }
-        return read(current).time();
+        ClusterTime time = read(current).time();
+        return current.size() == 1 && time.isConfirmed()
+                ? new ClusterTime(time.now(), sole.reached(time.now(), System.nanoTime(), age))
+                : time;
     }
 
     /** One warning while this node's clock differs from the others. */

@@ -177,7 +177,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         this.contact = new LeaderContact(parts.electionTimeout, reads::probe, System.nanoTime());
         this.visibleReads = new VisibleReads(reads, appliedIndex, database);
         this.rewinds = new RewindSource(parts.loop.owner(), database, checks.damage());
-        this.clocks = new MemberClocks(parts.self, this::members, parts.peers);
+        this.clocks = new MemberClocks(parts.self, this::members, parts.peers, parts.dataFolder);
         stored.replay(progress);
         appliedIndex.advance(progress.applied().index());
     }
