@@ -112,6 +112,32 @@ class KeyedWritesIT {
         assertThat(router.query("SELECT FROM ticket WHERE key = 50")).isEmpty();
     }
 
+    /** A group's node honours such a key, because it has not measured a day. */
+    @Test
+    void retryFindsAKeyThatHasExpiredOnlyByTheClockOfItsLeader() throws SQLException {
+        String sql = "SELECT sell() AS ahead";
+        List<String> first = write(sql, 155);
+        try (Connection superuser = database.group(2).leader().connectToPostgres(TestCluster.DATABASE)) {
+            assertThat(TestCluster.query(superuser, """
+                    UPDATE pg_omnisql.idempotency_keys SET expires = expires - interval '2 days' WHERE key = '%s' RETURNING 1""".formatted(sql))).hasSize(1);
+        }
+
+        assertThat(write(sql, 55)).isEqualTo(first);
+        assertThat(router.query("SELECT FROM ticket WHERE key = 55")).isEmpty();
+    }
+
+    @Test
+    void retryFindsAKeyInTheStoreOfAnEarlierRelease() throws SQLException {
+        String sql = "SELECT sell() AS former";
+        List<String> first = write(sql, 156);
+        try (Connection superuser = database.group(2).leader().connectToPostgres(TestCluster.DATABASE)) {
+            TestCluster.execute(
+                    superuser, "SET event_triggers = off", "DROP FUNCTION pg_omnisql.claim_key(bytea, timestamptz)");
+        }
+
+        assertThat(write(sql, 56)).isEqualTo(first);
+    }
+
     @Test
     void retryWaitsForAnAttemptThatIsBetweenTwoGroups() throws SQLException {
         String sql = "SELECT sell() AS overtaken";

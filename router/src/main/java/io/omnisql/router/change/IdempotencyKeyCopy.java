@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Copies a group's idempotency keys to the groups that get some of its rows, so that a retry finds its result there. A key does not say which
@@ -17,10 +18,11 @@ import java.util.Map;
 final class IdempotencyKeyCopy implements AutoCloseable {
     /**
      * The condition for the keys that are not committed yet. A key expires a day after the start of its transaction, which lets an index find
-     * them. The margin is for the clock of another leader.
+     * them. The margin is for the clock of another leader. The condition takes the seconds that have passed since, in case this clock is ahead.
      */
     private static final String UNCOMMITTED = """
-            SELECT format('expires > %L AND (age(k.xmin) <= age(%L::xid) OR k.xmin = ANY (%L::xid[]))',
+            SELECT format('expires > least(%L, now() + interval ''23:50:00'' - interval ''%%d seconds'')'
+                ' AND (age(k.xmin) <= age(%L::xid) OR k.xmin = ANY (%L::xid[]))',
                 (SELECT least(min(xact_start), now()) + interval '24 hours' - interval '10 minutes' FROM pg_stat_activity),
                 pg_snapshot_xmax(snapshot)::xid, ARRAY(SELECT pg_snapshot_xip(snapshot)::xid))
             FROM pg_current_snapshot() AS snapshot""";
@@ -38,6 +40,7 @@ final class IdempotencyKeyCopy implements AutoCloseable {
     private final List<Integer> receivers;
     private final Map<Integer, Backend> sessions = new HashMap<>();
     private String uncopied = "true";
+    private long uncopiedNanos = System.nanoTime();
 
     IdempotencyKeyCopy(Groups groups, int from, List<Range> newRanges) {
         this.groups = groups;
@@ -57,16 +60,19 @@ final class IdempotencyKeyCopy implements AutoCloseable {
         Backend source = sessions.computeIfAbsent(from, groups::openSystem);
         source.execute("BEGIN"); // A block runs at the leader, which has the open transactions.
         try {
+            long now = System.nanoTime();
             String later = source.row(UNCOMMITTED).text(0);
-            if (hasUncopied(source)) {
+            String keys = KEYS + uncopied.formatted(TimeUnit.NANOSECONDS.toSeconds(now - uncopiedNanos));
+            if (hasAny(source, keys)) {
                 String types = source.row("SELECT omnisql.type_names()").text(0);
                 for (int group : receivers) {
                     Backend receiver = receiver(group);
-                    RowCopy.run(source, KEYS + uncopied, receiver, "pg_temp.copied_key");
+                    RowCopy.run(source, keys, receiver, "pg_temp.copied_key");
                     receiver.query("SELECT omnisql.import_keys($1)", types);
                 }
             }
             uncopied = later;
+            uncopiedNanos = now;
             source.execute("COMMIT");
         } catch (SqlFailure e) { // A further call must not find the rows of this one.
             close();
@@ -74,10 +80,10 @@ final class IdempotencyKeyCopy implements AutoCloseable {
         }
     }
 
-    private boolean hasUncopied(Backend source) throws IOException {
+    private static boolean hasAny(Backend source, String keys) throws IOException {
         return source.row("SELECT to_regclass('pg_omnisql.idempotency_keys') IS NOT NULL")
                         .flag(0)
-                && source.row("SELECT EXISTS (" + KEYS + uncopied + ")").flag(0);
+                && source.row("SELECT EXISTS (" + keys + ")").flag(0);
     }
 
     private Backend receiver(int group) throws IOException {

@@ -14,6 +14,7 @@ import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,12 @@ import java.util.OptionalInt;
  * attempt. A lock in group 1 keeps the other attempts waiting until this one is closed.
  */
 final class KeyedRetry implements AutoCloseable {
+    private static final int RANK_MAX = 3;
+
+    /** For a store that only nodes of earlier releases have used. */
+    private static final String FORMER_RANK =
+            "CASE WHEN pg_omnisql.claim_key(key) IS NULL THEN 0 ELSE " + RANK_MAX + " END";
+
     private final Targets targets;
     private final Map<String, String> settings;
     private final String key;
@@ -46,15 +53,32 @@ final class KeyedRetry implements AutoCloseable {
         return (namesKey && request.executed() == null) || !reach.mayWriteShardedTable();
     }
 
-    /** Takes the lock. Empty if no attempt has committed. */
+    /**
+     * Takes the lock. Empty if no attempt has committed. A key counts as long as it is stored, and the group's node decides by the
+     * cluster's time whether it has expired. If an expired key was used again, several groups may have it.
+     */
     OptionalInt holder(Layout layout) throws IOException {
         var _ = ask(first, "SELECT pg_catalog.pg_advisory_lock(" + lock() + ")");
+        OptionalInt holder = OptionalInt.empty();
+        long best = 0;
         for (int group : layout.groups()) {
-            if (hasResult(targets.group(group))) {
+            long rank = rank(targets.group(group), rankAt(Instant.now()));
+            if (rank == RANK_MAX) {
                 return OptionalInt.of(group);
             }
+            if (rank > best) {
+                best = rank;
+                holder = OptionalInt.of(group);
+            }
         }
-        return OptionalInt.empty();
+        return holder;
+    }
+
+    /** How sure it is that a stored result has not expired: by the clock of the group's leader, by this router's, or by none. */
+    private static String rankAt(Instant now) {
+        return """
+                pg_catalog.num_nonnulls(pg_omnisql.claim_key(key), pg_omnisql.claim_key(key, pg_catalog.to_timestamp(%d)),
+                    pg_omnisql.claim_key(key, '-infinity'))""".formatted(now.getEpochSecond());
     }
 
     /** Throws if the session with the lock is known to be lost. */
@@ -65,15 +89,19 @@ final class KeyedRetry implements AutoCloseable {
     }
 
     /** At the leader, it also waits for an attempt whose router is gone. */
-    private boolean hasResult(Target group) throws IOException {
+    private long rank(Target group, String rank) throws IOException {
         try {
             return ask(group, """
                     BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE;
-                    %s SELECT pg_omnisql.claim_key(pg_catalog.convert_to(%s, 'UTF8')) IS NOT NULL; COMMIT""".formatted(CommitBarrier.CURRENT, key)).flag(0);
+                    %s SELECT %s FROM pg_catalog.convert_to(%s, 'UTF8') AS key; COMMIT""".formatted(CommitBarrier.CURRENT, rank, key)).number(0);
         } catch (SqlFailure e) {
             group.backend().rollBack();
-            if (e.error().sqlState().equals(SqlState.INVALID_SCHEMA_NAME)) { // The group has never had a key.
-                return false;
+            String state = e.error().sqlState();
+            if (state.equals(SqlState.INVALID_SCHEMA_NAME)) { // The group has never had a key.
+                return 0;
+            }
+            if (state.equals(SqlState.UNDEFINED_FUNCTION) && !rank.equals(FORMER_RANK)) {
+                return rank(group, FORMER_RANK);
             }
             throw e;
         }
