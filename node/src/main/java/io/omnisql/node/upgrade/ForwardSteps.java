@@ -34,11 +34,11 @@ final class ForwardSteps {
     }
 
     /** Does the work of this stage, and returns the state to store: the same one while the member waits. */
-    MemberState next(MemberState state, Survey survey) throws IOException {
+    MemberState next(MemberState state, MemberStates members) throws IOException {
         boolean isSource = state.attempt().source() == host.self();
         return switch (state.stage()) {
-            case JOINED -> isSource ? stopWrites(state, survey) : awaitStop(state, survey);
-            case SEALED -> isSource ? releaseData(state, survey) : awaitCommit(state, survey);
+            case JOINED -> isSource ? stopWrites(state, members) : awaitStop(state, members);
+            case SEALED -> isSource ? releaseData(state, members) : awaitCommit(state, members);
             case CONVERTING -> {
                 progress.accept("running pg_upgrade");
                 new Conversion(host, state).link();
@@ -47,14 +47,14 @@ final class ForwardSteps {
             }
             case LINKED -> state.committed(state.index() + 1, new Conversion(host, state).complete());
             case STARTED -> awaitData(state);
-            case OPEN -> analyze(state, survey);
+            case OPEN -> analyze(state, members);
             case COMMITTED, UPGRADED, FINISHED, REVERTING, REVERTED -> state;
         };
     }
 
-    private MemberState stopWrites(MemberState state, Survey survey) throws IOException {
-        if (!survey.before(Stage.JOINED).isEmpty()) {
-            return waitFor("the members " + survey.before(Stage.JOINED) + " to join", state);
+    private MemberState stopWrites(MemberState state, MemberStates members) throws IOException {
+        if (!members.before(Stage.JOINED).isEmpty()) {
+            return waitFor("the members " + members.before(Stage.JOINED) + " to join", state);
         }
         Optional<UpgradeHost.Running> running = host.running();
         Primary primary = running.map(node -> node.replicator().primary()).orElse(null);
@@ -65,9 +65,9 @@ final class ForwardSteps {
         return seal(state);
     }
 
-    private MemberState awaitStop(MemberState state, Survey survey) throws IOException {
+    private MemberState awaitStop(MemberState state, MemberStates members) throws IOException {
         progress.accept("waiting for member " + state.attempt().source() + " to stop the writes");
-        return survey.anyHasReached(Stage.SEALED) ? seal(state) : state;
+        return members.anyHasReached(Stage.SEALED) ? seal(state) : state;
     }
 
     private MemberState seal(MemberState state) throws IOException {
@@ -80,9 +80,9 @@ final class ForwardSteps {
     }
 
     /** The source goes on only if its data have all WAL that any member has accepted. */
-    private MemberState releaseData(MemberState state, Survey survey) throws IOException {
-        if (!survey.before(Stage.SEALED).isEmpty()) {
-            return waitFor("the members " + survey.before(Stage.SEALED) + " to stop", state);
+    private MemberState releaseData(MemberState state, MemberStates members) throws IOException {
+        if (!members.before(Stage.SEALED).isEmpty()) {
+            return waitFor("the members " + members.before(Stage.SEALED) + " to stop", state);
         }
         ControlFile control = DataFolder.at(host.folder().resolve("postgresql")).control();
         MemberState.LogEnd own = Objects.requireNonNull(state.oldLog());
@@ -91,7 +91,7 @@ final class ForwardSteps {
         }
         MemberState next = state.at(Stage.CONVERTING);
         int completeCopies = 0;
-        for (MemberState member : survey.states().values()) {
+        for (MemberState member : members.states().values()) {
             MemberState.LogEnd end = Objects.requireNonNull(member.oldLog());
             if (end.configurationId() != state.attempt().configuration().id()
                     || end.timeline() != control.checkpointTimeline()
@@ -106,9 +106,9 @@ final class ForwardSteps {
         return next;
     }
 
-    private MemberState awaitCommit(MemberState state, Survey survey) {
+    private MemberState awaitCommit(MemberState state, MemberStates members) {
         progress.accept("waiting for member " + state.attempt().source() + " to convert its data");
-        return survey.find(member -> member.stage().hasReached(Stage.COMMITTED))
+        return members.find(member -> member.stage().hasReached(Stage.COMMITTED))
                 .map(member -> state.committed(member.index(), member.hasSlots()))
                 .orElse(state);
     }
@@ -129,8 +129,8 @@ final class ForwardSteps {
     }
 
     /** The leader ends the stage, when all members that answer have the data. */
-    private MemberState analyze(MemberState state, Survey survey) {
-        if (survey.anyHasReached(Stage.UPGRADED) || state.attempt().isOutdatedAt(host.identity())) {
+    private MemberState analyze(MemberState state, MemberStates members) {
+        if (members.anyHasReached(Stage.UPGRADED) || state.attempt().isOutdatedAt(host.identity())) {
             return state.at(Stage.UPGRADED);
         }
         Optional<UpgradeHost.Running> leader =
@@ -144,8 +144,8 @@ final class ForwardSteps {
             progress.accept("clients work again; the leader runs ANALYZE");
             return state;
         }
-        List<Long> copying = survey.before(Stage.OPEN).stream()
-                .filter(survey.states()::containsKey)
+        List<Long> copying = members.before(Stage.OPEN).stream()
+                .filter(members.states()::containsKey)
                 .toList();
         progress.accept("clients work again; waiting for the members " + copying + " to get the new data and slots");
         return copying.isEmpty() ? state.at(Stage.UPGRADED) : state;

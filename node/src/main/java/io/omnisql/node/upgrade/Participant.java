@@ -43,50 +43,50 @@ final class Participant {
 
     /** Takes the next step, and returns the state to store: the same one while the member waits. */
     MemberState next(MemberState state, Order order) throws IOException {
-        Survey survey = Survey.take(state, host);
+        MemberStates members = MemberStates.take(state, host);
         if (order == Order.FORCE_BACK) {
-            return survey.hasQuorum() || decidesAlone(state, host.self())
+            return members.hasQuorum() || decidesAlone(state, host.self())
                     ? giveUp(state, REQUESTED)
                     : giveUp(
                             state.voting(Vote.ALONE),
                             "an administrator forced only member " + host.self()
                                     + " back, because no majority answered");
         }
-        if (survey.isGivenUp() || (survey.isSuperseded() && state.stage() == Stage.JOINED)) {
-            return giveUp(state, survey.problem());
+        if (members.isGivenUp() || (members.isSuperseded() && state.stage() == Stage.JOINED)) {
+            return giveUp(state, members.problem());
         }
         if (state.vote() == Vote.BACK) {
             progress.accept("waiting for a majority of the members to agree to the rollback");
-            return survey.isKept() ? state.voting(Vote.KEEP).because(null) : state;
+            return members.isKept() ? state.voting(Vote.KEEP).because(null) : state;
         }
-        String reason = order == Order.ROLL_BACK ? REQUESTED : reasonToGoBack(state, survey);
+        String reason = order == Order.ROLL_BACK ? REQUESTED : reasonToGoBack(state, members);
         if (reason != null && decidesAlone(state, host.self())) {
             return giveUp(state, reason);
         }
-        if (reason != null && state.vote() == Vote.NONE && !survey.isKept()) {
+        if (reason != null && state.vote() == Vote.NONE && !members.isKept()) {
             return vote(state, reason);
         }
-        MemberState watched = state.stage().hasReached(Stage.STARTED) ? watchWrites(state, survey) : state;
-        return state.stage() == Stage.UPGRADED ? finishIfDue(watched, survey, order) : goOn(watched, survey);
+        MemberState watched = state.stage().hasReached(Stage.STARTED) ? watchWrites(state, members) : state;
+        return state.stage() == Stage.UPGRADED ? finishIfDue(watched, members, order) : goOn(watched, members);
     }
 
-    private @Nullable String reasonToGoBack(MemberState state, Survey survey) {
+    private @Nullable String reasonToGoBack(MemberState state, MemberStates members) {
         long now = System.nanoTime();
-        if (survey.states().containsKey(state.attempt().source())) {
+        if (members.states().containsKey(state.attempt().source())) {
             sourceHeardNanos = now;
         }
-        if (survey.count(Vote.BACK) > 0) {
-            return survey.problem();
+        if (members.count(Vote.BACK) > 0) {
+            return members.problem();
         }
         boolean isLost = now - sourceHeardNanos > SILENCE_MAX.toNanos()
-                && !survey.anyHasReached(Stage.OPEN)
-                && (state.stage() == Stage.JOINED || survey.canGoBack());
+                && !members.anyHasReached(Stage.OPEN)
+                && (state.stage() == Stage.JOINED || members.canGoBack());
         return isLost ? "member " + state.attempt().source() + ", which converts the data, does not answer" : null;
     }
 
-    private MemberState goOn(MemberState state, Survey survey) throws IOException {
+    private MemberState goOn(MemberState state, MemberStates members) throws IOException {
         try {
-            return forward.next(state, survey);
+            return forward.next(state, members);
         } catch (IOException | RuntimeException e) {
             // A node that stops continues at its next start.
             if (Thread.currentThread().isInterrupted() || !decidesAlone(state, host.self())) {
@@ -121,8 +121,8 @@ final class Participant {
         }
     }
 
-    private MemberState watchWrites(MemberState state, Survey survey) throws IOException {
-        if (survey.count(Vote.WRITTEN) > 0) {
+    private MemberState watchWrites(MemberState state, MemberStates members) throws IOException {
+        if (members.count(Vote.WRITTEN) > 0) {
             return state.vote() == Vote.FINISH ? state : state.voting(Vote.WRITTEN);
         }
         UpgradeHost.Running node = host.running().orElse(null);
@@ -141,9 +141,9 @@ final class Participant {
     }
 
     /** The old data are deleted only when no vote can need them any more. */
-    private MemberState finishIfDue(MemberState state, Survey survey, Order order) {
-        boolean isWanted = order == Order.FINISH || survey.isFinishing();
-        boolean isKept = survey.isKept() || state.vote() == Vote.WRITTEN;
+    private MemberState finishIfDue(MemberState state, MemberStates members, Order order) {
+        boolean isWanted = order == Order.FINISH || members.isFinishing();
+        boolean isKept = members.isKept() || state.vote() == Vote.WRITTEN;
         boolean hasBackup = host.running()
                 .flatMap(UpgradeHost.Running::backups)
                 .flatMap(Backups::summary)

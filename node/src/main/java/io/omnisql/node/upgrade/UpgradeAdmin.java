@@ -63,23 +63,23 @@ public final class UpgradeAdmin {
         if (state.stage().isGivenUp()) {
             return status();
         }
-        Survey survey = Survey.take(state, host);
-        if (survey.isFinishing()
+        MemberStates members = MemberStates.take(state, host);
+        if (members.isFinishing()
                 || (state.stage().hasReached(Stage.STARTED) && state.attempt().isOutdatedAt(host.identity()))) {
             return irreversible("the upgrade is finished. Only a restore of the old archive leads back");
         }
         boolean isForced = Boolean.TRUE.equals(request.force());
-        if (!isForced && survey.isKept()) {
+        if (!isForced && members.isKept()) {
             return irreversible(
                     "the cluster has taken writes or served change feeds since the upgrade. A forced rollback discards those writes");
         }
         if (!isForced && state.vote() == Vote.KEEP) {
             return irreversible("this member cannot prove that there was no write. Ask another one");
         }
-        if (!isForced && !survey.canGoBack() && !Participant.decidesAlone(state, host.self())) {
+        if (!isForced && !members.canGoBack() && !Participant.decidesAlone(state, host.self())) {
             return Reply.unavailable("no_quorum", "too few members answer to prove that there was no write");
         }
-        if (new UpgradeFolder(host.folder()).lacksOldData() && !survey.hasOldDataBesideSource()) {
+        if (new UpgradeFolder(host.folder()).lacksOldData() && !members.hasOldDataBesideSource()) {
             return Reply.unavailable(
                     "no_quorum", "no member with the old data answers, so a rollback could delete the last copy");
         }

@@ -1,6 +1,6 @@
 package io.omnisql.node.upgrade;
 
-/** What a member says about a rollback; {@link Survey} counts the votes. Only {@link #NONE} can become {@link #BACK}. The names are stored. */
+/** What a member says about a rollback; {@link MemberStates} counts the votes. Only {@link #NONE} can become {@link #BACK}. The names are stored. */
 enum Vote {
     NONE,
     /** It has accepted no write in the new log, and stays stopped until the outcome is known. */

@@ -13,11 +13,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SurveyTest {
+class MemberStatesTest {
     private static final Installation OLD = new Installation(PostgresVersion.V17, null);
 
     /** A dash is a member that does not answer. */
-    private static Survey survey(int prepareQuorum, String... votes) {
+    private static MemberStates states(int prepareQuorum, String... votes) {
         List<Member> members = LongStream.rangeClosed(1, votes.length)
                 .mapToObj(id -> new Member(id, new UUID(0, id), "127.0.0.1:" + id, 0))
                 .toList();
@@ -48,7 +48,7 @@ class SurveyTest {
                                 null));
             }
         }
-        return new Survey(attempt, states, false);
+        return new MemberStates(attempt, states, false);
     }
 
     @ParameterizedTest
@@ -68,18 +68,18 @@ class SurveyTest {
         "4, BACK BACK BACK KEEP KEEP, false, true"
     })
     void onlyAPrepareQuorumWithoutWritesGoesBack(int prepareQuorum, String votes, boolean isGivenUp, boolean isKept) {
-        Survey survey = survey(prepareQuorum, votes.split(" ", -1));
+        MemberStates states = states(prepareQuorum, votes.split(" ", -1));
 
-        assertThat(survey.isGivenUp()).isEqualTo(isGivenUp);
-        assertThat(survey.isKept()).isEqualTo(isKept);
+        assertThat(states.isGivenUp()).isEqualTo(isGivenUp);
+        assertThat(states.isKept()).isEqualTo(isKept);
     }
 
     @ParameterizedTest
     @CsvSource({"NONE - -, true, false", "NONE NONE -, false, false", "NONE NONE -, true, true"})
     void sourceGetsOldDataOnlyFromAnotherMemberThatHadThem(String votes, boolean hadData, boolean expected) {
-        Survey survey = survey(2, votes.split(" ", -1));
-        survey.states().replaceAll((_, state) -> state.sealed(new MemberState.LogEnd(1, 1, 1, hadData)));
+        MemberStates states = states(2, votes.split(" ", -1));
+        states.states().replaceAll((_, state) -> state.sealed(new MemberState.LogEnd(1, 1, 1, hadData)));
 
-        assertThat(survey.hasOldDataBesideSource()).isEqualTo(expected);
+        assertThat(states.hasOldDataBesideSource()).isEqualTo(expected);
     }
 }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param states by member id, with this node's own; without the members that do not answer or have not joined
  * @param isSuperseded whether the source is in a later attempt
  */
-record Survey(Attempt attempt, Map<Long, MemberState> states, boolean isSuperseded) {
+record MemberStates(Attempt attempt, Map<Long, MemberState> states, boolean isSuperseded) {
     /** Asks the other members. The source also invites them. */
-    static Survey take(MemberState own, UpgradeHost host) {
+    static MemberStates take(MemberState own, UpgradeHost host) {
         Attempt attempt = own.attempt();
         boolean invites = own.stage() == Stage.JOINED && attempt.source() == host.self();
         Question question = invites ? new Question(Question.Kind.JOIN, attempt) : Question.STATE;
@@ -33,7 +33,7 @@ record Survey(Attempt attempt, Map<Long, MemberState> states, boolean isSupersed
         }
         MemberState source = states.get(attempt.source());
         states.values().removeIf(state -> !state.attempt().id().equals(attempt.id()));
-        return new Survey(attempt, states, source != null && source.attempt().number() > attempt.number());
+        return new MemberStates(attempt, states, source != null && source.attempt().number() > attempt.number());
     }
 
     Optional<MemberState> find(Predicate<MemberState> condition) {
