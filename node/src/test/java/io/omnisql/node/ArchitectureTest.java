@@ -14,6 +14,9 @@ import java.util.List;
 class ArchitectureTest {
     private static final String ROOT = "io.omnisql.node";
 
+    private static final String THREAD_CLOCK_OR_SOCKET =
+            "java\\.lang\\.(Thread|System)|java\\.security\\..*|java\\.nio\\.(file|channels)\\..*|io\\.vertx\\..*";
+
     /** Each part may use only those before it. */
     private static final List<String> PARTS = List.of(
             "log",
@@ -97,8 +100,16 @@ class ArchitectureTest {
             .resideInAnyPackage(ROOT + ".replication.role", ROOT + ".replication.decided")
             .should()
             .dependOnClassesThat()
+            .haveNameMatching(THREAD_CLOCK_OR_SOCKET);
+
+    @ArchTest
+    static final ArchRule RULES_OF_UPGRADES_HAVE_NO_THREAD_CLOCK_OR_SOCKET = noClasses()
+            .that()
             .haveNameMatching(
-                    "java\\.lang\\.(Thread|System)|java\\.security\\..*|java\\.nio\\.(file|channels)\\..*|io\\.vertx\\..*");
+                    ".*\\.upgrade\\.(UpgradeMachine|UpgradeAdmin|Participant|ClusterCheck|MemberStates?|Question)")
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(THREAD_CLOCK_OR_SOCKET + "|.*\\.(UpgradeHost|UpgradeFolder|UpgradeFile|LockSupport)");
 
     @ArchTest
     static final ArchRule NO_VAGUE_NAMES = noClasses()

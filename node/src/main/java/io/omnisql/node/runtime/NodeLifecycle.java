@@ -16,7 +16,6 @@ import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.recovery.RecoveryOrder;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.upgrade.Installation;
-import io.omnisql.node.upgrade.UpgradeAdmin;
 import io.omnisql.node.upgrade.UpgradeFile;
 import io.omnisql.omnipaxos.InvariantViolation;
 import io.omnisql.postgres.server.DataFolder;
@@ -99,7 +98,7 @@ public final class NodeLifecycle implements AutoCloseable {
         var node = new AdministeredNode(settings, file, this, parts.view());
         var admin = new NodeMembership(node);
         var catalog = new NodeCatalogAdmin(node, componentSettings.firstRole());
-        parts.adminApi().serveUpgrades(new UpgradeAdmin(upgrade.steps(), upgrade));
+        parts.adminApi().serveUpgrades(upgrade.steps().admin());
         parts.adminApi()
                 .open(
                         admin,

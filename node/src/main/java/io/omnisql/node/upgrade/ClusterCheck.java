@@ -5,12 +5,10 @@ import io.omnisql.admin.Member;
 import io.omnisql.admin.UpgradeRequest;
 import io.omnisql.admin.UpgradeStatus;
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.node.backup.Backups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +22,7 @@ record ClusterCheck(Attempt attempt, boolean isCheckOnly, UpgradeStatus.Phase ph
     private static final int FOLDER_CHARS_MAX = 1_000;
 
     /** Throws {@link IllegalArgumentException} if the request is invalid. */
-    static ClusterCheck of(UpgradeRequest request, ClusterMembership members, UpgradeHost host) {
+    static ClusterCheck of(UpgradeRequest request, ClusterMembership members, NodeControl node, Effects effects) {
         PostgresVersion version = PostgresVersion.find(Integer.toString(request.version()))
                 .orElseThrow(() -> new IllegalArgumentException("version must be one of " + PostgresVersion.choices()));
         int seconds = Objects.requireNonNullElse(request.consumerTimeoutSeconds(), CONSUMER_SECONDS);
@@ -35,16 +33,16 @@ record ClusterCheck(Attempt attempt, boolean isCheckOnly, UpgradeStatus.Phase ph
                 checked(request.programsFolder()), "/usr/lib/postgresql/" + version + "/bin");
         String oldPrograms = checked(request.oldProgramsFolder());
         long last = members.members().stream()
-                .flatMap(member -> Question.STATE.ask(member, host).map(Question.Answer::state).stream())
+                .flatMap(member -> Question.STATE.ask(member, effects).map(Question.Answer::state).stream())
                 .mapToLong(state -> state.attempt().number())
                 .max()
                 .orElse(0);
         var attempt = new Attempt(
-                UUID.randomUUID(),
+                effects.newId(),
                 last + 1,
-                host.identity().belonging().clusterUid(),
+                node.identity().belonging().clusterUid(),
                 members,
-                host.self(),
+                node.self(),
                 new Installation(version, programs),
                 oldPrograms,
                 seconds);
@@ -62,11 +60,11 @@ record ClusterCheck(Attempt attempt, boolean isCheckOnly, UpgradeStatus.Phase ph
     }
 
     /** Asks all members once. The phase changes when all have ended their checks. */
-    ClusterCheck poll(UpgradeHost host) {
+    ClusterCheck poll(Effects effects) {
         List<String> found = new ArrayList<>();
         boolean hasEnded = true;
         for (Member member : attempt.configuration().members()) {
-            Optional<Question.Answer> answer = new Question(Question.Kind.CHECK, attempt).ask(member, host);
+            Optional<Question.Answer> answer = new Question(Question.Kind.CHECK, attempt).ask(member, effects);
             List<String> own = answer.isPresent()
                     ? answer.get().problems()
                     : List.of("it does not answer, or runs a release of OmniSQL without major upgrades");
@@ -76,17 +74,13 @@ record ClusterCheck(Attempt attempt, boolean isCheckOnly, UpgradeStatus.Phase ph
                 own.forEach(problem -> found.add("member " + member.memberId() + ": " + problem));
             }
         }
-        host.running()
-                .flatMap(UpgradeHost.Running::backups)
-                .flatMap(Backups::summary)
-                .ifPresent(summary -> {
-                    if (summary.problem() != null) {
-                        found.add("the backups have a problem: "
-                                + summary.problem().message());
-                    } else if (summary.lastBackupAt() == null) {
-                        found.add("the first base backup is not complete yet");
-                    }
-                });
+        effects.observe().flatMap(Effects.Observation::backups).ifPresent(summary -> {
+            if (summary.problem() != null) {
+                found.add("the backups have a problem: " + summary.problem().message());
+            } else if (summary.lastBackupAt() == null) {
+                found.add("the first base backup is not complete yet");
+            }
+        });
         UpgradeStatus.Phase outcome = found.isEmpty() ? UpgradeStatus.Phase.CHECKED : UpgradeStatus.Phase.REFUSED;
         return hasEnded ? new ClusterCheck(attempt, isCheckOnly, outcome, List.copyOf(found)) : this;
     }

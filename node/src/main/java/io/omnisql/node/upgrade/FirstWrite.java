@@ -24,6 +24,7 @@ final class FirstWrite {
     /** The object id of the database with the node's table of slots. */
     private static final int MAINTENANCE_DATABASE = 5;
 
+    final Attempt attempt;
     private final boolean hasSlots;
     private final DecidedWal wal;
     private boolean isFound;
@@ -38,6 +39,7 @@ final class FirstWrite {
     }
 
     FirstWrite(MemberState committed) {
+        this.attempt = committed.attempt();
         this.hasSlots = committed.hasSlots();
         this.wal = new DecidedWal(
                 committed.attempt().target().version(), LogPoint.originAt(committed.index()), new Changes());

@@ -1,5 +1,6 @@
 package io.omnisql.node.upgrade;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,16 @@ record MemberState(
 
     Installation installation() {
         return stage.hasReached(Stage.COMMITTED) ? attempt.target() : former;
+    }
+
+    /** The member that has the only data when the new log begins; empty without such a log. */
+    Optional<Long> firstLeader() {
+        return Optional.of(attempt.source()).filter(_ -> stage.hasReached(Stage.STARTED));
+    }
+
+    /** The member to which this one should leave the primary now, because only that has the last writes or the logical slots. */
+    Optional<Long> preferredLeader() {
+        return Optional.of(attempt.source()).filter(_ -> stage == Stage.JOINED || (stage == Stage.STARTED && hasSlots));
     }
 
     /** Whether the components of the node may run. */

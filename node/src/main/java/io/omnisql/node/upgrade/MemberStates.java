@@ -19,21 +19,22 @@ import org.jspecify.annotations.Nullable;
  */
 record MemberStates(Attempt attempt, Map<Long, MemberState> states, boolean isSuperseded) {
     /** Asks the other members. The source also invites them. */
-    static MemberStates take(MemberState own, UpgradeHost host) {
+    static MemberStates ask(MemberState own, long self, Effects effects) {
         Attempt attempt = own.attempt();
-        boolean invites = own.stage() == Stage.JOINED && attempt.source() == host.self();
+        boolean invites = own.stage() == Stage.JOINED && attempt.source() == self;
         Question question = invites ? new Question(Question.Kind.JOIN, attempt) : Question.STATE;
-        Map<Long, MemberState> states = new TreeMap<>(Map.of(host.self(), own));
+        Map<Long, MemberState> states = new TreeMap<>(Map.of(self, own));
         for (Member member : attempt.configuration().members()) {
-            if (member.memberId() != host.self()) {
-                question.ask(member, host)
+            if (member.memberId() != self) {
+                question.ask(member, effects)
                         .map(Question.Answer::state)
                         .ifPresent(state -> states.put(member.memberId(), state));
             }
         }
         MemberState source = states.get(attempt.source());
         states.values().removeIf(state -> !state.attempt().id().equals(attempt.id()));
-        return new MemberStates(attempt, states, source != null && source.attempt().number() > attempt.number());
+        return new MemberStates(
+                attempt, states, source != null && source.attempt().number() > attempt.number());
     }
 
     Optional<MemberState> find(Predicate<MemberState> condition) {

@@ -1,13 +1,16 @@
 package io.omnisql.node.upgrade;
 
-import io.omnisql.node.backup.Backups;
+import io.omnisql.postgres.server.ControlFile;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** One member in one attempt: it decides between going on, going back and deleting the old data. One thread calls {@link #next}. */
+/** The transitions of {@link UpgradeMachine} within one attempt: on through the stages, back, or to the deletion of the old data. */
 final class Participant {
     private static final Logger LOG = Logger.getLogger(Participant.class);
     private static final String REQUESTED = "an administrator asked for the rollback";
@@ -15,11 +18,15 @@ final class Participant {
     /** How long the members wait for a silent source, which may be restarting. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(60);
 
-    private final UpgradeHost host;
+    /** How long the source waits for the other members to join, and to stop. */
+    private static final Duration MEMBERS_MAX = Duration.ofSeconds(60);
+
+    private final NodeControl node;
+    private final Effects effects;
     private final Consumer<String> progress;
-    private final ForwardSteps forward;
-    private long sourceHeardNanos = System.nanoTime();
-    private @Nullable FirstWrite firstWrite;
+    private long sourceHeardNanos;
+    private long stageNanos;
+    private @Nullable Future<?> analysis;
 
     /** What an administrator has asked of this member. */
     enum Order {
@@ -29,10 +36,25 @@ final class Participant {
         FINISH
     }
 
-    Participant(UpgradeHost host, Consumer<String> progress) {
-        this.host = host;
+    Participant(NodeControl node, Effects effects, Consumer<String> progress) {
+        this.node = node;
+        this.effects = effects;
         this.progress = progress;
-        this.forward = new ForwardSteps(host, progress);
+        this.sourceHeardNanos = effects.nanos();
+        this.stageNanos = sourceHeardNanos;
+    }
+
+    /** Exchanges the log and the data if that is due, and returns the state to store. It comes before any other decision. */
+    static MemberState exchange(MemberState state, Effects.Folder folder) throws IOException {
+        if (state.stage() == Stage.COMMITTED) {
+            folder.switchToNew(state);
+            return state.at(Stage.STARTED);
+        }
+        if (state.stage() == Stage.REVERTING) {
+            folder.switchToOld();
+            return state.at(Stage.REVERTED);
+        }
+        return state;
     }
 
     /** Whether this member can give the attempt up by itself, because no new log can exist without its next step. */
@@ -43,13 +65,13 @@ final class Participant {
 
     /** Takes the next step, and returns the state to store: the same one while the member waits. */
     MemberState next(MemberState state, Order order) throws IOException {
-        MemberStates members = MemberStates.take(state, host);
+        MemberStates members = MemberStates.ask(state, node.self(), effects);
         if (order == Order.FORCE_BACK) {
-            return members.hasQuorum() || decidesAlone(state, host.self())
+            return members.hasQuorum() || decidesAlone(state, node.self())
                     ? giveUp(state, REQUESTED)
                     : giveUp(
                             state.voting(Vote.ALONE),
-                            "an administrator forced only member " + host.self()
+                            "an administrator forced only member " + node.self()
                                     + " back, because no majority answered");
         }
         if (members.isGivenUp() || (members.isSuperseded() && state.stage() == Stage.JOINED)) {
@@ -60,18 +82,18 @@ final class Participant {
             return members.isKept() ? state.voting(Vote.KEEP).because(null) : state;
         }
         String reason = order == Order.ROLL_BACK ? REQUESTED : reasonToGoBack(state, members);
-        if (reason != null && decidesAlone(state, host.self())) {
+        if (reason != null && decidesAlone(state, node.self())) {
             return giveUp(state, reason);
         }
         if (reason != null && state.vote() == Vote.NONE && !members.isKept()) {
             return vote(state, reason);
         }
         MemberState watched = state.stage().hasReached(Stage.STARTED) ? watchWrites(state, members) : state;
-        return state.stage() == Stage.UPGRADED ? finishIfDue(watched, members, order) : goOn(watched, members);
+        return goOn(watched, members, order);
     }
 
     private @Nullable String reasonToGoBack(MemberState state, MemberStates members) {
-        long now = System.nanoTime();
+        long now = effects.nanos();
         if (members.states().containsKey(state.attempt().source())) {
             sourceHeardNanos = now;
         }
@@ -84,23 +106,11 @@ final class Participant {
         return isLost ? "member " + state.attempt().source() + ", which converts the data, does not answer" : null;
     }
 
-    private MemberState goOn(MemberState state, MemberStates members) throws IOException {
-        try {
-            return forward.next(state, members);
-        } catch (IOException | RuntimeException e) {
-            // A node that stops continues at its next start.
-            if (Thread.currentThread().isInterrupted() || !decidesAlone(state, host.self())) {
-                throw e;
-            }
-            return giveUp(state, "member " + host.self() + ": " + e.getMessage());
-        }
-    }
-
     /** The member stops first, so that its log cannot get a write after the search. */
     private MemberState vote(MemberState state, String reason) throws IOException {
-        host.pause(state.attempt().configuration());
-        try (var log = new StoppedLog(host.folder())) {
-            boolean agrees = state.stage() == Stage.SEALED || log.isUnwritten(state);
+        node.pause(state.attempt().configuration());
+        try (var log = effects.folder().openLog()) {
+            boolean agrees = state.stage() == Stage.SEALED || log.search(state) == FirstWrite.Result.ABSENT;
             return agrees ? state.voting(Vote.BACK).because(reason) : state.voting(Vote.KEEP);
         }
     }
@@ -108,15 +118,15 @@ final class Participant {
     /** The next attempt begins beyond the discarded log, so that a read replica that still has it needs a snapshot. */
     private MemberState giveUp(MemberState state, @Nullable String reason) throws IOException {
         LOG.warnf("The major upgrade is rolled back: cause=%s", reason);
-        if (state.stage() == Stage.JOINED && state.attempt().source() != host.self()) {
+        if (state.stage() == Stage.JOINED && state.attempt().source() != node.self()) {
             return state.at(Stage.REVERTED).because(reason);
         }
         progress.accept("putting the old data back");
-        host.pause(state.attempt().configuration());
+        node.pause(state.attempt().configuration());
         if (state.stage() == Stage.CONVERTING || state.stage() == Stage.LINKED) {
-            new Conversion(host, state).stop();
+            effects.stopConversion(state);
         }
-        try (var log = new StoppedLog(host.folder())) {
+        try (var log = effects.folder().openLog()) {
             return state.at(Stage.REVERTING).because(reason).withIndexAtLeast(log.acceptedIndex());
         }
     }
@@ -125,33 +135,155 @@ final class Participant {
         if (members.count(Vote.WRITTEN) > 0) {
             return state.vote() == Vote.FINISH ? state : state.voting(Vote.WRITTEN);
         }
-        UpgradeHost.Running node = host.running().orElse(null);
-        if (node == null || state.vote() != Vote.NONE) {
+        if (state.vote() != Vote.NONE) {
             return state;
         }
-        if (firstWrite == null) {
-            firstWrite = new FirstWrite(state);
-        }
-        return switch (firstWrite.search(
-                node.log(), node.status().compactedIndex(), node.status().decidedIndex())) {
+        return switch (effects.searchDecided(state)) {
             case FOUND -> state.voting(Vote.WRITTEN);
             case TRIMMED -> state.voting(Vote.KEEP);
             case ABSENT, PENDING -> state;
         };
     }
 
+    private MemberState goOn(MemberState state, MemberStates members, Order order) throws IOException {
+        boolean isSource = state.attempt().source() == node.self();
+        try {
+            return switch (state.stage()) {
+                case JOINED -> isSource ? stopWrites(state, members) : awaitStop(state, members);
+                case SEALED -> isSource ? releaseData(state, members) : awaitCommit(state, members);
+                case CONVERTING -> link(state);
+                case LINKED -> state.committed(state.index() + 1, effects.complete(state));
+                case STARTED -> awaitData(state);
+                case OPEN -> analyze(state, members);
+                case UPGRADED -> finishIfDue(state, members, order);
+                case COMMITTED, FINISHED, REVERTING, REVERTED -> state;
+            };
+        } catch (IOException | RuntimeException e) {
+            // A node that stops continues at its next start.
+            if (effects.isEnding() || !decidesAlone(state, node.self())) {
+                throw e;
+            }
+            return giveUp(state, "member " + node.self() + ": " + e.getMessage());
+        }
+    }
+
+    private MemberState stopWrites(MemberState state, MemberStates members) throws IOException {
+        if (!members.before(Stage.JOINED).isEmpty()) {
+            return waitFor("the members " + members.before(Stage.JOINED) + " to join", state);
+        }
+        if (!isPrimary()) {
+            return waitFor("the primary at member " + node.self(), state);
+        }
+        effects.stopWrites(state.attempt(), progress);
+        return seal(state);
+    }
+
+    private MemberState awaitStop(MemberState state, MemberStates members) throws IOException {
+        progress.accept("waiting for member " + state.attempt().source() + " to stop the writes");
+        return members.anyHasReached(Stage.SEALED) ? seal(state) : state;
+    }
+
+    private MemberState seal(MemberState state) throws IOException {
+        progress.accept("stopping PostgreSQL");
+        node.pause(state.attempt().configuration());
+        stageNanos = effects.nanos();
+        try (var log = effects.folder().openLog()) {
+            return state.sealed(log.end(state)).withIndexAtLeast(log.acceptedIndex());
+        }
+    }
+
+    /** The source goes on only if its data have all WAL that any member has accepted. */
+    private MemberState releaseData(MemberState state, MemberStates members) throws IOException {
+        if (!members.before(Stage.SEALED).isEmpty()) {
+            return waitFor("the members " + members.before(Stage.SEALED) + " to stop", state);
+        }
+        ControlFile control = effects.folder().control();
+        MemberState.LogEnd own = Objects.requireNonNull(state.oldLog());
+        if (!control.isShutDown() || !own.hasData()) {
+            throw new IOException("the primary did not shut down cleanly");
+        }
+        MemberState next = state.at(Stage.CONVERTING);
+        int completeCopies = 0;
+        for (MemberState member : members.states().values()) {
+            MemberState.LogEnd end = Objects.requireNonNull(member.oldLog());
+            if (end.configurationId() != state.attempt().configuration().id()
+                    || end.timeline() != control.checkpointTimeline()
+                    || end.lastRecord() > control.checkpoint()) {
+                throw new IOException("the leader or the members changed while the cluster stopped");
+            }
+            completeCopies += end.equals(own) ? 1 : 0;
+            next = next.withIndexAtLeast(member.index());
+        }
+        progress.accept("keeping the old data for a rollback");
+        effects.folder().releaseData(completeCopies == 1);
+        return next;
+    }
+
+    private MemberState link(MemberState state) throws IOException {
+        progress.accept("running pg_upgrade");
+        effects.link(state);
+        progress.accept("preparing the new data");
+        return state.at(Stage.LINKED);
+    }
+
+    private MemberState awaitCommit(MemberState state, MemberStates members) {
+        progress.accept("waiting for member " + state.attempt().source() + " to convert its data");
+        return members.find(member -> member.stage().hasReached(Stage.COMMITTED))
+                .map(member -> state.committed(member.index(), member.hasSlots()))
+                .orElse(state);
+    }
+
+    private MemberState awaitData(MemberState state) {
+        Effects.Observation seen = effects.observe().orElse(null);
+        if (seen == null) {
+            return state;
+        }
+        progress.accept("copying the new data, " + (seen.copiedBytes() >> 20) + " MiB so far");
+        return seen.isPrimary() || seen.follows() ? state.at(Stage.OPEN) : state;
+    }
+
+    /** The leader ends the stage, when all members that answer have the data. */
+    private MemberState analyze(MemberState state, MemberStates members) {
+        if (members.anyHasReached(Stage.UPGRADED) || state.attempt().isOutdatedAt(node.identity())) {
+            return state.at(Stage.UPGRADED);
+        }
+        if (analysis == null && isPrimary()) {
+            analysis = effects.analyze();
+        }
+        if (analysis == null || !analysis.isDone()) {
+            progress.accept("clients work again; the leader runs ANALYZE");
+            return state;
+        }
+        List<Long> copying = members.before(Stage.OPEN).stream()
+                .filter(members.states()::containsKey)
+                .toList();
+        progress.accept("clients work again; waiting for the members " + copying + " to get the new data and slots");
+        return copying.isEmpty() ? state.at(Stage.UPGRADED) : state;
+    }
+
     /** The old data are deleted only when no vote can need them any more. */
     private MemberState finishIfDue(MemberState state, MemberStates members, Order order) {
         boolean isWanted = order == Order.FINISH || members.isFinishing();
         boolean isKept = members.isKept() || state.vote() == Vote.WRITTEN;
-        boolean hasBackup = host.running()
-                .flatMap(UpgradeHost.Running::backups)
-                .flatMap(Backups::summary)
+        boolean hasBackup = effects.observe()
+                .flatMap(Effects.Observation::backups)
                 .filter(summary -> summary.lastVerifiedAt() != null && summary.problem() == null)
                 .isPresent();
-        if (state.attempt().isOutdatedAt(host.identity()) || (isKept && (isWanted || hasBackup))) {
+        if (state.attempt().isOutdatedAt(node.identity()) || (isKept && (isWanted || hasBackup))) {
             return state.at(Stage.FINISHED);
         }
         return isWanted ? state.voting(Vote.FINISH) : state;
+    }
+
+    private boolean isPrimary() {
+        return effects.observe().filter(Effects.Observation::isPrimary).isPresent();
+    }
+
+    private MemberState waitFor(String what, MemberState state) throws IOException {
+        if (effects.nanos() - stageNanos > MEMBERS_MAX.toNanos()) {
+            throw new IOException("waited " + MEMBERS_MAX.toSeconds() + " s for " + what);
+        }
+        progress.accept("waiting for " + what);
+        return state;
     }
 }

@@ -2,8 +2,6 @@ package io.omnisql.node.upgrade;
 
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.omnisql.admin.Member;
-import io.omnisql.node.cluster.membership.Json;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -42,12 +40,7 @@ record Question(Kind majorUpgrade, @Nullable Attempt attempt) {
     }
 
     /** Empty if the member does not answer, or has lost its data folder. */
-    Optional<Answer> ask(Member member, UpgradeHost host) {
-        try {
-            return Optional.of(Json.read(host.ask(member.address(), Json.write(this)), Answer.class))
-                    .filter(answer -> answer.incarnation.equals(member.incarnation()));
-        } catch (IOException unreachable) {
-            return Optional.empty();
-        }
+    Optional<Answer> ask(Member member, Effects effects) {
+        return effects.ask(member, this).filter(answer -> answer.incarnation.equals(member.incarnation()));
     }
 }

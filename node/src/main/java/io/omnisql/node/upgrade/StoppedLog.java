@@ -2,7 +2,6 @@ package io.omnisql.node.upgrade;
 
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.base.concurrent.Blocking;
-import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.node.cluster.membership.Configurations;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.storage.WalSettings;
@@ -21,7 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The log of a node whose components do not run. */
-final class StoppedLog implements AutoCloseable {
+final class StoppedLog implements Effects.Log {
     private static final Duration DISK_MAX = Duration.ofMinutes(1);
     private static final long FIRST_CONFIGURATION_ID = 1;
 
@@ -63,22 +62,23 @@ final class StoppedLog implements AutoCloseable {
         }
     }
 
-    long acceptedIndex() {
+    @Override
+    public long acceptedIndex() {
         return log.recovered().acceptedIndex();
     }
 
-    MemberState.LogEnd end(PostgresVersion version) throws IOException {
-        var stored = new StoredReplication(folder, version, log, log.recovered());
+    @Override
+    public MemberState.LogEnd end(MemberState member) throws IOException {
+        var stored = new StoredReplication(folder, member.former().version(), log, log.recovered());
         LogPoint point = stored.accepted();
         ConfigurationState state = Objects.requireNonNull(log.recovered().configurationState());
         return new MemberState.LogEnd(
                 state.configuration().id(), point.timeline(), point.lastRecord(), stored.canLeadAlone());
     }
 
-    /** Whether this new log certainly has no write, not even an undecided one. */
-    boolean isUnwritten(MemberState state) throws IOException {
-        return new FirstWrite(state).search(log, log.recovered().compactedIndex(), acceptedIndex())
-                == FirstWrite.Result.ABSENT;
+    @Override
+    public FirstWrite.Result search(MemberState state) throws IOException {
+        return new FirstWrite(state).search(log, log.recovered().compactedIndex(), acceptedIndex());
     }
 
     @Override

@@ -4,19 +4,19 @@ import io.omnisql.admin.RollbackRequest;
 import io.omnisql.admin.UpgradeRequest;
 import io.omnisql.admin.UpgradeStatus;
 import io.omnisql.base.settings.PostgresVersion;
-import io.omnisql.node.cluster.membership.Configurations;
 import io.omnisql.node.cluster.membership.Reply;
 import java.util.Optional;
 
 /** Accepts or refuses the requests of administrators about upgrades. Each may block for a few seconds. Thread-safe. */
 public final class UpgradeAdmin {
-    private final MajorUpgrade upgrade;
-    private final UpgradeHost host;
+    private final UpgradeMachine upgrade;
+    private final NodeControl node;
+    private final Effects effects;
 
-    /** For the upgrades of this node. */
-    public UpgradeAdmin(MajorUpgrade upgrade, UpgradeHost host) {
+    UpgradeAdmin(UpgradeMachine upgrade, NodeControl node, Effects effects) {
         this.upgrade = upgrade;
-        this.host = host;
+        this.node = node;
+        this.effects = effects;
     }
 
     /** The state of the last upgrade. */
@@ -26,27 +26,26 @@ public final class UpgradeAdmin {
 
     /** Begins the checks, and then the upgrade. Throws {@link IllegalArgumentException} if the request is invalid. */
     public synchronized Reply begin(UpgradeRequest request) {
-        if (!host.identity().belongs()) {
+        if (!node.identity().belongs()) {
             return refused(
                     "this node belongs to no cluster, or to a standby cluster. Create a standby again from its upgraded source");
         }
         if (upgrade.status().phase().isRunning()) {
             return Reply.conflict("upgrade_running", "an upgrade is running", null);
         }
-        UpgradeHost.Running node = host.running().orElse(null);
-        if (node == null || node.replicator().primary() == null) {
+        Effects.Observation seen = effects.observe().orElse(null);
+        if (seen == null || !seen.isPrimary()) {
             return Reply.conflict("not_leader", "only the leader can begin an upgrade", null);
         }
-        var check =
-                ClusterCheck.of(request, Configurations.membership(node.status().configuration()), host);
-        PostgresVersion current = host.installation().version();
+        var check = ClusterCheck.of(request, seen.members(), node, effects);
+        PostgresVersion current = node.installation().version();
         if (request.version() <= current.major()) {
             return refused("the cluster runs PostgreSQL " + current + " already");
         }
         if (upgrade.openState().isPresent()) {
             return refused("the members still keep the data from before the last upgrade. Finish that first");
         }
-        Optional<String> objection = host.objectionTo(check.attempt().target().version());
+        Optional<String> objection = node.objectionTo(check.attempt().target().version());
         if (objection.isPresent()) {
             return refused(objection.get());
         }
@@ -63,9 +62,9 @@ public final class UpgradeAdmin {
         if (state.stage().isGivenUp()) {
             return status();
         }
-        MemberStates members = MemberStates.take(state, host);
+        MemberStates members = MemberStates.ask(state, node.self(), effects);
         if (members.isFinishing()
-                || (state.stage().hasReached(Stage.STARTED) && state.attempt().isOutdatedAt(host.identity()))) {
+                || (state.stage().hasReached(Stage.STARTED) && state.attempt().isOutdatedAt(node.identity()))) {
             return irreversible("the upgrade is finished. Only a restore of the old archive leads back");
         }
         boolean isForced = Boolean.TRUE.equals(request.force());
@@ -76,10 +75,10 @@ public final class UpgradeAdmin {
         if (!isForced && state.vote() == Vote.KEEP) {
             return irreversible("this member cannot prove that there was no write. Ask another one");
         }
-        if (!isForced && !members.canGoBack() && !Participant.decidesAlone(state, host.self())) {
+        if (!isForced && !members.canGoBack() && !Participant.decidesAlone(state, node.self())) {
             return Reply.unavailable("no_quorum", "too few members answer to prove that there was no write");
         }
-        if (new UpgradeFolder(host.folder()).lacksOldData() && !members.hasOldDataBesideSource()) {
+        if (effects.folder().lacksOldData() && !members.hasOldDataBesideSource()) {
             return Reply.unavailable(
                     "no_quorum", "no member with the old data answers, so a rollback could delete the last copy");
         }

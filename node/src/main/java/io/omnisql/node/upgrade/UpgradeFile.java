@@ -58,12 +58,9 @@ public final class UpgradeFile {
     /** Completes a pending exchange of the log and the data. At a start it must come first, because the log may be missing until then. */
     public void completeExchange() throws IOException {
         MemberState state = state().orElse(null);
-        if (state != null && state.stage() == Stage.COMMITTED) {
-            new UpgradeFolder(folder).switchToNew(state);
-            write(state.at(Stage.STARTED));
-        } else if (state != null && state.stage() == Stage.REVERTING) {
-            new UpgradeFolder(folder).switchToOld();
-            write(state.at(Stage.REVERTED));
+        MemberState next = state == null ? null : Participant.exchange(state, new UpgradeFolder(folder));
+        if (next != null && !next.equals(state)) {
+            write(next);
         }
     }
 

@@ -4,6 +4,8 @@ import io.omnisql.base.file.DurableFile;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.replication.engine.InheritedData;
 import io.omnisql.omnipaxos.NodeId;
+import io.omnisql.postgres.server.ControlFile;
+import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.postgres.server.Folders;
 import io.omnisql.postgres.server.PgUpgrade;
 import java.io.IOException;
@@ -15,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Exchanges the log and the data of a stopped node. Each method can be repeated after a crash. */
-record UpgradeFolder(Path folder) {
+record UpgradeFolder(Path folder) implements Effects.Folder {
     private static final String DATA = "postgresql/pgdata";
 
     /** Without this file the data count as missing. */
@@ -50,20 +52,30 @@ record UpgradeFolder(Path folder) {
         return previous().resolve("warnings.json");
     }
 
-    /** Stores what the conversion has left to a person. It goes away with the old data. */
+    /** Stores what the conversion has left to a person. */
     void keepWarnings(List<String> warnings) throws IOException {
         DurableFile.write(warningsFile(), Json.write(warnings));
     }
 
-    /** Those of {@link #keepWarnings}. */
-    List<String> warnings() throws IOException {
+    @Override
+    public List<String> warnings() throws IOException {
         return Files.exists(warningsFile())
                 ? List.of(Json.read(Files.readAllBytes(warningsFile()), String[].class))
                 : List.of();
     }
 
-    /** Lets the source change its data. With {@code keepsCopy} a rollback gets them back; otherwise it needs a snapshot. */
-    void releaseData(boolean keepsCopy) throws IOException {
+    @Override
+    public ControlFile control() throws IOException {
+        return DataFolder.at(folder.resolve("postgresql")).control();
+    }
+
+    @Override
+    public Effects.Log openLog() throws IOException {
+        return new StoppedLog(folder);
+    }
+
+    @Override
+    public void releaseData(boolean keepsCopy) throws IOException {
         if (Files.exists(released())) {
             return;
         }
@@ -81,13 +93,14 @@ record UpgradeFolder(Path folder) {
         DurableFile.write(released(), new byte[0]);
     }
 
-    /** Whether this is a source that has kept no copy, so that a rollback leaves it without data. */
-    boolean lacksOldData() {
+    @Override
+    public boolean lacksOldData() {
         return Files.exists(released()) && !Files.exists(previous(DATA));
     }
 
-    /** Sets the old log and data aside, and begins the new log. */
-    void switchToNew(MemberState state) throws IOException {
+    /** A follower is left without data, so it fetches a snapshot. */
+    @Override
+    public void switchToNew(MemberState state) throws IOException {
         boolean isSource = Files.exists(released());
         if (!Files.exists(exchanged())) {
             createPrevious();
@@ -108,8 +121,8 @@ record UpgradeFolder(Path folder) {
         InheritedData.record(folder, new NodeId(state.attempt().source()), isSource);
     }
 
-    /** Deletes all that is new, and puts the old files back. */
-    void switchToOld() throws IOException {
+    @Override
+    public void switchToOld() throws IOException {
         if (Files.exists(exchanged())) {
             for (String name : EXCHANGED) {
                 Folders.delete(folder.resolve(name));
@@ -130,7 +143,8 @@ record UpgradeFolder(Path folder) {
         deletePrevious();
     }
 
-    void deletePrevious() throws IOException {
+    @Override
+    public void deletePrevious() throws IOException {
         if (Files.exists(previous())) {
             Folders.delete(previous());
             DurableFile.force(folder.resolve("postgresql"));

@@ -24,7 +24,11 @@ record WriteStop(UpgradeHost.Running node, Attempt attempt, Consumer<String> pro
     private static final Duration POLL = Duration.ofMillis(200);
 
     /** Throws {@link IOException} if the attempt must be given up. */
-    void run(Primary primary) throws IOException {
+    void run() throws IOException {
+        Primary primary = node.replicator().primary();
+        if (primary == null) {
+            throw new IOException("it no longer runs the primary");
+        }
         progress.accept("running a checkpoint");
         try (JdbcSession session = node.postgres().queries().open(Names.MAINTENANCE_DATABASE, Maintenance.STEP_MAX)) {
             session.execute("CHECKPOINT");
