@@ -31,6 +31,9 @@ final class UpgradeMachine {
     private volatile List<String> leftovers = List.of();
     private Participant participant;
 
+    /** A state whose write has failed. The disk may have it all the same, so the member must not act on the one before. */
+    private @Nullable MemberState unsaved;
+
     /** The members of a read replica that has no contact with them. */
     private @Nullable ClusterMembership lost;
 
@@ -140,6 +143,10 @@ final class UpgradeMachine {
     }
 
     private void takePart() throws IOException {
+        if (unsaved != null && unsaved.attempt().includes(node.identity())) {
+            effects.store(unsaved);
+        }
+        unsaved = null;
         MemberState stored = effects.stored().orElse(null);
         if (stored != null) {
             store(stored, Participant.exchange(stored, effects.folder()));
@@ -157,7 +164,9 @@ final class UpgradeMachine {
 
     private void store(MemberState before, MemberState next) throws IOException {
         if (!next.equals(before) && !effects.isEnding()) {
+            unsaved = next;
             effects.store(next);
+            unsaved = null;
         }
     }
 
