@@ -53,6 +53,12 @@ record MemberStates(Attempt attempt, Map<Long, MemberState> states, boolean isSu
                 .toList();
     }
 
+    /** Whether this member answers, and has not gone back. */
+    boolean goesOn(long id) {
+        MemberState state = states.get(id);
+        return state != null && !state.stage().isGivenUp();
+    }
+
     long count(Vote... votes) {
         return states.values().stream()
                 .map(MemberState::vote)

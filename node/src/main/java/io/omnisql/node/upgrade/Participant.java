@@ -242,7 +242,7 @@ final class Participant {
         return seen.isPrimary() || seen.follows() ? state.at(Stage.OPEN) : state;
     }
 
-    /** The leader ends the stage, when all members that answer have the data. */
+    /** The leader ends the stage, when all members that answer and go on have the data. */
     private MemberState analyze(MemberState state, MemberStates members) {
         if (members.anyHasReached(Stage.UPGRADED) || state.attempt().isOutdatedAt(node.identity())) {
             return state.at(Stage.UPGRADED);
@@ -254,9 +254,8 @@ final class Participant {
             progress.accept("clients work again; the leader runs ANALYZE");
             return state;
         }
-        List<Long> copying = members.before(Stage.OPEN).stream()
-                .filter(members.states()::containsKey)
-                .toList();
+        List<Long> copying =
+                members.before(Stage.OPEN).stream().filter(members::goesOn).toList();
         progress.accept("clients work again; waiting for the members " + copying + " to get the new data and slots");
         return copying.isEmpty() ? state.at(Stage.UPGRADED) : state;
     }
