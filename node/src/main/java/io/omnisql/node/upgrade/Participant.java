@@ -94,16 +94,19 @@ final class Participant {
 
     private @Nullable String reasonToGoBack(MemberState state, MemberStates members) {
         long now = effects.nanos();
-        if (members.states().containsKey(state.attempt().source())) {
+        long source = state.attempt().source();
+        boolean answers = members.states().containsKey(source);
+        if (answers) {
             sourceHeardNanos = now;
         }
         if (members.count(Vote.BACK) > 0) {
             return members.problem();
         }
-        boolean isLost = now - sourceHeardNanos > SILENCE_MAX.toNanos()
-                && !members.anyHasReached(Stage.OPEN)
-                && (state.stage() == Stage.JOINED || members.canGoBack());
-        return isLost ? "member " + state.attempt().source() + ", which converts the data, does not answer" : null;
+        boolean isLost = answers ? !members.goesOn(source) : now - sourceHeardNanos > SILENCE_MAX.toNanos();
+        if (!isLost || members.anyHasReached(Stage.OPEN) || (state.stage() != Stage.JOINED && !members.canGoBack())) {
+            return null;
+        }
+        return "member " + source + ", which converts the data, " + (answers ? "was forced back" : "does not answer");
     }
 
     /** The member stops first, so that its log cannot get a write after the search. */
