@@ -89,7 +89,8 @@ record MemberStates(Attempt attempt, Map<Long, MemberState> states, boolean isSu
     /** Whether a member answers from which the source could fetch the old data. */
     boolean hasOldDataBesideSource() {
         return states.entrySet().stream()
-                .filter(member -> member.getKey() != attempt.source())
+                .filter(member ->
+                        member.getKey() != attempt.source() && member.getValue().stage() != Stage.FINISHED)
                 .map(member -> member.getValue().oldLog())
                 .anyMatch(end -> end != null && end.hasData());
     }

@@ -75,7 +75,7 @@ final class Participant {
                                     + " back, because no majority answered");
         }
         if (members.isGivenUp() || (members.isSuperseded() && state.stage() == Stage.JOINED)) {
-            return giveUp(state, members.problem());
+            return awaitsOldData(state, members) ? state : giveUp(state, members.problem());
         }
         if (state.vote() == Vote.BACK) {
             progress.accept("waiting for a majority of the members to agree to the rollback");
@@ -86,10 +86,22 @@ final class Participant {
             return giveUp(state, reason);
         }
         if (reason != null && state.vote() == Vote.NONE && !members.isKept()) {
-            return vote(state, reason);
+            return awaitsOldData(state, members) ? state : vote(state, reason);
         }
         MemberState watched = state.stage().hasReached(Stage.STARTED) ? watchWrites(state, members) : state;
         return goOn(watched, members, order);
+    }
+
+    /** A source without old data does not follow a rollback while its new data may be the last copy. */
+    private boolean awaitsOldData(MemberState state, MemberStates members) {
+        boolean waits = !decidesAlone(state, node.self())
+                && effects.folder().lacksOldData()
+                && !members.hasOldDataBesideSource();
+        if (waits) {
+            progress.accept(
+                    "waiting for a member with the old data to answer, before the rollback deletes the new ones");
+        }
+        return waits;
     }
 
     private @Nullable String reasonToGoBack(MemberState state, MemberStates members) {
