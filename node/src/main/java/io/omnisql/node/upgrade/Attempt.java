@@ -32,11 +32,6 @@ record Attempt(
                 && configuration.names(identity.belonging().self().value(), identity.incarnation());
     }
 
-    /** Whether the members have changed since. The old log does not know the new ones. */
-    boolean isOutdatedAt(NodeIdentity identity) {
-        return identity.lastConfigurationId() > configuration.id();
-    }
-
     PgUpgrade pgUpgrade(PostgresServer old, PostgresServer next) {
         return new PgUpgrade(old, next, oldPrograms == null ? null : Path.of(oldPrograms));
     }

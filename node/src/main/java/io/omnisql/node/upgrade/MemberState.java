@@ -1,5 +1,6 @@
 package io.omnisql.node.upgrade;
 
+import io.omnisql.node.cluster.membership.NodeIdentity;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,12 @@ record MemberState(
 
     Installation installation() {
         return stage.hasReached(Stage.COMMITTED) ? attempt.target() : former;
+    }
+
+    /** Whether the members have changed in the new log. The old log does not know them, so there is no way back. */
+    boolean hasNewMembers(NodeIdentity identity) {
+        return stage.hasReached(Stage.STARTED)
+                && identity.lastConfigurationId() > attempt.configuration().id();
     }
 
     /** The member that has the only data when the new log begins; empty without such a log. */

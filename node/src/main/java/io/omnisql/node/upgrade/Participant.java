@@ -66,6 +66,9 @@ final class Participant {
     /** Takes the next step, and returns the state to store: the same one while the member waits. */
     MemberState next(MemberState state, Order order) throws IOException {
         MemberStates members = MemberStates.ask(state, node.self(), effects);
+        if (state.hasNewMembers(node.identity())) {
+            return goOn(watchWrites(state, members), members, order);
+        }
         if (order == Order.FORCE_BACK) {
             return members.hasQuorum() || decidesAlone(state, node.self())
                     ? giveUp(state, REQUESTED)
@@ -138,6 +141,9 @@ final class Participant {
         }
         progress.accept("putting the old data back");
         node.pause(state.attempt().configuration());
+        if (state.hasNewMembers(node.identity())) { // It has learnt that since the decision.
+            return state;
+        }
         if (state.stage() == Stage.CONVERTING || state.stage() == Stage.LINKED) {
             effects.stopConversion(state);
         }
@@ -259,7 +265,7 @@ final class Participant {
 
     /** The leader ends the stage, when all members that answer and go on have the data. */
     private MemberState analyze(MemberState state, MemberStates members) {
-        if (members.anyHasReached(Stage.UPGRADED) || state.attempt().isOutdatedAt(node.identity())) {
+        if (members.anyHasReached(Stage.UPGRADED) || state.hasNewMembers(node.identity())) {
             return state.at(Stage.UPGRADED);
         }
         if (analysis == null && isPrimary()) {
@@ -283,7 +289,7 @@ final class Participant {
                 .flatMap(Effects.Observation::backups)
                 .filter(summary -> summary.lastVerifiedAt() != null && summary.problem() == null)
                 .isPresent();
-        if (state.attempt().isOutdatedAt(node.identity()) || (isKept && (isWanted || hasBackup))) {
+        if (state.hasNewMembers(node.identity()) || (isKept && (isWanted || hasBackup))) {
             return state.at(Stage.FINISHED);
         }
         return isWanted ? state.voting(Vote.FINISH) : state;

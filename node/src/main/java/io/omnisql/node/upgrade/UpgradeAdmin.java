@@ -63,8 +63,7 @@ public final class UpgradeAdmin {
             return status();
         }
         MemberStates members = MemberStates.ask(state, node.self(), effects);
-        if (members.isFinishing()
-                || (state.stage().hasReached(Stage.STARTED) && state.attempt().isOutdatedAt(node.identity()))) {
+        if (members.isFinishing() || state.hasNewMembers(node.identity())) {
             return irreversible("the upgrade is finished. Only a restore of the old archive leads back");
         }
         boolean isForced = Boolean.TRUE.equals(request.force());
