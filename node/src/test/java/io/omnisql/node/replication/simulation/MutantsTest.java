@@ -1,28 +1,9 @@
 package io.omnisql.node.replication.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.omnisql.node.replication.role.RoleMachine;
-import io.omnisql.omnipaxos.OmniPaxos;
-import java.io.File;
-import java.io.IOException;
-import java.lang.reflect.Method;
-import java.net.URISyntaxException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
+import io.omnisql.node.Mutant;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
-import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,18 +15,8 @@ class MutantsTest {
     /** Most mutants need fewer than twenty seeds, the rarest one or two hundred. */
     private static final int SEEDS_MAX = 2_000;
 
-    private static final Path SOURCES = Path.of("src/main/java/io/omnisql/node/replication");
-
     @TempDir
     Path folder;
-
-    /** The replacement of a piece of code that occurs once in its file. White space in that piece does not matter. */
-    record Mutant(String fault, String file, String code, String replacement) {
-        @Override
-        public String toString() {
-            return fault;
-        }
-    }
 
     static Stream<Mutant> mutants() {
         return Stream.of(
@@ -269,81 +240,6 @@ class MutantsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutants")
     void simulationFindsTheMutant(Mutant mutant) throws Exception {
-        compile(mutate(mutant));
-
-        long seed = 0;
-        String violation = "";
-        try (var loader =
-                new MutantClassLoader(folder.toUri().toURL(), origin(Simulation.class), origin(RoleMachine.class))) {
-            Method run = loader.loadClass(Simulation.class.getName()).getMethod("violation", long.class);
-            while (violation.isEmpty() && seed < SEEDS_MAX) {
-                seed++;
-                violation = String.valueOf(run.invoke(null, seed));
-            }
-        }
-
-        System.out.printf("Mutant: %s: seed %d: %s%n", mutant, seed, violation);
-        assertThat(violation).as("violation by the mutant").isNotEmpty();
-        assertThat(Simulation.violation(seed))
-                .as("violation by the real code with seed " + seed)
-                .isEmpty();
-    }
-
-    private Path mutate(Mutant mutant) throws IOException {
-        Path original = SOURCES.resolve(mutant.file + ".java");
-        String source = Files.readString(original);
-        String tokens = Pattern.compile("\\w+|\\S")
-                .matcher(mutant.code)
-                .results()
-                .map(MatchResult::group)
-                .map(Pattern::quote)
-                .collect(Collectors.joining("\\s*"));
-        Pattern code = Pattern.compile(tokens);
-        assertThat(code.matcher(source).results())
-                .as("occurrences of the code in " + original)
-                .hasSize(1);
-        Path changed = folder.resolve(original.getFileName());
-        Files.writeString(changed, code.matcher(source).replaceFirst(Matcher.quoteReplacement(mutant.replacement)));
-        return changed;
-    }
-
-    private void compile(Path source) throws URISyntaxException {
-        List<String> path = new ArrayList<>();
-        for (Class<?> used :
-                List.of(RoleMachine.class, OmniPaxos.class, Logger.class, Nullable.class, CanIgnoreReturnValue.class)) {
-            path.add(Path.of(origin(used).toURI()).toString());
-        }
-        String[] arguments = {
-            "-proc:none",
-            "-nowarn",
-            "-d",
-            folder.toString(),
-            "-cp",
-            String.join(File.pathSeparator, path),
-            source.toString()
-        };
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
-                .as("result of the compiler")
-                .isZero();
-    }
-
-    private static URL origin(Class<?> type) {
-        return type.getProtectionDomain().getCodeSource().getLocation();
-    }
-
-    /** Loads its own copy of replication and of the simulator. All other classes are shared. */
-    private static final class MutantClassLoader extends URLClassLoader {
-        MutantClassLoader(URL... path) {
-            super(path, MutantsTest.class.getClassLoader());
-        }
-
-        @Override
-        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (!name.startsWith("io.omnisql.node.replication.")) {
-                return super.loadClass(name, resolve);
-            }
-            Class<?> loaded = findLoadedClass(name);
-            return loaded == null ? findClass(name) : loaded;
-        }
+        mutant.assertFound("io.omnisql.node.replication", Simulation.class, SEEDS_MAX, folder);
     }
 }

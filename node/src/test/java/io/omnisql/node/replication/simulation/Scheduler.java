@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * Runs events in virtual milliseconds, in one thread. An event may wait: the other events then run inside its call, so it may resume later
  * than it asked for, like a thread on a busy machine.
  */
-final class Scheduler {
+public final class Scheduler {
     private static final int TRACE_LINES_MAX = Integer.getInteger("trace", 60);
 
     private final PriorityQueue<Event> events = new PriorityQueue<>();
@@ -28,25 +28,28 @@ final class Scheduler {
 
     private record Line(long at, Object subject, Object event) {}
 
-    long now() {
+    /** The virtual time in milliseconds. */
+    public long now() {
         return now;
     }
 
-    long nanos() {
+    /** The virtual time in nanoseconds. */
+    public long nanos() {
         return TimeUnit.MILLISECONDS.toNanos(now);
     }
 
     /** The number of events so far. */
-    long planned() {
+    public long planned() {
         return planned;
     }
 
-    void after(long millis, Runnable action) {
+    /** Plans an event. */
+    public void after(long millis, Runnable action) {
         events.add(new Event(now + millis, planned++, action));
     }
 
     /** Runs the events of this period. */
-    void pass(long millis) {
+    public void pass(long millis) {
         long until = now + millis;
         while (!events.isEmpty() && events.element().at <= until) {
             Event next = events.remove();
@@ -57,7 +60,7 @@ final class Scheduler {
     }
 
     /** Runs events until the condition holds. Returns false if it does not within this time. */
-    boolean await(long millisMax, BooleanSupplier condition) {
+    public boolean await(long millisMax, BooleanSupplier condition) {
         long deadline = now + millisMax;
         while (!condition.getAsBoolean()) {
             if (now >= deadline) {
@@ -69,14 +72,15 @@ final class Scheduler {
     }
 
     /** Notes an event for the report of a failure; {@code -Dtrace=N} keeps the last N. */
-    void trace(Object subject, Object event) {
+    public void trace(Object subject, Object event) {
         if (trace.size() == TRACE_LINES_MAX) {
             trace.remove();
         }
         trace.add(new Line(now, subject, event));
     }
 
-    String lastEvents() {
+    /** The noted events, one in each line. */
+    public String lastEvents() {
         return trace.stream()
                 .map(line -> "%7d %s: %s".formatted(line.at, line.subject, line.event))
                 .collect(Collectors.joining("\n"));
