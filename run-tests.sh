@@ -22,7 +22,7 @@ WHAT
   deployment   terraform and helm
   compatibility
                everything that the last release offered is still there
-  simulate     random runs of the simulators of the protocol and of replication
+  simulate     random runs of the simulators of the protocol, of replication and of major upgrades
   fuzz         coverage-guided fuzzing of the parsers of client messages, peer messages and WAL
   cluster      tests with three real nodes
   soak         the fault campaign: clusters with random features under random faults; needs root and a C compiler
@@ -85,7 +85,7 @@ if [[ $what =~ ^(standard|all|fast)$ ]] && [ "${1:-}" = --no-lint ]; then
   lint=no && shift
 fi
 
-simulation=SimulationTest,ReplicationSimulationTest
+simulation=SimulationTest,ReplicationSimulationTest,UpgradeSimulationTest
 if [[ $what =~ ^(simulate|fuzz|soak|random-sql)$ ]] && [ "${1:-}" = --hours ]; then
   [[ "${2:-}" =~ ^[0-9]+(\.[0-9]+)?$ ]] || { usage >&2 && exit 2; }
   simulation=CampaignTest
