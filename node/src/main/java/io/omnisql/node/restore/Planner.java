@@ -43,12 +43,12 @@ final class Planner {
                 .toList();
     }
 
-    RestorePlan plan(Target target) throws IOException {
+    RestorePlan plan(RestoreTarget target) throws IOException {
         return switch (target) {
-            case Target.End _ -> until(lastKnownPosition(), "the end of the archive");
-            case Target.Index(long index) -> untilIndex(index);
-            case Target.Name(String name) -> untilName(name);
-            case Target.Time(Instant time) -> untilTime(time);
+            case RestoreTarget.End _ -> until(lastKnownPosition(), "the end of the archive");
+            case RestoreTarget.Index(long index) -> untilIndex(index);
+            case RestoreTarget.Name(String name) -> untilName(name);
+            case RestoreTarget.Time(Instant time) -> untilTime(time);
         };
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /** The settings of a restore. */
-record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<String> backup, Target target) {
+record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<String> backup, RestoreTarget target) {
     static final String KEY = "omnisql.restore";
 
     private static final Logger LOG = Logger.getLogger(RestoreSettings.class);
@@ -31,9 +31,9 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
 
     /** Empty without a location. Throws {@link IllegalArgumentException} with the key's name if a setting is invalid. */
     static Optional<RestoreSettings> of(RestoreConfig config) {
-        Target target = target(config);
+        RestoreTarget target = target(config);
         checkStandby(config, target);
-        if (target instanceof Target.Index && config.archive().equals(LATEST)) {
+        if (target instanceof RestoreTarget.Index && config.archive().equals(LATEST)) {
             throw new IllegalArgumentException(
                     KEY
                             + ".archive: each archive has log indexes of its own, so target-index needs an id instead of latest");
@@ -41,7 +41,7 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
         if (config.location().isPresent()) {
             return Optional.of(new RestoreSettings(config, config.archive(), config.backup(), target));
         }
-        if (!(target instanceof Target.End)
+        if (!(target instanceof RestoreTarget.End)
                 || config.standby()
                 || config.archive().isPresent()
                 || config.backup().isPresent()) {
@@ -50,8 +50,8 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
         return Optional.empty();
     }
 
-    private static void checkStandby(RestoreConfig config, Target target) {
-        if (config.standby() && !(target instanceof Target.End)) {
+    private static void checkStandby(RestoreConfig config, RestoreTarget target) {
+        if (config.standby() && !(target instanceof RestoreTarget.End)) {
             throw new IllegalArgumentException(
                     KEY + ".standby: a standby cluster follows the whole archive, so set no target");
         }
@@ -66,8 +66,8 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
         }
     }
 
-    private static Target target(RestoreConfig config) {
-        List<Target> targets = new ArrayList<>();
+    private static RestoreTarget target(RestoreConfig config) {
+        List<RestoreTarget> targets = new ArrayList<>();
         config.targetTime().ifPresent(text -> targets.add(time(text)));
         config.targetIndex().ifPresent(index -> targets.add(index(index)));
         config.targetName().ifPresent(name -> targets.add(name(name)));
@@ -75,31 +75,31 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
             throw new IllegalArgumentException(
                     KEY + ".target-time, " + KEY + ".target-index, " + KEY + ".target-name: set only one of them");
         }
-        return targets.isEmpty() ? new Target.End() : targets.getFirst();
+        return targets.isEmpty() ? new RestoreTarget.End() : targets.getFirst();
     }
 
-    private static Target time(String text) {
+    private static RestoreTarget time(String text) {
         try {
-            return new Target.Time(TimeText.parse(text));
+            return new RestoreTarget.Time(TimeText.parse(text));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(KEY + ".target-time: " + e.getMessage(), e);
         }
     }
 
-    private static Target index(long index) {
+    private static RestoreTarget index(long index) {
         if (index <= 0) {
             throw new IllegalArgumentException(KEY + ".target-index: " + index + " is not positive");
         }
-        return new Target.Index(index);
+        return new RestoreTarget.Index(index);
     }
 
-    private static Target name(String name) {
+    private static RestoreTarget name(String name) {
         if (name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX
                 || name.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
                     KEY + ".target-name: a name is one line of at most " + NAME_BYTES_MAX + " bytes");
         }
-        return new Target.Name(name);
+        return new RestoreTarget.Name(name);
     }
 
     /** The store is checked only now, because a node that joins the cluster later may lack its credentials. */
@@ -147,14 +147,15 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
     }
 
     /** The newest archive that has a base backup for this restore. Missing WAL is no reason to take an older one. */
-    static Archive latest(ObjectStore objects, Keys keys, Optional<String> backup, Target target) throws IOException {
+    static Archive latest(ObjectStore objects, Keys keys, Optional<String> backup, RestoreTarget target)
+            throws IOException {
         for (ArchiveInfo info : Archive.list(objects).reversed()) {
             Archive candidate = Archive.open(objects, info.id(), keys);
             Catalog catalog = candidate.catalog();
             if (Planner.candidates(catalog, backup).stream().anyMatch(base -> leadsTo(base, target, catalog))) {
                 return candidate;
             }
-            if (target instanceof Target.Time(Instant time)
+            if (target instanceof RestoreTarget.Time(Instant time)
                     && !catalog.backups().isEmpty()
                     && (info.createdAt() == null || !info.createdAt().isAfter(time))) {
                 throw new IOException("the archive " + info.id() + " existed at " + time
@@ -166,12 +167,12 @@ record RestoreSettings(StoreConfig store, Optional<String> archive, Optional<Str
         throw new IOException("no archive has a complete base backup for this target");
     }
 
-    private static boolean leadsTo(BaseBackup base, Target target, Catalog catalog) {
+    private static boolean leadsTo(BaseBackup base, RestoreTarget target, Catalog catalog) {
         return switch (target) {
-            case Target.Time(Instant time) -> !base.finishedAt().isAfter(time);
-            case Target.Name(String name) ->
+            case RestoreTarget.Time(Instant time) -> !base.finishedAt().isAfter(time);
+            case RestoreTarget.Name(String name) ->
                 catalog.restorePoints().stream().anyMatch(point -> point.name().equals(name));
-            case Target.End _, Target.Index _ -> true;
+            case RestoreTarget.End _, RestoreTarget.Index _ -> true;
         };
     }
 }

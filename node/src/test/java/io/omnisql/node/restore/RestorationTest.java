@@ -118,11 +118,11 @@ class RestorationTest {
     }
 
     /** Returns the highest number in the restored data, which a primary serves after a restart. */
-    private int restore(Target target) throws IOException {
+    private int restore(RestoreTarget target) throws IOException {
         return restore(target, (_, _, _) -> {}, "SELECT max(n) FROM public.numbers");
     }
 
-    private int restore(Target target, JobProgress progress, String query) throws IOException {
+    private int restore(RestoreTarget target, JobProgress progress, String query) throws IOException {
         RestorePlan plan = new Planner(archive, Optional.empty()).plan(target);
         try (var server = server(Map.of("fsync", "off"));
                 var restoration = new Restoration(archive, plan, server, progress, true)) {
@@ -155,8 +155,8 @@ class RestorationTest {
 
     @Test
     void timeAfterTheLastCommitIsReachedOnlyIfTheOriginWasIdleUntilThen() throws IOException {
-        assertThat(restore(new Target.Time(idle))).isEqualTo(LAST);
-        assertThatThrownBy(() -> restore(new Target.Time(idle.plusMillis(1))))
+        assertThat(restore(new RestoreTarget.Time(idle))).isEqualTo(LAST);
+        assertThatThrownBy(() -> restore(new RestoreTarget.Time(idle.plusMillis(1))))
                 .hasMessageContaining("the archive does not reach");
     }
 
@@ -165,19 +165,21 @@ class RestorationTest {
         String both =
                 "SELECT count(*) FROM pg_database, pg_prepared_xacts WHERE datname = 'shop' AND datconnlimit = -1";
 
-        assertThat(restore(new Target.Time(afterTwo), (_, _, _) -> {}, both)).isEqualTo(1);
+        assertThat(restore(new RestoreTarget.Time(afterTwo), (_, _, _) -> {}, both))
+                .isEqualTo(1);
     }
 
     @Test
     void timeWhileDropDatabaseRanIsRefusedWithOneThatKeepsTheDatabase() throws IOException {
-        String refusal = assertThatThrownBy(() -> restore(new Target.Time(duringDrop)))
+        String refusal = assertThatThrownBy(() -> restore(new RestoreTarget.Time(duringDrop)))
                 .hasMessageContaining("DROP DATABASE was running")
                 .actual()
                 .toString();
 
         Instant named = Instant.parse(refusal.replaceAll(".*target-time=(\\S+Z).*", "$1"));
         String kept = "SELECT count(*) FROM pg_database WHERE datname = 'shop' AND datconnlimit = -1";
-        assertThat(restore(new Target.Time(named), (_, _, _) -> {}, kept)).isEqualTo(1);
+        assertThat(restore(new RestoreTarget.Time(named), (_, _, _) -> {}, kept))
+                .isEqualTo(1);
     }
 
     @Test
@@ -195,7 +197,7 @@ class RestorationTest {
                         "one", null, 1, start, start, 1, backup.startLsn(), backup.endLsn(), 0, files.finish(), false));
             }
             copy.wal().putCompleteness(archive.wal().end().orElseThrow(), end);
-            RestorePlan plan = new Planner(copy, Optional.empty()).plan(new Target.Time(end));
+            RestorePlan plan = new Planner(copy, Optional.empty()).plan(new RestoreTarget.Time(end));
             var search = new TimeSearch(TestPostgres.VERSION, plan, (RestorePlan.AtTime) plan.stop());
 
             assertThatThrownBy(() -> search.run(copy.wal(), (_, _, _) -> {}))
@@ -208,7 +210,10 @@ class RestorationTest {
         interruptReplay();
         Set<String> phases = new HashSet<>();
 
-        assertThat(restore(new Target.End(), (phase, _, _) -> phases.add(phase), "SELECT count(*) FROM public.numbers"))
+        assertThat(restore(
+                        new RestoreTarget.End(),
+                        (phase, _, _) -> phases.add(phase),
+                        "SELECT count(*) FROM public.numbers"))
                 .isEqualTo(LAST + 1);
         assertThat(phases).containsExactly(Restoration.REPLAYING);
     }
@@ -216,7 +221,7 @@ class RestorationTest {
     /** Like 045 of PostgreSQL's recovery tests. */
     @Test
     void restartpointsRecycleSegmentsWhileTheReplayFetchesOthers() throws IOException {
-        RestorePlan plan = new Planner(archive, Optional.empty()).plan(new Target.End());
+        RestorePlan plan = new Planner(archive, Optional.empty()).plan(new RestoreTarget.End());
         try (var server = server(Map.of("fsync", "off", "min_wal_size", "32MB", "max_wal_size", "32MB"));
                 var restoration = new Restoration(archive, plan, server, (_, _, _) -> {}, true)) {
             var _ = restoration.run();
@@ -237,10 +242,11 @@ class RestorationTest {
                 throw new IllegalStateException("interrupted");
             }
         };
-        assertThatThrownBy(() -> restore(new Target.End(), failing, "SELECT 1")).hasMessage("interrupted");
+        assertThatThrownBy(() -> restore(new RestoreTarget.End(), failing, "SELECT 1"))
+                .hasMessage("interrupted");
 
         try (Closeable _ = without("origin/base/" + backup.id() + "/base.tar.zst.000000")) {
-            assertThat(restore(new Target.End())).isEqualTo(LAST);
+            assertThat(restore(new RestoreTarget.End())).isEqualTo(LAST);
         }
         assertThat(folder.resolve("download")).doesNotExist();
     }
@@ -263,7 +269,7 @@ class RestorationTest {
     void interruptedReplayIsDiscardedForAnEarlierTarget() throws IOException {
         interruptReplay();
 
-        assertThat(restore(new Target.Time(afterTwo))).isEqualTo(2);
+        assertThat(restore(new RestoreTarget.Time(afterTwo))).isEqualTo(2);
     }
 
     /** Stops the restore when PostgreSQL has begun its replay, and cannot have the last segment yet. */
@@ -275,7 +281,8 @@ class RestorationTest {
                 throw new IllegalStateException("interrupted");
             }
         };
-        assertThatThrownBy(() -> restore(new Target.End(), failing, "SELECT 1")).hasMessage("interrupted");
+        assertThatThrownBy(() -> restore(new RestoreTarget.End(), failing, "SELECT 1"))
+                .hasMessage("interrupted");
     }
 
     @Test
@@ -284,20 +291,20 @@ class RestorationTest {
                 store,
                 new ArchiveInfo(ArchiveInfo.VERSION, "newer", "test", "1", 17, afterTwo.plusNanos(1)),
                 Keys.NONE);
-        assertThat(latest(new Target.End())).isEqualTo("origin");
+        assertThat(latest(new RestoreTarget.End())).isEqualTo("origin");
         try (var files = newer.writeBackup("one")) {
             newer.commit(new BaseBackup(
                     "one", null, 1, idle, idle, 1, backup.startLsn(), backup.endLsn(), 0, files.finish(), false));
         }
 
-        assertThat(latest(new Target.End())).isEqualTo("newer");
-        assertThat(latest(new Target.Time(afterTwo))).isEqualTo("origin");
-        assertThatThrownBy(() -> latest(new Target.Time(newer.info().createdAt())))
+        assertThat(latest(new RestoreTarget.End())).isEqualTo("newer");
+        assertThat(latest(new RestoreTarget.Time(afterTwo))).isEqualTo("origin");
+        assertThatThrownBy(() -> latest(new RestoreTarget.Time(newer.info().createdAt())))
                 .hasMessageContaining("another history");
-        assertThatThrownBy(() -> latest(new Target.Time(Instant.EPOCH))).hasMessageContaining("no archive has");
+        assertThatThrownBy(() -> latest(new RestoreTarget.Time(Instant.EPOCH))).hasMessageContaining("no archive has");
     }
 
-    private static String latest(Target target) throws IOException {
+    private static String latest(RestoreTarget target) throws IOException {
         return RestoreSettings.latest(store, Keys.NONE, Optional.empty(), target)
                 .info()
                 .id();
@@ -305,14 +312,14 @@ class RestorationTest {
 
     @Test
     void timeBeforeTheFirstBackupIsRefused() {
-        assertThatThrownBy(() -> restore(new Target.Time(backup.startedAt())))
+        assertThatThrownBy(() -> restore(new RestoreTarget.Time(backup.startedAt())))
                 .hasMessageContaining("is before the end of base backup " + backup.id());
     }
 
     @Test
     void postgresFindsARestorePointThatTheArchiveDoesNotList() throws IOException {
-        assertThat(restore(new Target.Name("before 5"))).isEqualTo(4);
-        assertThatThrownBy(() -> restore(new Target.Name("it's absent"))).hasMessageContaining("is neither");
+        assertThat(restore(new RestoreTarget.Name("before 5"))).isEqualTo(4);
+        assertThatThrownBy(() -> restore(new RestoreTarget.Name("it's absent"))).hasMessageContaining("is neither");
     }
 
     @Test
@@ -320,16 +327,17 @@ class RestorationTest {
         String segment = WalFeed.name(
                 archive.wal().objects().reversed().get(LAST - 5).start().segment());
         try (Closeable _ = withoutSegmentOf(5)) {
-            assertThatThrownBy(() -> restore(new Target.End())).hasMessageContaining(segment);
-            assertThatThrownBy(() -> restore(new Target.Time(idle))).hasMessageContaining(segment);
-            assertThat(restore(new Target.Time(afterTwo))).isEqualTo(2);
+            assertThatThrownBy(() -> restore(new RestoreTarget.End())).hasMessageContaining(segment);
+            assertThatThrownBy(() -> restore(new RestoreTarget.Time(idle))).hasMessageContaining(segment);
+            assertThat(restore(new RestoreTarget.Time(afterTwo))).isEqualTo(2);
         }
     }
 
     @Test
     void lossOfTheLastSegmentIsNoticed() throws IOException {
         try (Closeable _ = withoutSegmentOf(LAST)) {
-            assertThatThrownBy(() -> restore(new Target.End())).hasMessageContaining("the archive lacks the WAL");
+            assertThatThrownBy(() -> restore(new RestoreTarget.End()))
+                    .hasMessageContaining("the archive lacks the WAL");
         }
     }
 
@@ -352,7 +360,7 @@ class RestorationTest {
 
     @Test
     void archiveOfAnotherVersionIsRefused(@TempDir Path elsewhere) throws IOException {
-        RestorePlan plan = new Planner(archive, Optional.empty()).plan(new Target.End());
+        RestorePlan plan = new Planner(archive, Optional.empty()).plan(new RestoreTarget.End());
         var settings = new PostgresServer.Settings(elsewhere.resolve("d"), elsewhere.resolve("s"), 10, Map.of());
         try (var server = PostgresServer.sidecar(settings, elsewhere.resolve("c"), TestPostgres.OTHER_VERSION)) {
             assertThatThrownBy(() -> new Restoration(archive, plan, server, (_, _, _) -> {}, true))

@@ -26,7 +26,7 @@ public final class Coordinator implements AutoCloseable {
     private final Policy policy;
     private final ObjectStore store;
     private final Instant begunAt = Instant.now();
-    private final Lifetime lifetime = new Lifetime();
+    private final TermWaits lifetime = new TermWaits();
     private final Jobs jobs = new Jobs();
     private final Semaphore restorePoints = new Semaphore(1);
     private final WalArchiver archiver;

@@ -36,7 +36,7 @@ final class JobRunner {
     private final Policy policy;
     private final WalArchiver archiver;
     private final Jobs jobs;
-    private final Lifetime lifetime;
+    private final TermWaits lifetime;
 
     /** The restore points that were created since the last listing began. */
     private final List<RestorePoint> newPoints = new CopyOnWriteArrayList<>();
@@ -48,7 +48,7 @@ final class JobRunner {
     /** Whether the last retention has run without the clocks of a majority. */
     private boolean lacksTime;
 
-    JobRunner(Cluster cluster, ObjectStore store, Policy policy, WalArchiver archiver, Jobs jobs, Lifetime lifetime) {
+    JobRunner(Cluster cluster, ObjectStore store, Policy policy, WalArchiver archiver, Jobs jobs, TermWaits lifetime) {
         this.cluster = cluster;
         this.store = store;
         this.policy = policy;

@@ -39,7 +39,7 @@ final class WalArchiver {
     private final Cluster cluster;
     private final ObjectStore store;
     private final Keys keys;
-    private final Lifetime lifetime;
+    private final TermWaits lifetime;
 
     /** A listing during which parts are deleted could miss both them and the object that has replaced them. */
     private final Object listing = new Object();
@@ -67,7 +67,7 @@ final class WalArchiver {
     /** The end of the WAL at a moment, which is given as a date for the archive and by {@link System#nanoTime}. */
     private record Mark(long position, Instant at, long nanos) {}
 
-    WalArchiver(Cluster cluster, ObjectStore store, Keys keys, Lifetime lifetime) {
+    WalArchiver(Cluster cluster, ObjectStore store, Keys keys, TermWaits lifetime) {
         this.cluster = cluster;
         this.store = store;
         this.keys = keys;

@@ -6,7 +6,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Ends the waits of a term's threads. It replaces interrupts, which would close a file of the log that a thread reads. Thread-safe. */
-final class Lifetime {
+final class TermWaits {
     private final CountDownLatch ended = new CountDownLatch(1);
 
     void end() {
