@@ -15,7 +15,7 @@ public interface Cluster {
     /** The time by the members' clocks. Does not block. */
     ClusterTime time();
 
-    /** The same for deciding whether something has this age. */
+    /** The time by the members' clocks, for deciding whether something has this age. */
     ClusterTime time(Duration age);
 
     /** The history files of the decided timelines, by timeline. */

@@ -83,7 +83,7 @@ public final class MemberClocks {
         return time(USUAL_AGE);
     }
 
-    /** The same for what expires at this age. That matters with one member, also at its read replicas. */
+    /** The cluster's time now, for what expires at this age. That matters with one member, also at its read replicas. */
     public ClusterTime time(Duration age) {
         List<NodeId> current = members.get();
         ClusterTime time = read(current).time();

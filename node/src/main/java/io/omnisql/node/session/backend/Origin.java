@@ -36,7 +36,7 @@ record Origin(String roleId, String database, Map<String, String> defaults) {
     /** The script that every new PostgreSQL session runs first. */
     static final Buffer SCRIPT = SessionProbe.script().add(READ).end();
 
-    /** The same for the superuser, whose sessions ignore what the owner of a database has set. */
+    /** The first script for the superuser, whose sessions ignore what the owner of a database has set. */
     static final Buffer SUPERUSER_SCRIPT =
             Script.readCommitted().add(SessionDefaults.IGNORE).closed().appendBuffer(SCRIPT);
 
