@@ -26,6 +26,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -624,6 +627,18 @@ class ScriptedClusterTest {
             assertThat(client.isSilentFor(MOMENT.multipliedBy(2))).isTrue();
             cluster.announceTerm();
             assertThat(client.answer()).isEqualTo("C[INSERT 0 1] Z[I]");
+        }
+
+        @Test
+        void loginAtTheNextLeaderOutlastsASlowPromotion() throws Exception {
+            cluster.endTerm();
+            var login = new FutureTask<>(() -> open(LEADER));
+            Thread.startVirtualThread(login);
+
+            assertThatThrownBy(() -> login.get(6, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+            cluster.beginTerm();
+
+            assertThat(login.get().value("SELECT 1")).isEqualTo("1");
         }
 
         @Test

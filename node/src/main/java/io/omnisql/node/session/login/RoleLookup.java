@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 public final class RoleLookup implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(RoleLookup.class);
 
-    /** Maximum wait for the queries of earlier clients. It is long, because all clients may reconnect at once to a busy node. */
+    /** Maximum wait for earlier clients and for a failover. It is long, because all clients may reconnect at once to a busy node. */
     private static final Duration QUEUE_MAX = Duration.ofSeconds(20);
 
     /** Maximum wait until this node knows all acknowledged passwords. Without a majority, clients log in with what it knows. */
     private static final Duration CURRENT_MAX = Duration.ofSeconds(1);
 
-    /** Maximum wait for a PostgreSQL to ask. There is none during a promotion. */
+    /** Maximum wait for a PostgreSQL to ask, unless a failover is under way. A client is then better off at another node. */
     private static final Duration SERVER_MAX = Duration.ofSeconds(5);
 
     private static final long RETRY_MILLIS = 50;
@@ -126,7 +126,7 @@ public final class RoleLookup implements AutoCloseable {
         try {
             lookup.found.complete(ask(lookup));
         } catch (IOException | RuntimeException e) {
-            if (lookup.isOlderThan(SERVER_MAX)) {
+            if (lookup.isOlderThan(isFailingOver() ? QUEUE_MAX : SERVER_MAX)) {
                 LOG.debugf("Cannot look up the role of a client: cause=%s", e.getMessage());
                 lookup.found.completeExceptionally(new PostgresError(
                         SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not take connections now"));
@@ -135,6 +135,10 @@ public final class RoleLookup implements AutoCloseable {
                         .execute(() -> attempt(lookup));
             }
         }
+    }
+
+    private boolean isFailingOver() {
+        return replication.term() == null && !replication.lacksLeader();
     }
 
     private <T> T ask(Lookup<T> lookup) throws IOException {
