@@ -108,7 +108,9 @@ final class Planner {
         return Stream.of(
                         catalog.backups().stream()
                                 .map(backup -> new RestorePlan.Dated(backup.endLsn(), backup.finishedAt())),
-                        completeness.stream().map(known -> new RestorePlan.Dated(known.lsn(), known.at())),
+                        completeness.stream()
+                                .flatMap(known -> Stream.ofNullable(known.decided())
+                                        .map(decided -> new RestorePlan.Dated(decided, known.at()))),
                         // The other dates of a cluster with one member are as wrong as its clock.
                         Stream.of(new RestorePlan.Dated(lastKnownPosition(), Instant.now())))
                 .flatMap(dates -> dates)

@@ -8,6 +8,7 @@ import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.ArchiveInfo;
 import io.omnisql.backup.archive.BaseBackup;
 import io.omnisql.backup.archive.Keys;
+import io.omnisql.backup.archive.WalArchive;
 import io.omnisql.backup.archive.WalObject;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.store.ObjectStore;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The origin commits the numbers 1 to 9, each in a segment of its own, and is idle after that. It drops a database after the 2. */
 @Tag("long")
@@ -185,24 +188,51 @@ class RestorationTest {
     @Test
     void timeIsRefusedIfTheArchiveHadCommitsBeforeTheirDates(@TempDir Path location) throws IOException {
         try (ObjectStore other = ObjectStore.open(StoreSettings.of(location.toString()))) {
-            Archive copy = Archive.create(other, archive.info(), Keys.NONE);
-            for (WalObject object : archive.wal().objects()) {
-                other.put(object.key(), store.get(object.key()).orElseThrow());
-            }
             // By the cluster's time everything has happened a day earlier than by the leader's clock.
-            Instant start = backup.startedAt().minus(Duration.ofDays(1));
-            Instant end = start.plusSeconds(60);
-            try (var files = copy.writeBackup("one")) {
-                copy.commit(new BaseBackup(
-                        "one", null, 1, start, start, 1, backup.startLsn(), backup.endLsn(), 0, files.finish(), false));
-            }
-            copy.wal().putCompleteness(archive.wal().end().orElseThrow(), end);
-            RestorePlan plan = new Planner(copy, Optional.empty()).plan(new RestoreTarget.Time(end));
-            var search = new TimeSearch(TestPostgres.VERSION, plan, (RestorePlan.AtTime) plan.stop());
+            Archive copy = copyWithBackupOfYesterday(other);
+            Instant end = backup.startedAt().minus(Duration.ofHours(23));
+            WalPosition stored = archive.wal().end().orElseThrow();
+            copy.wal().putCompleteness(new WalArchive.Completeness(stored, end, stored));
 
-            assertThatThrownBy(() -> search.run(copy.wal(), (_, _, _) -> {}))
+            assertThatThrownBy(() -> positionOf(end, copy))
                     .hasMessageContainingAll("a leader's clock was wrong", "target-index");
         }
+    }
+
+    /** Slow uploads store such commits too, before the record of that date can be written. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitsAfterTheDateOfTheArchiveProveNoWrongClock(boolean isOfEarlierRelease, @TempDir Path location)
+            throws IOException {
+        try (ObjectStore other = ObjectStore.open(StoreSettings.of(location.toString()))) {
+            Archive copy = copyWithBackupOfYesterday(other);
+            Instant date = backup.startedAt().minusSeconds(60);
+            WalPosition decided = isOfEarlierRelease ? null : backup.startLsn();
+            copy.wal()
+                    .putCompleteness(
+                            new WalArchive.Completeness(archive.wal().end().orElseThrow(), date, decided));
+
+            assertThat(positionOf(afterTwo, copy)).isEqualTo(positionOf(afterTwo, archive));
+        }
+    }
+
+    private static Archive copyWithBackupOfYesterday(ObjectStore other) throws IOException {
+        Archive copy = Archive.create(other, archive.info(), Keys.NONE);
+        for (WalObject object : archive.wal().objects()) {
+            other.put(object.key(), store.get(object.key()).orElseThrow());
+        }
+        Instant start = backup.startedAt().minus(Duration.ofDays(1));
+        try (var files = copy.writeBackup("one")) {
+            copy.commit(new BaseBackup(
+                    "one", null, 1, start, start, 1, backup.startLsn(), backup.endLsn(), 0, files.finish(), false));
+        }
+        return copy;
+    }
+
+    private static WalPosition positionOf(Instant time, Archive source) throws IOException {
+        RestorePlan plan = new Planner(source, Optional.empty()).plan(new RestoreTarget.Time(time));
+        return new TimeSearch(TestPostgres.VERSION, plan, (RestorePlan.AtTime) plan.stop())
+                .run(source.wal(), (_, _, _) -> {});
     }
 
     @Test

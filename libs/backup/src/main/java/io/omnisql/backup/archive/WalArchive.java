@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The archived WAL. A cluster's history never branches, so this is one sequence of bytes, and objects that overlap agree. Thread-safe.
@@ -46,8 +47,13 @@ public final class WalArchive {
     @SuppressWarnings("ArrayRecordComponent") // Too large to copy, and never compared.
     public record Segment(String fileName, byte[] bytes, int length) {}
 
-    /** At this time the cluster had no WAL beyond this position. */
-    public record Completeness(WalPosition lsn, Instant at) {}
+    /**
+     * At this time the cluster had no WAL beyond {@code lsn}, which is archived.
+     *
+     * @param decided where the WAL ended at that time; after slow uploads {@code lsn} is later. Earlier releases do not record it
+     */
+    public record Completeness(
+            WalPosition lsn, Instant at, @Nullable WalPosition decided) {}
 
     /** An object was deleted after it was listed. */
     private static final class Vanished extends IOException {
@@ -356,7 +362,12 @@ public final class WalArchive {
 
     /** Records that the cluster had no WAL beyond the archived position at this time. */
     public void putCompleteness(WalPosition end, Instant at) throws IOException {
-        completeness.put(new Completeness(end, at));
+        putCompleteness(new Completeness(end, at, null));
+    }
+
+    /** Stores the record, which replaces those of earlier times. */
+    public void putCompleteness(Completeness known) throws IOException {
+        completeness.put(known);
     }
 
     /** An object on its way to the store, and the memory that it holds meanwhile. */

@@ -261,7 +261,8 @@ final class WalArchiver {
 
         private void recordCompleteness() throws IOException {
             if (pending != null && pending.position() <= writer.stored()) {
-                archive.putCompleteness(new WalPosition(writer.stored()), pending.at());
+                archive.putCompleteness(new WalArchive.Completeness(
+                        new WalPosition(writer.stored()), pending.at(), new WalPosition(pending.position())));
                 completeAt = pending.at();
                 completeNanos = pending.nanos();
                 pending = null;
