@@ -53,6 +53,21 @@ class CaughtErrorsTest {
             define(owner, "reads", "PERFORM random(), count(*) FROM t", "OTHERS");
             define(owner, "upserts", "PERFORM add() WHERE false", "unique_violation");
             TestCluster.execute(owner, """
+                    CREATE TABLE parted (id int) PARTITION BY LIST (id);
+                    CREATE TABLE middle PARTITION OF parted DEFAULT PARTITION BY LIST (id);
+                    CREATE UNLOGGED TABLE leaf PARTITION OF middle DEFAULT;
+                    CREATE TABLE watched (id int);
+                    CREATE FUNCTION announce() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN NOTIFY changes; RETURN NULL; END$$;
+                    CREATE TRIGGER announce AFTER INSERT ON watched EXECUTE FUNCTION announce();
+                    CREATE FUNCTION logs() RETURNS int LANGUAGE plpgsql AS $$BEGIN RETURN 1;
+                      EXCEPTION WHEN OTHERS THEN INSERT INTO cache VALUES (txid_current()); PERFORM pg_notify('a', 'b'); RAISE; END$$;
+                    CREATE FUNCTION logs_quietly() RETURNS int LANGUAGE plpgsql AS $$BEGIN RETURN 1;
+                      EXCEPTION WHEN OTHERS THEN BEGIN PERFORM add(); EXCEPTION WHEN OTHERS THEN END; RETURN 0; END$$;
+                    CREATE FUNCTION shows_state() RETURNS int LANGUAGE plpgsql AS $$BEGIN PERFORM add() WHERE false; RETURN 1;
+                      EXCEPTION WHEN unique_violation THEN RAISE NOTICE '%', SQLSTATE; RETURN 0; END$$""");
+            define(owner, "reads_partition", "PERFORM FROM parted", "OTHERS");
+            define(owner, "may_trigger", "IF false THEN INSERT INTO watched VALUES (1); END IF", "OTHERS");
+            TestCluster.execute(owner, """
                     CREATE VIEW writing AS SELECT writes();
                     CREATE FUNCTION dispatches() RETURNS int LANGUAGE plpgsql AS $$BEGIN EXECUTE 'SELECT wri' || 'tes()'; RETURN 1; END$$""");
         }
@@ -88,7 +103,9 @@ class CaughtErrorsTest {
                 "dispatches()",
                 "unread()",
                 "notifies()",
-                "reads_unlogged()"
+                "reads_unlogged()",
+                "reads_partition()",
+                "logs_quietly()"
             })
     void codeThatMayCatchTheRefusalRunsOnThePrimary(String source) throws IOException {
         try (WireClient client = open()) {
@@ -98,7 +115,7 @@ class CaughtErrorsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"reads()", "upserts()", "add()"})
+    @ValueSource(strings = {"reads()", "upserts()", "add()", "logs()", "shows_state()"})
     void otherCodeTriesTheStandby(String source) throws IOException {
         try (WireClient client = open()) {
             assertThat(runsOnPrimary(client, source)).isFalse();
@@ -106,7 +123,14 @@ class CaughtErrorsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"writes(), T D[0]", "draws(), T D[0]", "notifies(), E[0A000", "reads_unlogged(), E[0A000"})
+    @CsvSource({
+        "writes(), T D[0]",
+        "draws(), T D[0]",
+        "logs(), T D[1]",
+        "may_trigger(), T D[1]",
+        "notifies(), E[0A000",
+        "reads_unlogged(), E[0A000"
+    })
     void readOnlyBlockRefusesOnlyCodeThatWouldSucceedOnThePrimary(String call, String answer) throws IOException {
         try (WireClient client = open()) {
             client.run("BEGIN READ ONLY");

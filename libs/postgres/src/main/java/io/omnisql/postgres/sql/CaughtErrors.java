@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Finds the stored code whose exception handler may catch the error with which a standby refuses something. The node then sees no error, so
@@ -44,9 +43,16 @@ final class CaughtErrors {
             "feature_not_supported",
             "object_not_in_prerequisite_state");
 
-    private final Set<Integer> catching = new HashSet<>();
-    private final Set<Integer> writing = calls(WRITING_FUNCTIONS);
-    private final Set<Integer> needingPrimary = calls(PRIMARY_FUNCTIONS);
+    /** These words stand for a refused statement in the text itself. */
+    private static final int WRITE = Words.code("\0write");
+
+    private static final int PRIMARY_STATEMENT = Words.code("\0primary");
+
+    /** For each word whose code has such a handler, the words that the handler may enclose. */
+    private final Map<Integer, Set<Integer>> enclosed = new HashMap<>();
+
+    private final Set<Integer> writing = calls(WRITING_FUNCTIONS, WRITE);
+    private final Set<Integer> needingPrimary = calls(PRIMARY_FUNCTIONS, PRIMARY_STATEMENT);
 
     /** Code that may run any other code. */
     private final Set<Integer> dynamic = new HashSet<>();
@@ -54,32 +60,54 @@ final class CaughtErrors {
     /** Notes a text behind this word. */
     void add(int word, Source source) {
         List<String> tokens = source.tokens();
-        boolean hasHandler = false;
+        int handler = lastHandler(tokens);
         for (int i = 0; i < tokens.size(); i++) {
             String token = tokens.get(i);
             String previous = i == 0 ? "" : tokens.get(i - 1);
-            hasHandler |= previous.equals("exception") && token.equals("when");
-            if (hasHandler && CONDITIONS.contains(token)) {
-                catching.add(word);
-            }
             boolean isVerb = source.beginsStatement(i);
             boolean locksRows = token.equals("share") && (previous.equals("for") || previous.equals("key"));
+            int named = token.equals("(") ? Words.code(previous) | Words.CALLED : Words.code(token);
+            encloseIf(i < handler, word, named);
             if (locksRows || Source.WRITES.contains(token) || (isVerb && WRITING_STATEMENTS.contains(token))) {
                 writing.add(word);
+                encloseIf(i < handler, word, WRITE);
             }
             if (token.equals("execute")) { // A footprint keeps only its first reason.
                 addUnknown(word, Pin.Reason.DYNAMIC_SQL);
             }
             if (isVerb && PRIMARY_STATEMENTS.contains(token)) {
                 needingPrimary.add(word);
+                encloseIf(i < handler, word, PRIMARY_STATEMENT);
             }
         }
     }
 
-    /** Notes code that pins for this reason. */
+    private void encloseIf(boolean isEnclosed, int word, int named) {
+        if (isEnclosed) {
+            enclosed.computeIfAbsent(word, _ -> new HashSet<>()).add(named);
+        }
+    }
+
+    /** The index of the last EXCEPTION before a condition that covers a refusal, or 0. No error of the code after it is caught here. */
+    private static int lastHandler(List<String> tokens) {
+        int exception = 0;
+        int last = 0;
+        for (int i = 1; i < tokens.size(); i++) {
+            String previous = tokens.get(i - 1);
+            if (previous.equals("exception") && tokens.get(i).equals("when")) {
+                exception = i - 1;
+            } else if ((previous.equals("when") || previous.equals("or")) && CONDITIONS.contains(tokens.get(i))) {
+                last = exception;
+            }
+        }
+        return last;
+    }
+
+    /** Notes code that pins for this reason. Any handler of that word may enclose it. */
     void addUnknown(int word, Pin.Reason reason) {
         if (reason != Pin.Reason.COMPUTED_SETTING) {
             writing.add(word);
+            encloseIf(enclosed.containsKey(word), word, WRITE);
         }
         if (reason == Pin.Reason.DYNAMIC_SQL || reason == Pin.Reason.UNREAD_CODE) {
             dynamic.add(word);
@@ -103,23 +131,26 @@ final class CaughtErrors {
         return found;
     }
 
-    private Set<Integer> catchersOf(Set<Integer> refused, Map<Integer, Set<Integer>> users) {
+    /** It skips the code that only a write runs, such as a trigger. The write itself is refused first, also in a primary's READ ONLY block. */
+    private List<Integer> catchersOf(Set<Integer> refused, Map<Integer, Set<Integer>> users) {
         Set<Integer> reaching = new HashSet<>();
         Deque<Integer> due = new ArrayDeque<>(refused);
         while (!due.isEmpty()) {
             int word = due.remove();
-            if (reaching.add(word)) {
-                due.add(word | Words.WRITTEN);
+            if ((word & Words.WRITTEN) == 0 && reaching.add(word)) {
                 due.addAll(users.getOrDefault(word, Set.of()));
+                due.addAll(users.getOrDefault(word | Words.WRITTEN, Set.of()));
             }
         }
-        reaching.retainAll(catching);
-        return reaching;
+        return enclosed.entrySet().stream()
+                .filter(code -> code.getValue().stream().anyMatch(reaching::contains))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
-    private static Set<Integer> calls(Set<String> functions) {
-        return functions.stream()
-                .map(name -> Words.code(name) | Words.CALLED)
-                .collect(Collectors.toCollection(HashSet::new));
+    private static Set<Integer> calls(Set<String> functions, int statement) {
+        Set<Integer> words = new HashSet<>(Set.of(statement));
+        functions.forEach(name -> words.add(Words.code(name) | Words.CALLED));
+        return words;
     }
 }

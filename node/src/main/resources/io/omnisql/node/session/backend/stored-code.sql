@@ -57,7 +57,9 @@ definition (name, use, source) AS (
   -- For CaughtErrors, "insert" stands for a write, and "notify" for anything else that a standby refuses.
   UNION ALL SELECT proname, 'CALL', 'insert' FROM pg_proc
     WHERE oid < 16384 AND provolatile = 'v' AND proname !~ 'random|uuid|^(clock_timestamp|timeofday|set_config|pg_sleep.*)$'
-  UNION ALL SELECT relname, 'ANY', 'notify' FROM pg_class WHERE relpersistence = 'u' AND relkind IN ('r', 'S')
+  UNION ALL SELECT relname, 'ANY', 'notify' FROM pg_class WHERE oid IN (
+    WITH RECURSIVE unlogged (id) AS (SELECT oid FROM pg_class WHERE relpersistence = 'u' AND relkind IN ('r', 'S')
+      UNION SELECT inhparent FROM pg_inherits JOIN unlogged ON id = inhrelid) TABLE unlogged)
   UNION ALL SELECT routine.proname, use, 'insert; exception when others'
     FROM routine JOIN pg_proc USING (oid) JOIN pg_language l ON l.oid = prolang WHERE lanispl AND source IS NULL
   -- PostgreSQL records no dependency on a built-in function. Only calls of set_config are turned into SQL, because that locks their tables.
