@@ -154,6 +154,7 @@ class PartialFailureIT {
             });
         }
         assertThat(leader.logFile()).content().contains("far slower than those of its followers");
+        leader.stop(); // Until it restarts, no leader of a later test would choose it as a successor.
     }
 
     @Test
