@@ -10,7 +10,6 @@ import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.decided.LogPoint;
-import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
@@ -24,6 +23,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
@@ -44,7 +44,7 @@ record LedCluster(BackupParts parts, Primary primary, BackupCalls calls) impleme
     /** The creator of the first timeline is random, so a fresh or restored cluster never writes into the archive of another. */
     @Override
     public ArchiveInfo archiveInfo() {
-        Timeline first = decided().timelines().getFirst();
+        var first = decided().timelines().getFirst();
         return new ArchiveInfo(
                 ArchiveInfo.VERSION,
                 parts.clusterUid() + "_"
@@ -69,9 +69,17 @@ record LedCluster(BackupParts parts, Primary primary, BackupCalls calls) impleme
     public Map<Integer, String> histories() {
         LogPoint point = decided();
         return point.timelines().stream()
-                .map(Timeline::id)
+                .map(timeline -> timeline.id())
                 .filter(id -> id > 1)
                 .collect(Collectors.toMap(id -> id, point::history));
+    }
+
+    @Override
+    public Optional<Timeline> timeline() {
+        var last = decided().timelines().getLast();
+        return lasts() && last.isCreatedAt(calls.self())
+                ? Optional.of(new Timeline(last.id(), last.start()))
+                : Optional.empty();
     }
 
     @Override

@@ -100,7 +100,8 @@ final class Planner {
                 : Optional.of("the archive does not reach " + time
                         + ": no later transaction is in its WAL, which ends at about " + wal.completeUntil()
                         + gapAfter(wal));
-        return new RestorePlan(backup, wal.end(), new RestorePlan.AtTime(time, missing, datesSince(backup)));
+        var stop = new RestorePlan.AtTime(time, missing, datesSince(backup), LeaderClocks.read(archive.wal()));
+        return new RestorePlan(backup, wal.end(), stop);
     }
 
     /** A date before that of the backup says nothing about later WAL, or comes from a clock that was behind. */

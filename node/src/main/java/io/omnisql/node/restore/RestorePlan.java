@@ -27,8 +27,9 @@ record RestorePlan(BaseBackup backup, WalPosition end, Stop stop) {
      *
      * @param ifMissing empty if the WAL is complete until then, so that no later commit is needed
      * @param dates what the archive knows about the age of its WAL
+     * @param clocks translates the dates in the WAL to the cluster's time
      */
-    record AtTime(Instant time, Optional<String> ifMissing, List<Dated> dates) implements Stop {}
+    record AtTime(Instant time, Optional<String> ifMissing, List<Dated> dates, LeaderClocks clocks) implements Stop {}
 
     /** The WAL before this position existed at this time, by other clocks than the leader's alone. */
     record Dated(WalPosition end, Instant time) {}

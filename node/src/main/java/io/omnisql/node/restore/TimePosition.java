@@ -3,6 +3,7 @@ package io.omnisql.node.restore;
 import static io.omnisql.base.time.ClusterTime.TOLERANCE;
 
 import io.omnisql.backup.archive.BaseBackup;
+import io.omnisql.backup.archive.ClockOffset;
 import io.omnisql.node.replication.wal.TimeListener;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides where a restore to a time ends: after the last transaction before the first one that ended later. Their dates come from the
- * clock of one leader, so it checks them against those that follow, and against the archive's own. Positions are in bytes.
+ * clock of one leader, so it corrects them by the recorded offset. Not every leader can record one, so it also checks them against those
+ * that follow, and against the archive's own. Positions are in bytes.
  */
 final class TimePosition implements TimeListener {
     private final BaseBackup backup;
@@ -93,20 +95,23 @@ final class TimePosition implements TimeListener {
     }
 
     @Override
-    public void ended(int transaction, Instant time) {
+    public void ended(int transaction, Instant date) {
         long end = recordEnd.getAsLong();
+        ClockOffset offset = target.clocks().at(end);
+        Instant earliest = offset.earliest(date);
+        Instant latest = offset.latest(date);
         drops.remove(transaction);
         if (later != null) {
-            if (time.isBefore(later.time.minus(TOLERANCE)) && !isBehind(time) && isFirstOrEarlier(time)) {
+            if (latest.isBefore(later.time.minus(TOLERANCE)) && !isBehind(latest) && isFirstOrEarlier(latest)) {
                 uncertain = end;
             }
-        } else if (!time.isAfter(target.time())) {
-            keep(time);
-        } else if (isAhead(end, time)) {
+        } else if (!latest.isAfter(target.time())) {
+            keep(earliest, latest);
+        } else if (!earliest.isAfter(target.time()) || isAhead(end, earliest)) {
             uncertain = end;
             keepIfWithinBackup();
         } else {
-            later = new Later(end, time);
+            later = new Later(end, earliest);
         }
     }
 
@@ -116,9 +121,10 @@ final class TimePosition implements TimeListener {
     }
 
     @Override
-    public void prepared(Instant time) {
-        if (later == null && !time.isAfter(target.time())) {
-            keep(time);
+    public void prepared(Instant date) {
+        ClockOffset offset = target.clocks().at(recordEnd.getAsLong());
+        if (later == null && !offset.latest(date).isAfter(target.time())) {
+            keep(offset.earliest(date), offset.latest(date));
         }
     }
 
@@ -137,12 +143,12 @@ final class TimePosition implements TimeListener {
     }
 
     /** A credible date also settles the uncertain transactions before it. */
-    private void keep(Instant time) {
-        if (uncertain > Math.max(kept, consistent()) && isBehind(time)) {
+    private void keep(Instant earliest, Instant latest) {
+        if (uncertain > Math.max(kept, consistent()) && isBehind(latest)) {
             uncertain = recordEnd.getAsLong();
             return;
         }
-        drops.replaceAll((_, since) -> Collections.min(List.of(since, time)));
+        drops.replaceAll((_, since) -> Collections.min(List.of(since, earliest)));
         keepRecord();
     }
 

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.ArchiveInfo;
 import io.omnisql.backup.archive.BaseBackup;
+import io.omnisql.backup.archive.ClockOffset;
+import io.omnisql.backup.archive.ClockRecords;
 import io.omnisql.backup.archive.Keys;
 import io.omnisql.backup.archive.WalArchive;
 import io.omnisql.backup.archive.WalObject;
@@ -26,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -196,6 +199,37 @@ class RestorationTest {
 
             assertThatThrownBy(() -> positionOf(end, copy))
                     .hasMessageContainingAll("a leader's clock was wrong", "target-index");
+        }
+    }
+
+    /** The WAL is new, so a clock that was further behind would put its commits into the future. */
+    @ParameterizedTest
+    @ValueSource(longs = {300_000, -9_000})
+    void timeIsThatOfTheClusterWhileTheLeadersClockIsSteadilyWrong(long aheadMillis, @TempDir Path location)
+            throws IOException {
+        try (ObjectStore other = ObjectStore.open(StoreSettings.of(location.toString()))) {
+            Archive copy = copyWithBackupOfYesterday(other);
+            var offset = new ClockOffset(aheadMillis, aheadMillis);
+            copy.wal().clocks().put(new ClockRecords.Entry(1, 1, backup.startLsn(), offset));
+            WalPosition stored = archive.wal().end().orElseThrow();
+            copy.wal().putCompleteness(new WalArchive.Completeness(stored, idle.minusMillis(aheadMillis), stored));
+
+            assertThat(positionOf(afterTwo.minusMillis(aheadMillis), copy)).isEqualTo(positionOf(afterTwo, archive));
+        }
+    }
+
+    @Test
+    void offsetOfAClockEndsWithItsTimelineOrAnEntryThatReplacesIt(@TempDir Path location) throws IOException {
+        try (ObjectStore other = ObjectStore.open(StoreSettings.of(location.toString()))) {
+            WalArchive wal = Archive.create(other, archive.info(), Keys.NONE).wal();
+            var ahead = new ClockOffset(60_000, 60_000);
+            wal.putHistories(Map.of(3, "1\t0/100\treason\n2\t0/200\treason\n"));
+            wal.clocks().put(new ClockRecords.Entry(2, 1, new WalPosition(0x180), new ClockOffset(-60_000, 0)));
+            wal.clocks().put(new ClockRecords.Entry(2, 2, new WalPosition(0x100), ahead));
+
+            assertThat(List.of(0x100L, 0x108L, 0x200L, 0x208L))
+                    .map(LeaderClocks.read(wal)::at)
+                    .containsExactly(ClockOffset.NONE, ahead, ahead, ClockOffset.NONE);
         }
     }
 

@@ -3,6 +3,7 @@ package io.omnisql.node.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.backup.archive.BaseBackup;
+import io.omnisql.backup.archive.ClockOffset;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.node.restore.TimePosition.Found;
 import io.omnisql.node.restore.TimePosition.Uncertain;
@@ -10,7 +11,9 @@ import io.omnisql.node.restore.TimePosition.WithinBackup;
 import io.omnisql.node.restore.TimePosition.WithinDrop;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -30,9 +33,18 @@ class TimePositionTest {
     }
 
     private static TimePosition.Result at(int minute, String wal) {
+        return at(minute, wal, Map.of());
+    }
+
+    private static ClockOffset ahead(int minMinutes, int maxMinutes) {
+        return new ClockOffset(60_000L * minMinutes, 60_000L * maxMinutes);
+    }
+
+    private static TimePosition.Result at(int minute, String wal, Map<Long, ClockOffset> offsets) {
         var end = new AtomicLong();
-        var position =
-                new TimePosition(BACKUP, new RestorePlan.AtTime(minute(minute), Optional.empty(), DATES), end::get);
+        var clocks = new LeaderClocks(new TreeMap<>(offsets));
+        var position = new TimePosition(
+                BACKUP, new RestorePlan.AtTime(minute(minute), Optional.empty(), DATES, clocks), end::get);
         for (String word : wal.split(" ", -1)) {
             if (end.getAndIncrement() >= position.neededEnd()) {
                 break;
@@ -53,6 +65,26 @@ class TimePositionTest {
         assertThat(at(30, "1 2 20 30 40 50")).isEqualTo(new Found(4));
         assertThat(at(15, "1 2 20")).isEqualTo(new Found(2));
         assertThat(at(5, "1 8 20")).isEqualTo(new WithinBackup());
+    }
+
+    @Test
+    void recordedOffsetsCorrectTheDates() {
+        assertThat(at(30, "16 17 35 45 55", Map.of(0L, ahead(15, 15)))).isEqualTo(new Found(4));
+        assertThat(at(30, "-14 -13 5 15 25 35", Map.of(0L, ahead(-15, -15)))).isEqualTo(new Found(4));
+        assertThat(at(35, "1 2 20 9030 9040 50", Map.of(3L, ahead(9000, 9000), 5L, ClockOffset.NONE)))
+                .as("between two right leaders")
+                .isEqualTo(new Found(4));
+    }
+
+    @Test
+    void offsetThatIsNotKnownExactlyRefusesOnlyTheTimesThatDependOnIt() {
+        Map<Long, ClockOffset> offsets = Map.of(3L, ahead(0, 15), 5L, ahead(15, 15));
+        String wal = "1 2 20 40 56 65";
+
+        assertThat(at(24, wal, offsets)).isEqualTo(new Found(3));
+        assertThat(at(30, wal, offsets)).isEqualTo(new Uncertain(3, 4));
+        assertThat(at(45, wal, offsets)).isEqualTo(new Uncertain(4, 5));
+        assertThat(at(50, wal, offsets)).isEqualTo(new Found(6));
     }
 
     @Test

@@ -34,6 +34,7 @@ public final class WalArchive {
 
     private final ObjectStore store;
     private final CompletenessRecords completeness;
+    private final ClockRecords clocks;
     private final String folder;
     private final String timelines;
     private final Encoding encoding;
@@ -67,6 +68,7 @@ public final class WalArchive {
     WalArchive(ObjectStore store, String root, Encoding encoding) {
         this.store = store;
         this.completeness = new CompletenessRecords(store, root);
+        this.clocks = new ClockRecords(store, root);
         this.folder = root + "wal/";
         this.timelines = root + "timelines/";
         this.encoding = encoding;
@@ -180,6 +182,11 @@ public final class WalArchive {
     /** What the leader has last recorded; it does so every few seconds. Empty if that is missing or damaged. */
     public Optional<Completeness> completeness() throws IOException {
         return completeness.newest();
+    }
+
+    /** What the leaders have recorded about their clocks. */
+    public ClockRecords clocks() {
+        return clocks;
     }
 
     private static List<WalObject> withoutContained(List<WalObject> sorted) {
@@ -405,12 +412,18 @@ public final class WalArchive {
     void prune(LongPredicate isExpired, ClusterTime time) throws IOException {
         var deletions = new Deletions(store);
         List<String> folders = folders();
+        Optional<WalPosition> firstKept = Optional.empty();
         try (var listings =
                 new Prefetch<String, List<WalObject>>(folders.iterator(), PARALLEL_LISTINGS, this::objectsIn)) {
             for (String name : folders) {
                 String path = folder + name + "/";
                 long lastSegment = (Long.parseLong(name, 16) + 1) * WalObject.SEGMENTS_PER_FOLDER - 1;
-                if (deletions.tryDelete(unneeded(listings.next(), isExpired))
+                List<WalObject> objects = listings.next();
+                firstKept = firstKept.or(() -> objects.stream()
+                        .map(WalObject::start)
+                        .filter(start -> !isExpired.test(start.segment()))
+                        .findFirst());
+                if (deletions.tryDelete(unneeded(objects, isExpired))
                         && isExpired.test(lastSegment)
                         && store.list(path).isEmpty()) {
                     boolean _ = deletions.tryDelete(List.of(path));
@@ -418,6 +431,9 @@ public final class WalArchive {
             }
         }
         completeness.prune(time);
+        if (firstKept.isPresent()) {
+            clocks.prune(firstKept.get());
+        }
     }
 
     private static List<String> unneeded(List<WalObject> sorted, LongPredicate isExpired) {

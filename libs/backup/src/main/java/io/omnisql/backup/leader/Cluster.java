@@ -6,9 +6,13 @@ import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 
 /** The cluster during one term of its leader. Thread-safe. Positions are in bytes, and every wait has a deadline. */
 public interface Cluster {
+    /** One of PostgreSQL's timelines, which begins at {@code start}. */
+    record Timeline(int id, long start) {}
+
     /** Describes the cluster's archive. */
     ArchiveInfo archiveInfo();
 
@@ -20,6 +24,9 @@ public interface Cluster {
 
     /** The history files of the decided timelines, by timeline. */
     Map<Integer, String> histories();
+
+    /** The timeline that the leader writes; empty when the term has ended. Does not block. */
+    Optional<Timeline> timeline();
 
     /** The end of the decided WAL. */
     long decidedPosition();

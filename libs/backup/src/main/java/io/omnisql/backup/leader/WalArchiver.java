@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.Catalog;
+import io.omnisql.backup.archive.ClockOffset;
 import io.omnisql.backup.archive.IncompatibleArchive;
 import io.omnisql.backup.archive.Keys;
 import io.omnisql.backup.archive.WalArchive;
@@ -12,11 +13,13 @@ import io.omnisql.backup.archive.WalObject;
 import io.omnisql.backup.archive.WalPosition;
 import io.omnisql.backup.archive.WalWriter;
 import io.omnisql.backup.store.ObjectStore;
+import io.omnisql.base.time.ClusterTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -63,6 +66,8 @@ final class WalArchiver {
     private volatile long awaitedNanos = completeNanos;
     private volatile @Nullable Problem problem;
     private @Nullable Stream stream; // Null after a failure. Only for the thread that archives.
+    private @Nullable ClockRecorder clock; // Null until the cluster's time is known. Only for that thread.
+    private long inherited = -1; // Where the archive ended when the store first answered. Only for that thread.
 
     /** The end of the WAL at a moment, which is given as a date for the archive and by {@link System#nanoTime}. */
     private record Mark(long position, Instant at, long nanos) {}
@@ -139,6 +144,7 @@ final class WalArchiver {
     private void round() {
         Problem before = problem;
         try {
+            compareClocks();
             if (stream == null) {
                 stream = open();
             }
@@ -162,6 +168,29 @@ final class WalArchiver {
         }
     }
 
+    /** Needs no store, so that a change during its outage is recorded later. */
+    private void compareClocks() {
+        long decided = cluster.decidedPosition();
+        ClusterTime time = cluster.time(Duration.ZERO);
+        Instant own = Instant.now();
+        var reading = new ClockRecorder.Reading(decided, ClockOffset.of(own, time), own, System.nanoTime());
+        Optional<Cluster.Timeline> timeline = cluster.timeline();
+        if (!time.isConfirmed() || timeline.isEmpty()) {
+            return;
+        }
+        if (clock == null) {
+            clock = new ClockRecorder(timeline.get(), reading);
+        } else {
+            clock.observe(reading);
+        }
+    }
+
+    /** The earliest time that it may be. A date that is too late would promise a restore more than the archive has. */
+    private Instant earliestTime() {
+        ClusterTime time = cluster.time(Duration.ZERO);
+        return time.isConfirmed() ? time.reached() : Collections.min(List.of(Instant.now(), time.now()));
+    }
+
     private Stream open() throws IOException {
         WalArchive archive = Archive.create(store, cluster.archiveInfo(), keys).wal();
         long end = archive.end().map(WalPosition::bytes).orElse(0L);
@@ -171,6 +200,7 @@ final class WalArchiver {
             throw new IncompatibleArchive("The archive has WAL up to " + new WalPosition(end)
                     + ", which this cluster has not written; choose another location");
         }
+        inherited = inherited < 0 ? end : inherited;
         long start = Math.max(end, newRunStart);
         if (start == 0 || start < reader.start()) {
             start = WalPosition.nextSegmentStart(decided);
@@ -218,9 +248,11 @@ final class WalArchiver {
 
         /** Returns whether the archive has caught up with this round or an earlier one. Slow uploads go on into the next round. */
         boolean storeDecided() throws IOException {
+            if (clock != null) { // First, so that a restore finds the offset of the WAL that follows.
+                clock.store(archive.clocks(), inherited);
+            }
             long now = System.nanoTime();
-            // A date that is too late would promise a restore more than the archive has.
-            Instant date = Collections.min(List.of(Instant.now(), cluster.time().now()));
+            Instant date = earliestTime();
             boolean isDue = now - completeNanos >= COMPLETENESS_PERIOD.toNanos() || awaitedNanos - completeNanos > 0;
             // A deposed leader must not claim that the cluster had no more WAL.
             if (pending == null && isDue && cluster.confirmLeadership()) {

@@ -126,6 +126,20 @@ class WalArchiveTest {
     }
 
     @Test
+    void pruningKeepsTheOffsetsOfTheWalThatStays() throws IOException {
+        write(writer(START, START), 1, START + SEGMENT + 100, 10);
+        for (long from : List.of(START, START + 8, START + SEGMENT + 8)) {
+            wal.clocks().put(new ClockRecords.Entry(1, from, new WalPosition(from), new ClockOffset(-60_000, 0)));
+        }
+
+        wal.prune(segment -> segment == 255, ClusterTime.agreed(Instant.now()));
+
+        assertThat(wal.clocks().list())
+                .map(entry -> entry.from().bytes())
+                .containsExactly(START + 8, START + SEGMENT + 8);
+    }
+
+    @Test
     void pruningKeepsOnlyTheNewestRecordsOfCompleteness() throws IOException {
         Instant hour = Instant.parse("2020-01-01T12:00:00Z");
         for (int second = -2; second <= 25; second++) {
