@@ -33,9 +33,9 @@ final class Errors {
             "the write was committed, but its result was lost with the leader",
             "Do not repeat the write.");
     static final SqlError CATCHES_STANDBY_ERROR = SqlError.withHint(
-            SqlState.FEATURE_NOT_SUPPORTED,
+            SqlState.SERIALIZATION_FAILURE,
             "a READ ONLY transaction on a follower cannot run a function that may catch an error which only a standby raises",
-            "Set omnisql.read_level to leader before the transaction.");
+            "Repeat the transaction. The transaction blocks of this session now run on the leader.");
     static final SqlError TOO_MANY_STATEMENTS = SqlError.withHint(
             SqlState.OUT_OF_MEMORY,
             "prepared statements use all memory that this node allows for them",

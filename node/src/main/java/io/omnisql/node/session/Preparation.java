@@ -102,6 +102,9 @@ final class Preparation {
      */
     Future<Result> start(@Nullable Target block) {
         attempt = Promise.promise();
+        if (block == null && state.keepsBlocksOnPrimary() && request.executed().stream().anyMatch(statement -> statement.kind() == Statement.Kind.BEGIN)) {
+            requirePrimary();
+        }
         switch (route(request, block == null ? null : block.site())) {
             case Route.Refuse(SqlError error) -> attempt.complete(new Refused(error));
             case Route.Wait(ClientSettings settings) -> awaitServer(settings);
@@ -148,7 +151,7 @@ final class Preparation {
         return refusal == null ? route : new Route.Refuse(refusal);
     }
 
-    /** The error for a part that cannot leave the standby, if it needs the primary. A pin lets the client's next attempt succeed. */
+    /** The error for a part that cannot leave the standby, if it needs the primary. The client's next attempt then runs there. */
     private @Nullable SqlError refusalAtStandby(Request part) {
         Footprint reached = state.footprintAtStandby(part.executed());
         Footprint footprint = state.isPinning() ? reached : Footprint.NONE;
@@ -158,6 +161,7 @@ final class Preparation {
             return Errors.needsPrimary(pin);
         }
         if (reached.traits().contains(Trait.CATCHES_STANDBY_ERROR) && !replication.isReadReplica()) {
+            state.keepBlocksOnPrimary();
             return Errors.CATCHES_STANDBY_ERROR;
         }
         return footprint.traits().contains(Trait.ADVISORY_LOCK)

@@ -128,14 +128,30 @@ class CaughtErrorsTest {
         "draws(), T D[0]",
         "logs(), T D[1]",
         "may_trigger(), T D[1]",
-        "notifies(), E[0A000",
-        "reads_unlogged(), E[0A000"
+        "notifies(), E[40001",
+        "reads_unlogged(), E[40001"
     })
     void readOnlyBlockRefusesOnlyCodeThatWouldSucceedOnThePrimary(String call, String answer) throws IOException {
         try (WireClient client = open()) {
             client.run("BEGIN READ ONLY");
 
             assertThat(client.query("SELECT " + call)).startsWith(answer);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"on", "off"})
+    void refusedBlockSucceedsAtTheNextAttemptAndPinsNothing(String pinning) throws IOException {
+        try (WireClient client = cluster.open(2, "omnisql.read_level=local", "omnisql.pinning=" + pinning)) {
+            client.run("BEGIN READ ONLY");
+            assertThat(client.query("SELECT reads_unlogged()")).startsWith("E[40001");
+
+            client.run("ROLLBACK", "SET work_mem = '5MB'", "BEGIN READ ONLY");
+
+            assertThat(client.value("SELECT reads_unlogged()")).isEqualTo("1");
+            client.run("COMMIT");
+            assertThat(client.value("SHOW omnisql.pinned")).isEqualTo("no");
+            assertThat(runsOnPrimary(client, "abs(1)")).isFalse();
         }
     }
 

@@ -70,6 +70,7 @@ public final class SessionState {
     /** The site that may run such code: the leader, or the standby of a read replica. */
     private Site home = Site.LEADER;
 
+    private boolean keepsBlocksOnPrimary;
     private boolean isSurveyMissing;
     private boolean isStateLost;
     private @Nullable Target last;
@@ -228,6 +229,16 @@ public final class SessionState {
     /** Whether code with unknown effects pins this session. */
     public boolean isPinning() {
         return settings.isPinning();
+    }
+
+    /** A standby could not finish a READ ONLY block. Unlike a pin, this stands for no state, so the session still survives its server. */
+    public void keepBlocksOnPrimary() {
+        keepsBlocksOnPrimary = true;
+    }
+
+    /** Whether transaction blocks must begin on the primary. That lasts beyond DISCARD ALL, which a pool may send before the retry. */
+    public boolean keepsBlocksOnPrimary() {
+        return keepsBlocksOnPrimary;
     }
 
     /** Whether the session must end, because it has state at a server that it cannot use for all requests any more. */
