@@ -1,6 +1,7 @@
 package io.omnisql.router;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
@@ -68,6 +69,25 @@ class KeyedWritesIT {
     private static void create(String table) throws SQLException {
         router.execute(
                 "CREATE TABLE " + table + " (key int, state state DEFAULT 'open', id uuid DEFAULT gen_random_uuid())");
+    }
+
+    @Test
+    void keyCountsWithTheSettingsOfItsSession() throws SQLException {
+        List<String> first = sellWith("-c app.tenant=a -c search_path=a,public");
+
+        assertThat(sellWith("", "SET app.tenant = 'a'", "SET search_path = a, public", "SET app.other = ''"))
+                .isEqualTo(first);
+        assertThatThrownBy(() -> sellWith("-c search_path=a,public", "SET app.tenant = 'b'"))
+                .hasFieldOrPropertyWithValue("SQLState", "22023");
+        assertThatThrownBy(() -> sellWith("-c app.tenant=a")).hasFieldOrPropertyWithValue("SQLState", "22023");
+    }
+
+    private static List<String> sellWith(String options, String... settings) throws SQLException {
+        try (Connection till = router.connect(Map.of("user", "till", "password", "till", "options", options))) {
+            TestCluster.execute(till, settings);
+            TestCluster.execute(till, "SET omnisql.idempotency_key = 'order-1'");
+            return TestCluster.query(till, "INSERT INTO ticket VALUES (170) RETURNING id");
+        }
     }
 
     @Test

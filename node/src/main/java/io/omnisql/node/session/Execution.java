@@ -9,6 +9,7 @@ import io.omnisql.node.session.backend.RequestContent;
 import io.omnisql.node.session.backend.Script;
 import io.omnisql.node.session.backend.Server;
 import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.SettingsProbe;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
 import io.omnisql.node.session.leader.BackendErrors;
@@ -273,10 +274,11 @@ final class Execution {
 
     private void runKeyed(Route.Run run, Target target) {
         var content = new RequestContent(request, state.statements().all(), state.dialect());
+        var probe = new SettingsProbe(session.startup().settingNames(), state, request.executed());
         Exchange exchange = announced(target);
         String key = Objects.requireNonNull(run.settings().idempotencyKey());
         var write = new KeyedWrite(session.targets(), target, request, key, start(run, effects, request));
-        Future<List<Buffer>> answers = write.run(effects.mayCommit(), content);
+        Future<List<Buffer>> answers = write.run(effects.mayCommit(), content, probe);
         await(new Calling(target), answers, answered -> {
             if (answered.succeeded()) {
                 usesKey = write.hasUsedKey();

@@ -102,7 +102,9 @@ final class Preparation {
      */
     Future<Result> start(@Nullable Target block) {
         attempt = Promise.promise();
-        if (block == null && state.keepsBlocksOnPrimary() && request.executed().stream().anyMatch(statement -> statement.kind() == Statement.Kind.BEGIN)) {
+        if (block == null
+                && state.keepsBlocksOnPrimary()
+                && request.executed().stream().anyMatch(statement -> statement.kind() == Statement.Kind.BEGIN)) {
             requirePrimary();
         }
         switch (route(request, block == null ? null : block.site())) {

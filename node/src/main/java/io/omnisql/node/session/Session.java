@@ -103,6 +103,10 @@ final class Session implements Link.Listener, Target.Owner {
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
     }
 
+    Startup startup() {
+        return startup;
+    }
+
     Shared shared() {
         return shared;
     }

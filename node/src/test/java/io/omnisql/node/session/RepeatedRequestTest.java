@@ -19,6 +19,7 @@ import java.sql.Timestamp;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A used idempotency key returns its result to the same request in any form, and to no other request. */
 @Timeout(60)
@@ -52,7 +54,15 @@ class RepeatedRequestTest {
         try (Connection owner = postgres.connect()) {
             TestCluster.execute(owner, """
                     CREATE TABLE t (id serial, n int, v text, at timestamptz, amount numeric, tags int[]);
-                    CREATE FUNCTION add(int) RETURNS int LANGUAGE sql AS 'INSERT INTO t (n) VALUES ($1) RETURNING id'""");
+                    CREATE FUNCTION add(int) RETURNS int LANGUAGE sql AS 'INSERT INTO t (n) VALUES ($1) RETURNING id';
+                    CREATE FUNCTION set_context(text) RETURNS text LANGUAGE sql AS $$SELECT set_config('app.' || 'tenant', $1, false)$$""");
+        }
+        asSuperuser("CREATE ROLE other; GRANT ALL ON t, t_id_seq TO other; GRANT other TO " + TestCluster.ROLE);
+    }
+
+    private static void asSuperuser(String sql) throws SQLException {
+        try (Connection superuser = postgres.connectAsSuperuser(TestCluster.DATABASE)) {
+            TestCluster.execute(superuser, sql);
         }
     }
 
@@ -206,14 +216,148 @@ class RepeatedRequestTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '@', quoteCharacter = '`', textBlock = """
+            SET app.tenant = 'a'                        @ SET app.tenant = 'b'
+            SELECT set_config('app.tenant', 'a', false) @ SELECT
+            SELECT                                      @ SET app.tenant = 'b'
+            SET app.tenant = 'a'                        @ SET app.other = 'a'
+            SET search_path = a, public                 @ SET search_path = "A", public
+            SELECT                                      @ SET ROLE other
+            """)
+    void otherSettingsAreRefused(String used, String other) {
+        first.run(used);
+        second.run(other);
+        assertThat(first.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+
+        assertThat(second.prepared(INSERT, "7", "a")).startsWith(REFUSED).endsWith("Z[I]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '@', quoteCharacter = '`', textBlock = """
+            SET app.tenant = 'a'                  @ SELECT set_config('App.Tenant', 'a', false)
+            SET app.tenant = ''                   @ SELECT
+            SET search_path = "a", public         @ SELECT set_config('search_path', 'A,"public"', false)
+            SET application_name = 'a'            @ SET statement_timeout = '1min'
+            SET omnisql.timeout = '1min'          @ SET omnisql_shard.range = '7'
+            SET ROLE other                        @ SELECT set_config('role', 'other', false)
+            """)
+    void sameSettingsAndUnrelatedOnesDoNotCount(String used, String other) {
+        first.run(used);
+        second.run(other);
+        assertThat(first.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+
+        assertThat(second.prepared(INSERT, "7", "a")).startsWith("1 2").contains(FIRST_RESULT);
+    }
+
+    private String attempt(String... startup) throws IOException {
+        try (WireClient client = cluster.open(2, startup)) {
+            client.run(setKey);
+            return client.prepared(INSERT, "7", "a");
+        }
+    }
+
+    @Test
+    void settingCountsFromStartupAndFromTheDefaultsOfTheRole() throws Exception {
+        assertThat(attempt("options=-c app.my-tenant=a")).contains(FIRST_RESULT);
+
+        assertThat(attempt("App.my_tenant=a")).contains(FIRST_RESULT);
+        assertThat(attempt("app.my_tenant=b")).startsWith(REFUSED);
+        assertThat(attempt()).startsWith(REFUSED);
+        second.run("SET app.my_tenant = 'a'");
+        assertThat(second.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+        asSuperuser("ALTER ROLE " + TestCluster.ROLE + " SET app.my_tenant = 'a'");
+        try {
+            assertThat(attempt()).contains(FIRST_RESULT);
+            assertThat(attempt("app.my_tenant=")).startsWith(REFUSED);
+        } finally {
+            asSuperuser("ALTER ROLE " + TestCluster.ROLE + " RESET app.my_tenant");
+        }
+    }
+
+    @Test
+    void settingThatIsBackAtTheValueOfTheServerDoesNotCount() throws Exception {
+        try (Connection superuser = postgres.connectAsSuperuser(TestCluster.DATABASE)) {
+            TestCluster.execute(superuser, "SET app.region = 'eu'"); // ALTER SYSTEM takes only a known name.
+            TestCluster.execute(superuser, "ALTER SYSTEM SET app.region = 'eu'");
+            TestCluster.execute(superuser, "SELECT pg_reload_conf()");
+        }
+        Awaitility.await()
+                .until(() -> first.query("SELECT current_setting('app.region', true)")
+                        .contains("D[eu]"));
+        first.run("SET app.region = 'us'", "RESET app.region");
+        assertThat(first.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+
+        assertThat(attempt()).contains(FIRST_RESULT);
+        assertThat(attempt("app.region=us")).startsWith(REFUSED);
+    }
+
+    @Test
+    void settingOfAnExtensionDoesNotCountOnceThatIsLoaded() throws SQLException {
+        asSuperuser("CREATE EXTENSION pg_trgm");
+        first.run("SET pg_trgm.similarity_threshold = '0.50'");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            first.run(setKey);
+            assertThat(first.query("INSERT INTO t (v) VALUES (show_limit()) RETURNING id"))
+                    .contains(FIRST_RESULT);
+        }
+    }
+
+    @Test
+    void retryFindsItsResultAfterTheSessionHasMoved() {
+        first.run("SET app.tenant = 'a'", "SET search_path = a, public", "SET ROLE other");
+        assertThat(first.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+
+        cluster.beginTerm();
+        first.run(setKey);
+
+        assertThat(first.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET app.tenant = 'a'", "SELECT set_config('app.tenant', 'a', false)"})
+    void valueThatTheRequestReplacesFirstDoesNotCount(String set) {
+        String request = set + "; INSERT INTO t (n) VALUES (1) RETURNING id";
+        first.run(request);
+        second.run("SET app.tenant = 'b'");
+
+        assertThat(second.query(request)).contains(FIRST_RESULT);
+    }
+
+    @Test
+    void valueThatTheRequestReplacesLaterCounts() {
+        String request = "INSERT INTO t (n) VALUES (1); SET app.tenant = 'a'";
+        first.run(request);
+        second.run("SET app.tenant = 'b'");
+
+        assertThat(second.query(request)).startsWith(REFUSED);
+    }
+
+    @Test
+    void settingWithAComputedNameCausesAWarning() {
+        first.run("SELECT set_context('a')");
+        assertThat(first.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+
+        assertThat(second.prepared(INSERT, "7", "a")).startsWith("N[01000").contains(FIRST_RESULT);
+    }
+
+    @Test
+    void keyWorksForARoleThatMayNotReadItsDefaults() throws Exception {
+        asSuperuser("REVOKE SELECT ON pg_db_role_setting FROM PUBLIC");
+        try {
+            assertThat(attempt("app.tenant=a")).contains(FIRST_RESULT);
+            assertThat(attempt("app.tenant=a")).contains(FIRST_RESULT);
+            assertThat(attempt("app.tenant=b")).startsWith(REFUSED);
+        } finally {
+            asSuperuser("GRANT SELECT ON pg_db_role_setting TO PUBLIC");
+        }
+    }
+
     @Test
     void keyOfAnEarlierReleaseReturnsItsResultWithAWarning() throws SQLException {
         assertThat(first.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
-        try (Connection superuser = postgres.connectAsSuperuser(TestCluster.DATABASE)) {
-            TestCluster.execute(
-                    superuser,
-                    "UPDATE pg_omnisql.idempotency_keys SET result = substr(result, 1, length(result) - 69)");
-        }
+        asSuperuser("""
+                UPDATE pg_omnisql.idempotency_keys SET result = substr(result, 1, position('INSERT 0 1' IN result) + 10)""");
 
         assertThat(second.prepared(INSERT, "7", "a")).startsWith("N[01000").contains(FIRST_RESULT);
     }

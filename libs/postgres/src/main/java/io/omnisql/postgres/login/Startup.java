@@ -9,6 +9,7 @@ import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,6 +82,14 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
         var all = new LinkedHashMap<>(parameters);
         all.put(CLIENT_ADDRESS, address);
         return new Startup(role, all, settings);
+    }
+
+    /** The names of the parameters, and of the settings in the parameter {@code options}. */
+    public Set<String> settingNames() {
+        Set<String> names = new HashSet<>(parameters.keySet());
+        assignments(parameters.getOrDefault("options", ""))
+                .forEach(assignment -> names.add(assignment.split("=", 2)[0].replace('-', '_')));
+        return names;
     }
 
     /** The database; by default that with the name of the role. */

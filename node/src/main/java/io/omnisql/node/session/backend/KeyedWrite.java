@@ -60,6 +60,14 @@ public final class KeyedWrite {
             "the idempotency key was used through an earlier release, so this request was not compared with the first one",
             "This is the first result, and nothing was written.");
 
+    private static final SqlError SETTINGS_NOT_COMPARED = SqlError.withHint(
+            SqlState.WARNING,
+            "this request or the first one with its idempotency key may have custom settings that were not compared",
+            "This is the first result, and nothing was written. Set custom settings with SET, or make their values a part of the key.");
+
+    /** The answer to a claim has the settings and a fingerprint beside a result of the largest size. */
+    private static final int CLAIM_BYTES_MAX = 2 * Target.ANSWER_BYTES_MAX;
+
     private final Targets targets;
     private final Target target;
     private final Request request;
@@ -76,6 +84,10 @@ public final class KeyedWrite {
     private boolean mayHaveCommitted;
     private boolean hasUsedKey = true;
 
+    /** The session's settings, and the result that is stored for the key, if any. */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+    private record Claim(RequestSettings settings, byte @Nullable [] stored) {}
+
     /** @param start precedes each step */
     public KeyedWrite(Targets targets, Target target, Request request, String key, Control.Start start) {
         this.targets = targets;
@@ -91,10 +103,11 @@ public final class KeyedWrite {
      *
      * @param isWrite false for a query, which uses the key only if its functions write
      */
-    public Future<List<Buffer>> run(boolean isWrite, RequestContent content) {
+    public Future<List<Buffer>> run(boolean isWrite, RequestContent content, SettingsProbe probe) {
         return new ParameterConversion(content, this::call)
-                .fingerprint()
-                .compose(own -> claim(INSTALLATIONS.size()).compose(stored -> answer(own, stored, isWrite)))
+                .digests()
+                .compose(digests -> claim(probe, true, INSTALLATIONS.size())
+                        .compose(claim -> answer(new Fingerprint(digests, claim.settings), claim.stored, isWrite)))
                 .recover(this::abort)
                 .map(ignored -> Stream.concat(answers.stream(), reports.values().stream())
                         .toList());
@@ -110,24 +123,27 @@ public final class KeyedWrite {
         return hasUsedKey;
     }
 
-    private Future<byte @Nullable []> claim(int installationsLeft) {
-        return call(new Script()
-                        .add("BEGIN")
-                        .add("SELECT pg_omnisql.claim_key($1, $2)", key, timestamp(time.reached()))
-                        .end())
-                .compose(answer -> {
-                    Buffer error = answer.error();
-                    String missing = error == null ? null : INSTALLATIONS.get(BackendMessage.sqlState(error));
-                    if (installationsLeft > 0 && missing != null) {
-                        // If this fails, another session has won the race, or the last claim reports why.
-                        return rollBack()
-                                .compose(ignored -> targets.runBeside(target, INSTALLER, missing, INSTALLATION_MAX)
-                                        .otherwiseEmpty())
-                                .compose(ignored -> claim(installationsLeft - 1));
-                    }
-                    return Future.<byte @Nullable []>succeededFuture(
-                            checked(answer).rows().getFirst().getFirst());
-                });
+    private Future<Claim> claim(SettingsProbe probe, boolean readsDefaults, int installationsLeft) {
+        Script script =
+                probe.begin(readsDefaults).add("SELECT pg_omnisql.claim_key($1, $2)", key, timestamp(time.reached()));
+        return call(script.end(), CLAIM_BYTES_MAX).compose(answer -> {
+            Buffer error = answer.error();
+            String state = error == null ? "" : BackendMessage.sqlState(error);
+            if (readsDefaults && state.equals(SqlState.INSUFFICIENT_PRIVILEGE)) {
+                return rollBack().compose(ignored -> claim(probe, false, installationsLeft));
+            }
+            String missing = INSTALLATIONS.get(state);
+            if (installationsLeft > 0 && missing != null) {
+                // If this fails, another session has won the race, or the last claim reports why.
+                return rollBack()
+                        .compose(ignored -> targets.runBeside(target, INSTALLER, missing, INSTALLATION_MAX)
+                                .otherwiseEmpty())
+                        .compose(ignored -> claim(probe, readsDefaults, installationsLeft - 1));
+            }
+            List<List<byte @Nullable []>> rows = checked(answer).rows();
+            return Future.succeededFuture(new Claim(
+                    probe.read(rows.subList(0, rows.size() - 1)), rows.getLast().getFirst()));
+        });
     }
 
     private Future<Void> answer(Fingerprint own, byte @Nullable [] stored, boolean isWrite) {
@@ -136,10 +152,11 @@ public final class KeyedWrite {
         }
         Fingerprint first = Fingerprint.in(stored);
         if (first == null) {
-            return repeat(stored).onSuccess(ignored -> answers.addFirst(BackendMessage.warning(NOT_COMPARED)));
+            return repeat(stored, NOT_COMPARED);
         }
         if (first.matches(own)) {
-            return repeat(stored);
+            boolean isCertain = first.settings().isComplete() && own.settings().isComplete();
+            return isCertain ? repeat(stored) : repeat(stored, SETTINGS_NOT_COMPARED);
         }
         if (isWrite) {
             throw new SqlFailure(StoredResult.MISMATCH);
@@ -194,6 +211,10 @@ public final class KeyedWrite {
                     hasUsedKey = Objects.requireNonNull(answer.rows().getFirst().getFirst())[0] != 0;
                     return Future.succeededFuture();
                 });
+    }
+
+    private Future<Void> repeat(byte[] stored, SqlError warning) {
+        return repeat(stored).onSuccess(ignored -> answers.addFirst(BackendMessage.warning(warning)));
     }
 
     /** The request's other messages run as usual, because the client expects their effects and answers. */
@@ -291,9 +312,14 @@ public final class KeyedWrite {
     }
 
     private Future<Answer> call(Buffer messages) {
-        return target.call(Buffer.buffer(start.length() + messages.length())
-                        .appendBuffer(start)
-                        .appendBuffer(messages))
+        return call(messages, Target.ANSWER_BYTES_MAX);
+    }
+
+    private Future<Answer> call(Buffer messages, int answerBytesMax) {
+        Buffer started = Buffer.buffer(start.length() + messages.length())
+                .appendBuffer(start)
+                .appendBuffer(messages);
+        return target.callForBytes(started, answerBytesMax)
                 .onSuccess(answer -> answer.all('S')
                         .forEach(report -> reports.put(Messages.text(report, Frames.HEADER_BYTES), report)));
     }

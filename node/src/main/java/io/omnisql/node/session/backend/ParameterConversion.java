@@ -53,14 +53,14 @@ final class ParameterConversion {
     }
 
     /**
-     * Returns the request's fingerprint. If PostgreSQL cannot convert the values, for example because the request first creates their table,
-     * it matches only the same form. Fails if the target is lost, or with {@link SqlFailure} if a script is interrupted.
+     * Returns the request's digests. If PostgreSQL cannot convert the values, for example because the request first creates their table,
+     * they match only the same form. Fails if the target is lost, or with {@link SqlFailure} if a script is interrupted.
      */
-    Future<Fingerprint> fingerprint() {
+    Future<Fingerprint.Digests> digests() {
         byte[] asSent = content.digest(call -> call.values);
         return describe()
                 .compose(isDescribed -> isDescribed ? convert() : Future.succeededFuture(asSent))
-                .map(converted -> new Fingerprint(asSent, converted == null ? asSent : converted));
+                .map(converted -> new Fingerprint.Digests(asSent, converted == null ? asSent : converted));
     }
 
     private Future<Boolean> describe() {

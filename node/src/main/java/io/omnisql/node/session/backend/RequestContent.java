@@ -230,7 +230,7 @@ public final class RequestContent {
                 : bodies.computeIfAbsent(name, _ -> definition(name, false).digests);
     }
 
-    private static MessageDigest sha256() {
+    static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

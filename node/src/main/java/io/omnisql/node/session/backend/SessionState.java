@@ -226,6 +226,16 @@ public final class SessionState {
         pin = pin == null ? reason : pin;
     }
 
+    /** Whether code with unknown effects has run, which may have left settings that the node cannot name. */
+    boolean mayHaveUnknownState() {
+        return pin != null || isSurveyMissing;
+    }
+
+    /** The names that may belong to custom settings which the session has changed. */
+    Set<String> customNames() {
+        return Set.copyOf(pending.customNames());
+    }
+
     /** Whether code with unknown effects pins this session. */
     public boolean isPinning() {
         return settings.isPinning();

@@ -192,6 +192,11 @@ public final class Target {
         return answer;
     }
 
+    /** A call with one Sync and no time limit whose answer is cut only at this size. */
+    Future<Answer> callForBytes(Buffer messages, int bytesMax) {
+        return cutAt(bytesMax, call(messages));
+    }
+
     /** Sends messages with any number of Syncs, and collects the answer. The target is given up if that takes longer than the limit. */
     public Future<Answer> call(Buffer messages, int syncs, Duration limit) {
         Future<Answer> answer = limited(expect(syncs), limit);
@@ -201,7 +206,10 @@ public final class Target {
 
     /** A call with one Sync whose answer is cut only at this size. */
     Future<Answer> callForBytes(Buffer messages, int bytesMax, Duration limit) {
-        Future<Answer> answer = call(messages, 1, limit);
+        return cutAt(bytesMax, call(messages, 1, limit));
+    }
+
+    private Future<Answer> cutAt(int bytesMax, Future<Answer> answer) {
         if (call != null) {
             call.bytesMax = bytesMax;
         }
