@@ -188,6 +188,59 @@ class DamageIT {
         }
     }
 
+    @Test
+    void damagedWitnessKeepsServingBesideAMemberThatWithholdsItsCopy() throws Exception {
+        Damage.createTable(cluster, "broken");
+        TestNode witness = cluster.leader();
+        TestNode lacking = cluster.followers().getFirst();
+        cluster.followers().getLast().kill();
+        Damage.shorten(lacking, "item");
+        assertThat(Damage.verify(lacking).path("message").asText()).contains("the other members must run");
+        long kept = Damage.timesLogged(witness, "No member has an intact copy");
+
+        Damage.overwritePage(witness, "broken");
+        assertThat(Damage.verify(witness).path("state").asText()).isEqualTo("damaged");
+
+        assertThat(Damage.timesLogged(witness, "No member has an intact copy")).isGreaterThan(kept);
+        try (Connection client = lacking.connect("local")) {
+            assertThat(TestCluster.query(client, COUNT)).containsExactly(Damage.ROWS);
+            TestCluster.execute(client, "DROP TABLE broken, item");
+        }
+        assertThat(Damage.verify(witness).path("state").asText()).isEqualTo("intact");
+        assertThat(Damage.verify(lacking).path("state").asText()).isEqualTo("intact");
+    }
+
+    @Test
+    void tieKeepsBothCopiesUntilTheAdministratorRemovesOne(@TempDir Path ofTwo) throws Exception {
+        try (TestCluster two = TestCluster.start(ofTwo, 2, PostgresPrograms.settings())) {
+            two.execute("CREATE TABLE empty (id int) WITH (autovacuum_enabled = off)");
+            Damage.createTable(two, "item");
+            TestNode healthy = two.leader();
+            TestNode odd = two.followers().getFirst();
+            // The leader's pages have all hint bits, so a read at the next primary puts none of them into the WAL.
+            Files.write(Damage.file(odd, "empty"), Files.readAllBytes(Damage.file(healthy, "item")));
+
+            assertThat(Damage.verify(healthy).path("message").asText()).contains("half of the members lack");
+
+            two.awaitReady(two.awaitLeaderOtherThan(healthy.id()));
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> healthy.get("/q/health/ready").contains("may be damaged"));
+            assertThat(healthy.get("/v1/status")).contains("copies_differ");
+            assertThat(healthy.queryPostgres("SELECT count(*) FROM empty")).containsExactly("0");
+            assertThat(odd.queryPostgres("SELECT count(*) FROM empty")).containsExactly(Damage.ROWS);
+            two.execute("CREATE TABLE later ()");
+
+            odd.kill();
+            Files.move(odd.postgresData(), ofTwo.resolve("wrong"));
+            odd.start();
+
+            two.awaitReady();
+            assertThat(odd.queryPostgres("SELECT count(*) FROM empty"))
+                    .isEqualTo(healthy.queryPostgres("SELECT count(*) FROM empty"));
+        }
+    }
+
     /** PostgreSQL's backup objects to both pages. */
     @Test
     void tornMapAndInvalidPageOfAnOrphanAreNoDamageAndPreventNoSnapshot() throws Exception {

@@ -1,11 +1,14 @@
 package io.omnisql.node.replication.damage;
 
+import io.omnisql.node.replication.damage.Disagreement.State;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.server.ControlFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -154,6 +157,7 @@ final class Check {
         }
         if (known != null
                 && depth != Depth.CHECKPOINT
+                && (known.state() != State.TIED_AS_LEADER || own.node().primary() != null)
                 && known.isRepeatedBy(lostPages, otherMembers(), comparison.members())) {
             disagreement = known;
             lostPages.clear();
@@ -216,7 +220,7 @@ final class Check {
         Map<NodeId, Question.Condition> conditions = comparison.conditions();
         Set<NodeId> voters = new HashSet<>(conditions.keySet());
         Map<Gap, Set<NodeId>> unproven = new HashMap<>();
-        boolean isOpen = false;
+        Set<State> states = EnumSet.noneOf(State.class);
         for (Map.Entry<Gap, Set<NodeId>> gap : lostPages.entrySet()) {
             Set<NodeId> having = gap.getValue();
             Set<NodeId> lacking = new HashSet<>(conditions.keySet());
@@ -230,13 +234,20 @@ final class Check {
             // destroy them.
             boolean areUnusable =
                     having.stream().allMatch(member -> conditions.get(member) == Question.Condition.UNUSABLE);
-            if (outcome == Vote.Outcome.WITH_MAJORITY || (outcome == Vote.Outcome.OPEN && !areUnusable)) {
+            if (outcome == Vote.Outcome.WITH_MAJORITY || (outcome != Vote.Outcome.LOST && !areUnusable)) {
                 unproven.put(gap.getKey(), having);
-                isOpen |= outcome == Vote.Outcome.OPEN;
+                states.add(stateAfter(outcome));
             }
         }
         lostPages.keySet().removeAll(unproven.keySet());
-        disagreement = unproven.isEmpty() ? null : new Disagreement(unproven, members, voters, isOpen);
+        disagreement = unproven.isEmpty() ? null : new Disagreement(unproven, members, voters, Collections.min(states));
+    }
+
+    private State stateAfter(Vote.Outcome unproven) {
+        if (unproven == Vote.Outcome.TIED) {
+            return own.node().primary() == null ? State.TIED : State.TIED_AS_LEADER;
+        }
+        return unproven == Vote.Outcome.OPEN ? State.OPEN : State.WITH_MAJORITY;
     }
 
     /** Drops the suspicions that no longer hold. Reads the catalogs last: PostgreSQL commits a drop before it removes the files. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.omnisql.base.file.DurableFile;
 import io.omnisql.base.health.Warning;
 import io.omnisql.node.cluster.membership.Json;
+import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,10 +79,16 @@ public final class DamageMark {
                 : doubt().map(text -> "the copy of the database may be damaged: " + text);
     }
 
-    /** Whether the copy differs from others and no majority is known to be like it. It then serves no client and does not lead. */
+    /** Whether the copy differs from others so that it may be the wrong one. It then serves no client and does not lead. */
     public boolean isWithheld() {
         Disagreement known = disagreement;
-        return !surplus.isEmpty() || (known != null && known.isOpen());
+        return !surplus.isEmpty() || (known != null && known.withholds());
+    }
+
+    /** The members to which this node should hand over if it leads: after a tie, those that have the pages. */
+    public List<NodeId> successors() {
+        Disagreement known = disagreement;
+        return known != null && known.isTie() ? List.copyOf(known.witnesses()) : List.of();
     }
 
     private Optional<String> doubt() {

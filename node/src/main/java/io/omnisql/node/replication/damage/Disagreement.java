@@ -13,9 +13,34 @@ import java.util.stream.Collectors;
  * @param pages this node's gaps, each with the members that fill it; not empty
  * @param members all other members at the time of the vote
  * @param voters those of them that certainly have or lack the pages
- * @param isOpen whether further answers could prove this node's copy damaged; otherwise a majority is like it
  */
-record Disagreement(Map<Gap, Set<NodeId>> pages, Set<NodeId> members, Set<NodeId> voters, boolean isOpen) {
+record Disagreement(Map<Gap, Set<NodeId>> pages, Set<NodeId> members, Set<NodeId> voters, State state) {
+    private static final String ADVICE = "compare the table at the nodes, and replace the wrong copy";
+
+    /** How the vote has ended. Of the states of several gaps, the first in this order counts. */
+    enum State {
+        /** Members have not answered. This node withholds its copy. */
+        OPEN,
+        /** No side has a majority. This node withholds its copy, because its writes as a leader would overwrite the pages. */
+        TIED,
+        /**
+         * A tie that this node has found as the leader. It serves until it has handed over, and votes again then. A sudden stop would need
+         * a rewind, which copies the pages. And so one member always serves, also if each side lacks pages of the other.
+         */
+        TIED_AS_LEADER,
+        /** A majority is like this node. */
+        WITH_MAJORITY
+    }
+
+    /** Whether this node must not serve its copy. */
+    boolean withholds() {
+        return state == State.OPEN || state == State.TIED;
+    }
+
+    boolean isTie() {
+        return state == State.TIED || state == State.TIED_AS_LEADER;
+    }
+
     /** The blocks that each later check must compare again. */
     List<Blocks> blocks() {
         return pages.keySet().stream().map(Gap::blocks).distinct().toList();
@@ -26,10 +51,10 @@ record Disagreement(Map<Gap, Set<NodeId>> pages, Set<NodeId> members, Set<NodeId
         return pages.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
     }
 
-    /** The pages of this member that a majority lacks; none while the vote is open. */
+    /** The pages of this member that a majority lacks; none while the vote is open or tied. */
     List<Blocks> surplusOf(NodeId member) {
         return pages.entrySet().stream()
-                .filter(gap -> !isOpen && gap.getValue().contains(member))
+                .filter(gap -> state == State.WITH_MAJORITY && gap.getValue().contains(member))
                 .map(gap -> gap.getKey().blocks())
                 .limit(DamageMark.SURPLUS_MAX)
                 .toList();
@@ -58,8 +83,10 @@ record Disagreement(Map<Gap, Set<NodeId>> pages, Set<NodeId> members, Set<NodeId
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
         return "the members " + witnesses().stream().map(NodeId::value).sorted().toList() + " have pages of " + file
-                + (isOpen
-                        ? " that this node lacks; the other members must run to decide which copy is damaged"
-                        : " that a majority lacks; compare the table at the nodes, and replace the wrong copy");
+                + switch (state) {
+                    case OPEN -> " that this node lacks; the other members must run to decide which copy is damaged";
+                    case TIED, TIED_AS_LEADER -> " that half of the members lack; " + ADVICE;
+                    case WITH_MAJORITY -> " that a majority lacks; " + ADVICE;
+                };
     }
 }

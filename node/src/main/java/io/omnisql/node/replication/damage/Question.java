@@ -14,7 +14,8 @@ import java.util.Map;
     @JsonSubTypes.Type(value = Question.Checkpoint.class, name = "checkpoint"),
     @JsonSubTypes.Type(value = Question.ReportSurplus.class, name = "outvoted"),
     @JsonSubTypes.Type(value = Question.GetSurplus.class, name = "surplus"),
-    @JsonSubTypes.Type(value = Question.GetOpinion.class, name = "opinion")
+    @JsonSubTypes.Type(value = Question.GetOpinion.class, name = "opinion"),
+    @JsonSubTypes.Type(value = Question.GetAvailability.class, name = "availability")
 })
 sealed interface Question {
     /** Asks for the member's {@link Condition}. */
@@ -37,6 +38,18 @@ sealed interface Question {
 
     /** Asks the member to check its sizes and these blocks now, and for its {@link Opinion} of the sender's copy. */
     record GetOpinion(List<Blocks> blocks) implements Question {}
+
+    /** Asks for the member's {@link Availability}. */
+    record GetAvailability() implements Question {}
+
+    /** Whether a member offers its copy. One that withholds it for a vote is {@link Condition#INTACT}, because its word counts there. */
+    enum Availability {
+        OFFERED,
+        /** It provides no snapshot, and does not lead. */
+        WITHHELD,
+        /** It has no folder of PostgreSQL. */
+        NO_DATA
+    }
 
     /** Some ranges of blocks. */
     record Pages(List<Blocks> blocks) {}

@@ -1,5 +1,6 @@
 package io.omnisql.node.replication.damage;
 
+import io.omnisql.node.replication.damage.Question.Availability;
 import io.omnisql.omnipaxos.NodeId;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,12 +73,28 @@ final class Verdicts {
         mark.add(findings);
     }
 
-    /** Follows the condition of the members while this copy is damaged. Must be called regularly. */
+    /** Follows the condition of the members while this copy is damaged, or withheld after a tie. Must be called regularly. */
     synchronized void review() {
         mark.store();
         if (mark.isSet()) {
             mark.setLastCopy(isLastCopy(mark.findings()));
         }
+        Disagreement known = mark.disagreement();
+        if (known != null && known.isTie() && hasLostWitnesses(known)) {
+            mark.changeDisagreement(known, null);
+        }
+    }
+
+    /** An administrator decides a tie for this copy by removing the data of the other side, which then needs a snapshot of it. */
+    private boolean hasLostWitnesses(Disagreement tie) {
+        return membersThatAre(Availability.NO_DATA, tie.witnesses()).containsAll(tie.witnesses());
+    }
+
+    private Set<NodeId> membersThatAre(Availability wanted, Collection<NodeId> members) {
+        Map<NodeId, Availability> answers =
+                calls.ask(members, new Question.GetAvailability(), Availability.class, ANSWER_MAX);
+        answers.values().removeIf(answer -> answer != wanted);
+        return answers.keySet();
     }
 
     /** Whether a check without findings would have seen the marked damage. Lost pages show only beside a member that has them. */
@@ -107,6 +124,9 @@ final class Verdicts {
         List<NodeId> others = own.node().otherMembers();
         Map<NodeId, Question.Condition> answers =
                 calls.ask(others, new Question.GetCondition(), Question.Condition.class, ANSWER_MAX);
+        // A withheld copy neither leads nor replaces this one.
+        membersThatAre(Availability.WITHHELD, answers.keySet())
+                .forEach(member -> answers.put(member, Question.Condition.UNUSABLE));
         unusable.addAll(answers.keySet());
         unusable.retainAll(others);
         unusable.removeIf(

@@ -39,7 +39,15 @@ record Witness(CheckedNode node, PostgresServer server, DamageMark mark) {
             }
             case Question.GetSurplus() -> new Question.Pages(mark.surplus());
             case Question.GetOpinion(List<Blocks> blocks) -> verdicts.opinionOf(from, blocks);
+            case Question.GetAvailability() -> availability();
         };
+    }
+
+    private Question.Availability availability() {
+        if (!server.files().exists()) {
+            return Question.Availability.NO_DATA;
+        }
+        return mark.isWithheld() ? Question.Availability.WITHHELD : Question.Availability.OFFERED;
     }
 
     private Question.Condition condition() {

@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Measures this member's {@link Fitness}, and starts the handover that a {@link LeaderComparison} asks for. For one thread. */
+/** Measures this member's {@link Fitness}, and starts the handover that a {@link LeaderComparison} or a tie between copies asks for. For one thread. */
 final class Resignation {
     private static final Logger LOG = Logger.getLogger(Resignation.class);
 
@@ -41,6 +41,7 @@ final class Resignation {
     private @Nullable Compared compared;
     private @Nullable Long forDiskNanos;
     private @Nullable Long forLinksNanos;
+    private @Nullable Long forPagesNanos;
 
     private record Compared(Term term, LeaderComparison comparison) {}
 
@@ -73,6 +74,20 @@ final class Resignation {
             case SlowDisk slow -> leaveSlowDisk(slow, nowNanos);
             case FewerLinks(List<NodeId> successors) -> leaveMissingLink(successors, nowNanos);
         }
+        leaveMissingPages(nowNanos);
+    }
+
+    /** This leader's writes would overwrite the pages at the members that have them. */
+    private void leaveMissingPages(long nowNanos) {
+        List<NodeId> successors = database.damage().successors();
+        if (successors.isEmpty() || database.primary() == null || isWithin(RETRY, forPagesNanos, nowNanos)) {
+            return;
+        }
+        choose(successors, nowNanos).ifPresent(successor -> {
+            forPagesNanos = nowNanos;
+            LOG.warnf("A follower has pages that this node lacks, it hands the leadership over: to=%s", successor);
+            machine.handOver(successor);
+        });
     }
 
     /** A major upgrade chooses the leader itself. */

@@ -15,7 +15,7 @@ class DisagreementTest {
 
     @Test
     void openVoteIsTakenAgainWhenTheMissingMemberReturnsOrIsRemoved() {
-        var open = new Disagreement(PAGES, BOTH, WITNESS, true);
+        var open = new Disagreement(PAGES, BOTH, WITNESS, Disagreement.State.OPEN);
 
         assertThat(open.isRepeatedBy(PAGES, BOTH, WITNESS)).isTrue();
         assertThat(open.isRepeatedBy(PAGES, BOTH, BOTH)).as("it has returned").isFalse();
@@ -26,7 +26,7 @@ class DisagreementTest {
 
     @Test
     void majorityOutlastsTheRestartOfAVoter() {
-        var withMajority = new Disagreement(PAGES, BOTH, BOTH, false);
+        var withMajority = new Disagreement(PAGES, BOTH, BOTH, Disagreement.State.WITH_MAJORITY);
 
         assertThat(withMajority.isRepeatedBy(PAGES, BOTH, WITNESS)).isTrue();
     }
