@@ -236,8 +236,9 @@ class DamageIT {
             odd.start();
 
             two.awaitReady();
-            assertThat(odd.queryPostgres("SELECT count(*) FROM empty"))
-                    .isEqualTo(healthy.queryPostgres("SELECT count(*) FROM empty"));
+            for (TestNode node : two.running()) {
+                assertThat(node.queryPostgres("SELECT count(*) FROM empty")).containsExactly("0");
+            }
         }
     }
 
