@@ -159,7 +159,7 @@ final class ArchiveSender implements AutoCloseable {
         for (WalArchive.Chunk chunk : batch.chunks) {
             ByteBuffer bytes = chunk.bytes();
             while (bytes.hasRemaining() && position < batch.limit()) {
-                int length = (int) Math.min(Math.min(MESSAGE_BYTES_MAX, bytes.remaining()), batch.limit() - position);
+                int length = (int) (messageEnd(position, Math.min(position + bytes.remaining(), batch.limit())) - position);
                 standby.sendWal(position, bytes.slice(bytes.position(), length), position + length);
                 bytes.position(bytes.position() + length);
                 position += length;
@@ -168,6 +168,14 @@ final class ArchiveSender implements AutoCloseable {
         standby.sendKeepalive(position);
         standby.flush();
         sent = position;
+    }
+
+    /**
+     * Where the message ends that begins at {@code start}. PostgreSQL reads the rest of a record's first page without waiting for it. If
+     * a message ends there, it finds an invalid record, and may never ask for the rest.
+     */
+    static long messageEnd(long start, long endOfObject) {
+        return Math.min(endOfObject, start - start % MESSAGE_BYTES_MAX + MESSAGE_BYTES_MAX);
     }
 
     private void readReports(ReceiverConnection standby) {
