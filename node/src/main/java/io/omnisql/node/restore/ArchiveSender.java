@@ -159,7 +159,8 @@ final class ArchiveSender implements AutoCloseable {
         for (WalArchive.Chunk chunk : batch.chunks) {
             ByteBuffer bytes = chunk.bytes();
             while (bytes.hasRemaining() && position < batch.limit()) {
-                int length = (int) (messageEnd(position, Math.min(position + bytes.remaining(), batch.limit())) - position);
+                int length =
+                        (int) (messageEnd(position, Math.min(position + bytes.remaining(), batch.limit())) - position);
                 standby.sendWal(position, bytes.slice(bytes.position(), length), position + length);
                 bytes.position(bytes.position() + length);
                 position += length;
