@@ -25,6 +25,7 @@ class QuotedParametersTest {
     static void createData() throws IOException {
         postgres = TestPostgres.start();
         postgres.server().kill();
+        postgres.server().close(); // It would read the log of the next server in this folder.
     }
 
     private static String searchPathAfterStart(Map<String, String> given) throws IOException {
