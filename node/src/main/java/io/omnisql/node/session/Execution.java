@@ -199,10 +199,10 @@ final class Execution {
         Set<Trait> reached = state.planAtPrimary(part.executed()).traits();
         boolean usesSlots = sent.has(Trait.SLOT) || reached.contains(Trait.SLOT);
         boolean mayCommit = mayWrite(sent) || (sent.readsOutsideBlock() && reached.contains(Trait.COMMIT_MODE));
+        boolean commitsAsynchronously = mayCommit && state.commitsWithoutWaiting();
         // The commit of a watched write waits, and covers the WAL of its sequences.
-        boolean needsBarrier = usesSlots
-                || (sent.has(Trait.SEQUENCE) && !recovery.isWatching())
-                || (mayCommit && state.commitsWithoutWaiting());
+        boolean needsBarrier =
+                usesSlots || (sent.has(Trait.SEQUENCE) && !recovery.isWatching()) || commitsAsynchronously;
         // The commit of a watched or keyed write has its id, and is decided before the answer leaves.
         boolean showsIds = (sent.has(Trait.TRANSACTION_IDS) || reached.contains(Trait.TRANSACTION_IDS))
                 && (run.delivery() == Delivery.PLAIN || !sent.mayCommit());
@@ -215,6 +215,7 @@ final class Execution {
                 needsMajority,
                 usesSlots,
                 showsIds,
+                commitsAsynchronously,
                 run.settings().timeout(),
                 recovery.watchId());
     }

@@ -277,8 +277,8 @@ class ProtocolIT {
 
     @Test
     void clientCannotSendTheMessagesOfNodes() {
-        client.send(
-                new Control.Start(false, false, false, false, false, Duration.ofSeconds(1), "0".repeat(32)).encode());
+        client.send(new Control.Start(false, false, false, false, false, false, Duration.ofSeconds(1), "0".repeat(32))
+                .encode());
 
         assertThat(client.answer()).startsWith("E[08P01").endsWith("closed");
     }

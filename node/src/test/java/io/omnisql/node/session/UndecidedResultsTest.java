@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 class UndecidedResultsTest {
     private static final int FOLLOWER = 2;
+    private static final Duration MOMENT = Duration.ofMillis(300);
     private static final String HASTE =
             "() RETURNS int LANGUAGE sql AS 'SET LOCAL synchronous_commit = off; INSERT INTO plain VALUES (1) RETURNING n'";
 
@@ -124,6 +125,76 @@ class UndecidedResultsTest {
 
             assertLastWaits(client, steps);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET synchronous_commit = off -> INSERT INTO plain VALUES (1)",
+                "BEGIN; SET LOCAL synchronous_commit = local; INSERT INTO plain VALUES (1) -> COMMIT",
+                "SELECT 1 -> SELECT haste()"
+            })
+    void otherSessionsSeeAnAsynchronousCommitOnlyWhenItIsDecided(String steps) throws IOException, SQLException {
+        String[] sql = steps.split(" -> ", 2);
+        postgres.execute("DELETE FROM plain");
+        try (WireClient writer = cluster.open(FOLLOWER);
+                WireClient reader = cluster.open(FOLLOWER)) {
+            reader.run("TABLE plain");
+            writer.run(sql[0]);
+            var barrier = new CompletableFuture<Void>();
+            cluster.barrier = barrier;
+            writer.start(sql[1]);
+            awaitRow();
+
+            reader.start("TABLE plain");
+
+            assertThat(reader.isSilentFor(MOMENT)).isTrue();
+            barrier.complete(null);
+            assertThat(reader.answer()).contains("D[1]");
+            assertThat(writer.answer()).doesNotContain("E[");
+            cluster.barrier = new CompletableFuture<>();
+            assertThat(reader.value("TABLE plain")).as("without a barrier").isEqualTo("1");
+        }
+    }
+
+    @Test
+    void asynchronousCommitOfAClientThatHasLeftIsHiddenUntilItIsDecided() throws IOException, SQLException {
+        postgres.execute("DELETE FROM plain");
+        try (WireClient reader = cluster.open(FOLLOWER);
+                WireClient gate = cluster.open(FOLLOWER)) {
+            reader.run("TABLE plain");
+            gate.run("BEGIN", "LOCK plain");
+            try (WireClient writer = cluster.open(FOLLOWER)) {
+                writer.run("SET synchronous_commit = off");
+                writer.start("BEGIN; INSERT INTO plain VALUES (1); COMMIT");
+                await().until(() -> postgres.number("SELECT count(*) FROM pg_locks WHERE NOT granted") > 0);
+            }
+            var barrier = new CompletableFuture<Void>();
+            cluster.barrier = barrier;
+            gate.start("ROLLBACK");
+            awaitRow();
+
+            reader.start("TABLE plain");
+
+            assertThat(reader.isSilentFor(MOMENT)).isTrue();
+            barrier.complete(null);
+            assertThat(reader.answer()).contains("D[1]");
+            await("reads without a barrier").until(() -> readsWithoutBarrier(reader));
+        }
+    }
+
+    private static void awaitRow() {
+        await().until(() -> postgres.number("SELECT count(*) FROM plain") > 0);
+    }
+
+    private static boolean readsWithoutBarrier(WireClient reader) throws IOException {
+        var barrier = new CompletableFuture<Void>();
+        cluster.barrier = barrier;
+        reader.start("TABLE plain");
+        boolean hasWaited = reader.isSilentFor(MOMENT);
+        barrier.complete(null);
+        assertThat(reader.answer()).contains("D[1]");
+        return !hasWaited;
     }
 
     @Test

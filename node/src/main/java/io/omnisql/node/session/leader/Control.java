@@ -34,6 +34,8 @@ public sealed interface Control {
      * @param usesSlots whether the request may create, change or read replication slots; requires {@code needsBarrier}. Its bit is
      *     inverted, so that any request of an earlier release that needs a barrier counts
      * @param showsIds whether rows and messages of the transaction may contain new transaction ids. Earlier releases ignore its bit
+     * @param commitsAsynchronously whether other sessions may see its commit before that is decided; requires {@code needsBarrier}.
+     *     Earlier releases ignore its bit
      * @param timeout how long the request may wait for a majority
      * @param watchId the id that the request's transaction logs with its result; empty for none
      */
@@ -43,12 +45,13 @@ public sealed interface Control {
             boolean needsMajority,
             boolean usesSlots,
             boolean showsIds,
+            boolean commitsAsynchronously,
             Duration timeout,
             String watchId)
             implements Control {
         /** For a request that needs neither a wait before it nor a barrier after it. */
         public static Start plain(boolean needsMajority, Duration timeout) {
-            return new Start(false, false, needsMajority, false, false, timeout, "");
+            return new Start(false, false, needsMajority, false, false, false, timeout, "");
         }
     }
 
@@ -86,7 +89,8 @@ public sealed interface Control {
                                         start.needsBarrier,
                                         start.needsMajority,
                                         !start.usesSlots,
-                                        start.showsIds))
+                                        start.showsIds,
+                                        start.commitsAsynchronously))
                                 .appendLong(start.timeout.toMillis())
                                 .appendString(start.watchId);
                     case Applied(long index, OptionalLong version) -> {
@@ -118,6 +122,7 @@ public sealed interface Control {
                         bit(in, 2),
                         bit(in, 1) && !bit(in, 3),
                         bit(in, 4),
+                        bit(in, 5),
                         Duration.ofMillis(in.getLong(at + 1)),
                         Messages.text(in, at + 1 + Long.BYTES));
             case 'a' ->

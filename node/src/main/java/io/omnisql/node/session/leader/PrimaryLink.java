@@ -82,6 +82,7 @@ final class PrimaryLink implements Link {
         private Duration timeout = Duration.ZERO;
         private boolean needsBarrier;
         private boolean usesSlots;
+        private boolean commitsAsynchronously;
         /** Whether its answers so far may contain undecided transaction ids. */
         private boolean showsIds;
 
@@ -134,6 +135,10 @@ final class PrimaryLink implements Link {
             stall.close();
             postgres.close();
             visit.end();
+            if (running != null && running.commitsAsynchronously) {
+                running.commitsAsynchronously = false;
+                tenure.commits().abandon(processId, tenure::isCurrent);
+            }
             leaveTransaction();
             tenure.links().remove(this);
         }
@@ -197,6 +202,10 @@ final class PrimaryLink implements Link {
         running.needsBarrier |= start.needsBarrier();
         running.usesSlots |= start.usesSlots();
         hasUndecidedIds |= start.showsIds();
+        if (start.commitsAsynchronously() && !running.commitsAsynchronously) {
+            running.commitsAsynchronously = true;
+            tenure.commits().begin();
+        }
         if (!start.watchId().isEmpty()) {
             running.watched = new WatchedCommit(start.watchId(), primary.version(), isRelayed, toPostgres, toClient);
         }
@@ -278,7 +287,7 @@ final class PrimaryLink implements Link {
         // If the termination comes from a stop of PostgreSQL, the barrier fails, and the client stays connected.
         boolean needsBarrier =
                 backendEnd.isTerminated() || (running != null && (running.needsBarrier || running.showsIds));
-        if (!needsBarrier && primary.mayAnswer()) {
+        if (!needsBarrier && tenure.commits().areDecided() && primary.mayAnswer()) {
             deliver(toClient, status, isCut);
             return;
         }
@@ -308,7 +317,10 @@ final class PrimaryLink implements Link {
             var version = OptionalLong.of(tenure.replication().catalogVersion());
             out.add(new Control.Applied(tenure.replication().appliedIndex(), version).encode());
             out.add(BackendMessage.ready(status));
-            hasUndecidedIds &= status != 'I' && !Objects.requireNonNull(running).showsIds;
+            if (Objects.requireNonNull(running).commitsAsynchronously) {
+                tenure.commits().end();
+            }
+            hasUndecidedIds &= status != 'I' && !running.showsIds;
             running = null;
             stall.stop();
         }

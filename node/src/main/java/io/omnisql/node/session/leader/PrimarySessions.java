@@ -35,9 +35,14 @@ public final class PrimarySessions implements ClientSessions {
     private @Nullable Tenure tenure;
 
     /** What the sessions of one term share. */
-    record Tenure(Replication replication, Primary primary, Handover handover, Set<PrimaryLink> links) {
+    record Tenure(
+            Replication replication,
+            Primary primary,
+            Handover handover,
+            AsynchronousCommits commits,
+            Set<PrimaryLink> links) {
         Tenure neverHeld() {
-            return new Tenure(replication, primary, new Handover(), links);
+            return new Tenure(replication, primary, new Handover(), commits, links);
         }
 
         boolean isCurrent() {
@@ -130,7 +135,8 @@ public final class PrimarySessions implements ClientSessions {
         clusterChanged();
         Primary primary = replication.primary();
         if (tenure == null && primary != null) {
-            tenure = new Tenure(replication, primary, new Handover(), ConcurrentHashMap.newKeySet());
+            var commits = new AsynchronousCommits(primary, replication.queries());
+            tenure = new Tenure(replication, primary, new Handover(), commits, ConcurrentHashMap.newKeySet());
         }
         return tenure != null && tenure.primary().term().id() == term ? tenure : null;
     }
