@@ -5,6 +5,7 @@ A run has the classes of its turn, and a few that test the changed folders. `wai
 runs, and `kubernetes` the classes of e2e/ that it has.
 """
 
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -12,7 +13,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 ADDED_MAX = 2
 
-# The classes that are not named here are in every run. The number of turns must be no multiple of 3: see postgresql_of_turn in run.
+# The classes that are not named here are in every run. The number of turns must be no multiple of 3: see version in run.
 JAVA_TURNS = (
     "DamageIT FastPathIT ReadersTest ClientMessagesFuzzTest",
     "MachinesIT OperatorMemoryIT RecoveryTimeTest",
@@ -125,7 +126,7 @@ def kubernetes(changed: list[str], turn: int | None) -> set[str]:
     """The classes that run on Kubernetes."""
     every = {file.stem for file in (ROOT / "e2e/src/test").rglob("*IT.java")}
     if turn is None:
-        return every
+        return every - {name.rpartition(".")[2] for name in os.environ.get("OMNISQL_CI_PASSED", "").split(",")}
     own = set(subprocess.check_output([ROOT / "scripts/e2e-turn.sh", str(turn)], text=True).strip().split(","))
     return own | added(every - own, KUBERNETES_BY_FOLDER, [file for file in changed if not file.startswith("node/")], turn)
 

@@ -24,6 +24,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          ref: ${{ github.ref }} # Keeps the tag's message.
           persist-credentials: false
       - name: Check the registry and the tag
         run: |
@@ -32,6 +33,10 @@ jobs:
             exit 1
           fi
           scripts/version.sh --check-tag "$GITHUB_REF_NAME"
+          if ! git for-each-ref --format='%(contents)' "$GITHUB_REF" | grep -xF "Everything has passed on $(git rev-parse HEAD)"; then
+            echo "::error::The tag's message must be the table of .ci/full.py, in which everything has passed on this commit."
+            exit 1
+          fi
 
   test:
     needs: check

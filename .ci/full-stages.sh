@@ -1,0 +1,60 @@
+# shellcheck shell=bash disable=SC2154 # run defines the variables.
+# To be sourced by run: the stages that only full.py needs.
+
+stage_cluster() {
+  install_postgresql
+  install_newer_postgresql 18 "major upgrades"
+  install_minio
+  OMNISQL_TEST_POSTGRES_VERSION=$version ./run-tests.sh cluster "-Dfailsafe.excludes=$(excluded)"
+}
+
+stage_upgrade() {
+  install_postgresql
+  ./run-tests.sh upgrade
+}
+
+stage_simulate() { ./run-tests.sh simulate --hours 0.25; }
+
+# full.py runs it six times, so that an interruption loses little.
+stage_campaign() {
+  install_postgresql
+  install_minio
+  ./run-tests.sh soak --hours 0.5 "-Dregression=${OMNISQL_TEST_POSTGRES_SOURCES:-}"
+}
+
+stage_operator_soak() {
+  install_api_server
+  ./run-tests.sh java -DskipUnitTests=true -Dit.test=OperatorSoakIT -Dsoak.minutes=30
+}
+
+stage_testcontainers() {
+  if [ -x "$lab" ]; then
+    timeout 1800 "$lab" image
+    images/build.sh
+    in_container
+  else
+    env -u KUBECONFIG ./run-tests.sh e2e -Dit.test=InstallIT
+  fi
+}
+
+start_docker() { docker info >/dev/null 2>&1 || [ ! -x "$lab" ] || timeout 900 "$lab" docker; }
+
+stage_compose() {
+  start_docker
+  docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null || install_from_debian docker-compose
+  images/build.sh node postgres
+  ./run-tests.sh compose
+}
+
+stage_vm() {
+  type systemd-nspawn debootstrap >/dev/null 2>&1 || install_from_debian systemd-container debootstrap
+  ./run-tests.sh vm
+}
+
+stage_release() {
+  start_docker
+  install_helm
+  rm -rf target/trial-release
+  scripts/release.sh --output target/trial-release
+  (cd target/trial-release && sha256sum --check SHA256SUMS)
+}
