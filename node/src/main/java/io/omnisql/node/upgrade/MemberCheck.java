@@ -89,7 +89,7 @@ final class MemberCheck {
         }
     }
 
-    /** The same, and no further check begins. */
+    /** Ends a running check, and lets no further one begin. */
     void close() throws IOException {
         synchronized (this) {
             isClosed = true;
