@@ -231,9 +231,10 @@ final class Check {
             voters.removeIf(member -> !having.contains(member) && !lacking.contains(member));
             Vote.Outcome outcome = vote(gap.getKey(), having, lacking);
             // Such witnesses provide no snapshot, so their pages cannot spread, and a rewind from this node would
-            // destroy them.
-            boolean areUnusable =
-                    having.stream().allMatch(member -> conditions.get(member) == Question.Condition.UNUSABLE);
+            // destroy them. A damaged leader is not one of them, because it provides a snapshot after its repair.
+            boolean areUnusable = having.stream()
+                    .allMatch(member ->
+                            conditions.get(member) == Question.Condition.UNUSABLE && !comparison.isLeader(member));
             if (outcome == Vote.Outcome.WITH_MAJORITY || (outcome != Vote.Outcome.LOST && !areUnusable)) {
                 unproven.put(gap.getKey(), having);
                 states.add(stateAfter(outcome));

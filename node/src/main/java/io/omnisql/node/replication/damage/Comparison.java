@@ -127,10 +127,8 @@ final class Comparison {
     /** Like {@link #checkpoint}, and the other standbys write their pages too. Returns those that have not in time. */
     Set<NodeId> checkpointEverywhere() throws IOException {
         checkpoint();
-        Term term = own.node().progress().decided().point().term();
-        List<NodeId> standbys = members.stream()
-                .filter(member -> term == null || !member.equals(term.node()))
-                .toList();
+        List<NodeId> standbys =
+                members.stream().filter(member -> !isLeader(member)).toList();
         Set<NodeId> done = calls.ask(
                         standbys,
                         new Question.Checkpoint(checkpointIndex),
@@ -138,6 +136,12 @@ final class Comparison {
                         STANDBY_CHECKPOINT_MAX)
                 .keySet();
         return standbys.stream().filter(standby -> !done.contains(standby)).collect(Collectors.toSet());
+    }
+
+    /** Whether the decided term is that of this member. */
+    boolean isLeader(NodeId member) {
+        Term term = own.node().progress().decided().point().term();
+        return term != null && member.equals(term.node());
     }
 
     private <T> Map<NodeId, T> ask(Question question, Class<T> type, Duration timeout) {
