@@ -40,7 +40,12 @@ public final class DamageMark {
             List<Finding> findings,
 
             @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
-            List<Blocks> surplus) {}
+            List<Blocks> surplus) {
+        Stored { // A missing value fails here, and so makes the file unreadable.
+            findings = List.copyOf(findings);
+            surplus = surplus == null ? null : List.copyOf(surplus);
+        }
+    }
 
     /** Reads the file, if it exists. */
     public DamageMark(Path file) {
@@ -48,8 +53,8 @@ public final class DamageMark {
         if (Files.exists(file)) {
             try {
                 Stored stored = Json.read(Files.readAllBytes(file), Stored.class);
-                findings = List.copyOf(stored.findings());
-                surplus = List.copyOf(Objects.requireNonNullElse(stored.surplus(), List.of()));
+                findings = stored.findings();
+                surplus = Objects.requireNonNullElse(stored.surplus(), List.of());
             } catch (IOException e) {
                 findings = List.of(new Finding(
                         Finding.Kind.UNREADABLE,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.omnisql.node.replication.damage.Question.Opinion;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,13 @@ class SurplusTest {
         assertThatIOException().isThrownBy(mark::requireIntact).withMessageContaining("base/5/16384");
         mark.clearSurplus(PAGES);
         assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void recordWithoutItsFieldsCountsAsUnreadable() throws IOException {
+        Path file = Files.writeString(folder.resolve("damage.json"), "{}");
+
+        assertThat(new DamageMark(file).findings()).extracting(Finding::kind).containsExactly(Finding.Kind.UNREADABLE);
     }
 
     @Test
