@@ -1,5 +1,7 @@
 package io.omnisql.node.cluster.time;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
 import io.omnisql.base.file.DurableFile;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.cluster.membership.Json;
@@ -36,8 +38,9 @@ final class SoleClock {
     /** Both components grow from one to the next. Guarded by this. */
     private final List<Step> steps;
 
-    /** Only the thread that saves uses it. */
+    // Only the thread that saves uses these.
     private Stored saved;
+    private boolean isUnreadable;
 
     /** From this measured time on, the wall clock was always at least so far ahead of the measured time. */
     record Step(long sinceMillis, long offsetMillis) {}
@@ -48,13 +51,13 @@ final class SoleClock {
     /** Continues the measurement in this file, at this {@link System#nanoTime}. Blocks. */
     SoleClock(Path file, long nanos) {
         this.file = file;
-        this.saved = read(file);
+        this.saved = read();
         this.startNanos = nanos;
         this.startMillis = saved.measuredMillis;
         this.steps = new ArrayList<>(saved.steps);
     }
 
-    private static Stored read(Path file) {
+    private Stored read() {
         try {
             Stored stored = Json.read(Files.readAllBytes(file), Stored.class);
             if (stored.steps == null
@@ -69,6 +72,7 @@ final class SoleClock {
             LOG.warnf(
                     "The measured time is lost, so backups and idempotency keys expire later: file=%s cause=%s",
                     file, e.getMessage());
+            isUnreadable = true;
             return FIRST;
         }
     }
@@ -111,7 +115,7 @@ final class SoleClock {
         return then.equals(steps.getLast()) ? wall : Instant.ofEpochMilli(measured + then.offsetMillis);
     }
 
-    /** Writes the file after a jump, and once a minute. One thread at a time. */
+    /** Writes the file after a jump, and once a minute. An unreadable one is kept beside it. One thread at a time. */
     void save(long nanos) throws IOException {
         Stored current;
         synchronized (this) {
@@ -119,6 +123,10 @@ final class SoleClock {
         }
         if (!current.steps.equals(saved.steps) || current.measuredMillis - saved.measuredMillis >= SAVE_PERIOD_MILLIS) {
             saved = current; // Also after a failure, so that a full disk is reported once a minute.
+            if (isUnreadable && Files.exists(file)) {
+                Files.move(file, file.resolveSibling(file.getFileName() + ".unreadable"), ATOMIC_MOVE);
+            }
+            isUnreadable = false;
             DurableFile.write(file, Json.write(current));
         }
     }

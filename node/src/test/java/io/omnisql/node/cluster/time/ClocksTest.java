@@ -128,6 +128,18 @@ class ClocksTest {
     }
 
     @Test
+    void unreadableMeasurementsAreKeptBesideTheNewOnes() throws IOException {
+        Files.writeString(folder.resolve("clock.json"), "torn");
+
+        SoleClock clock = started(RIGHT);
+        clock.save(nanos(1));
+        clock.save(nanos(8));
+
+        assertThat(folder.resolve("clock.json.unreadable")).hasContent("torn");
+        assertThat(started(day(RIGHT, 8)).reached(day(RIGHT, 8), 0, WEEK)).isEqualTo(day(RIGHT, 8));
+    }
+
+    @Test
     void noSequenceOfJumpsMakesADateOlderThanItIs() {
         long seed = System.nanoTime();
         var random = new Random(seed);
