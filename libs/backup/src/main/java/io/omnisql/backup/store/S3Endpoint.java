@@ -37,7 +37,7 @@ record S3Endpoint(String scheme, String host, int port, String path) {
     private static S3Endpoint parse(String url) {
         Matcher parts = URL.matcher(url);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("the endpoint is malformed: " + url);
+            throw new IllegalArgumentException("the endpoint or the region is malformed");
         }
         return new S3Endpoint(
                 parts.group(1),

@@ -16,7 +16,10 @@ record Service(String scheme, Map<String, String> options) {
     static final String STAGING_FOLDER = ".staging";
 
     private static final Pattern BUCKET_URL = Pattern.compile("(s3|gs|azblob)://([A-Za-z0-9][\\w.-]*)(/[^?#]*)?");
-    private static final Pattern ENDPOINT = Pattern.compile("https?://[^\\s@?#/]+(/[^\\s?#]*)?");
+
+    /** An {@code @} in the path may end a password that has a slash. The libraries' errors would show it. */
+    private static final Pattern ENDPOINT =
+            Pattern.compile("https?://(\\[[^\\s@?#/]+]|[^\\s@?#/:]+)(:\\d{0,5})?(/[^\\s@?#]*)?");
 
     /** Throws {@link IllegalArgumentException} if a setting is malformed or the credentials are missing. */
     static Service of(StoreSettings settings, Map<String, String> environment) {

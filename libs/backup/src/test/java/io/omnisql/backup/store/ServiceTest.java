@@ -54,6 +54,24 @@ class ServiceTest {
                 .hasMessageNotContaining("secret");
     }
 
+    /** Keys in Base64 often have a slash, which ends the host's part of a URL. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"id:secret@host", "id:secret/key@host", "id:12/secret@host", "id:/secret@host", "id:secret"})
+    void endpointWithCredentialsIsRefusedWithoutRepeatingIt(String address) {
+        var settings = new StoreSettings(
+                "s3://b",
+                Optional.of("https://" + address),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Optional.empty());
+
+        assertThatThrownBy(() -> Service.of(settings, AWS))
+                .hasMessageContaining("the endpoint must be")
+                .hasMessageNotContaining("secret");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "s3://b, http://127.0.0.1,  '',   needs an s3:// location and an https:// endpoint",
