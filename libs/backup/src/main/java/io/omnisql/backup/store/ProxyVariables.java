@@ -4,33 +4,64 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.math.BigInteger;
 import java.net.InetAddress;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.hc.client5.http.impl.auth.CredentialsProviderBuilder;
+import org.apache.hc.client5.http.impl.routing.DefaultProxyRoutePlanner;
+import org.apache.hc.core5.http.HttpHost;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 
 /**
  * Chooses the proxy of an S3 server by the usual variables, as OpenDAL does for the other stores. The SDK alone would ignore
- * {@code HTTPS_PROXY} and {@code ALL_PROXY}, and the domains and networks in {@code NO_PROXY}.
+ * {@code HTTPS_PROXY} and {@code ALL_PROXY}, and the domains and networks in {@code NO_PROXY}. It also refuses an underscore in the
+ * proxy's name, and a password that is not escaped.
  */
 final class ProxyVariables {
+    private static final Pattern URL = Pattern.compile(
+            "(?i)(https?)://(?:([^\\s:]*)(?::(\\S*))?@)?(\\[[\\p{XDigit}:.]+]|[\\w.-]+)(?::(\\d{1,5})?)?(?:/\\S*)?");
+
     private ProxyVariables() {}
 
-    /** Throws {@link IllegalArgumentException} if the proxy's URL is malformed. */
-    static ProxyConfiguration forEndpoint(S3Endpoint endpoint, Map<String, String> environment) {
-        var proxy =
-                ProxyConfiguration.builder().useEnvironmentVariableValues(false).useSystemPropertyValues(false);
+    /** A proxy and the login there. */
+    record Proxy(HttpHost address, @Nullable String user, String password) {
+        @Override
+        public String toString() {
+            return address.toHostString();
+        }
+    }
+
+    /** Makes the variables decide the route of these connections. Throws {@link IllegalArgumentException} if the proxy's URL is malformed. */
+    static void configure(Apache5HttpClient.Builder connections, S3Endpoint endpoint, Map<String, String> environment) {
+        connections.proxyConfiguration(ProxyConfiguration.builder()
+                .useEnvironmentVariableValues(false)
+                .useSystemPropertyValues(false)
+                .build());
+        forEndpoint(endpoint, environment).ifPresent(proxy -> {
+            connections.httpRoutePlanner(new DefaultProxyRoutePlanner(proxy.address));
+            if (proxy.user != null) {
+                connections.credentialsProvider(CredentialsProviderBuilder.create()
+                        .add(proxy.address, proxy.user, proxy.password.toCharArray())
+                        .build());
+            }
+        });
+    }
+
+    /** Empty if the connection is direct. */
+    static Optional<Proxy> forEndpoint(S3Endpoint endpoint, Map<String, String> environment) {
         boolean isDirect = Stream.of(variable("no", environment).orElse("").split(","))
                 .anyMatch(entry -> covers(entry.strip().toLowerCase(Locale.ROOT), endpoint.host()));
-        variable(endpoint.scheme(), environment)
+        return variable(endpoint.scheme(), environment)
                 .or(() -> variable("all", environment))
                 .filter(_ -> !isDirect)
-                .ifPresent(url -> use(url.contains("://") ? url : "http://" + url, proxy));
-        return proxy.build();
+                .map(url -> parse(url.contains("://") ? url : "http://" + url));
     }
 
     private static Optional<String> variable(String prefix, Map<String, String> environment) {
@@ -39,26 +70,23 @@ final class ProxyVariables {
                 .filter(value -> !value.isBlank());
     }
 
-    private static void use(String text, ProxyConfiguration.Builder proxy) {
-        try {
-            URI url = new URI(text).parseServerAuthority();
-            int usualPort = "https".equals(url.getScheme()) ? 443 : 80;
-            proxy.endpoint(new URI(
-                    url.getScheme(),
-                    null,
-                    url.getHost(),
-                    url.getPort() < 0 ? usualPort : url.getPort(),
-                    null,
-                    null,
-                    null));
-            if (url.getRawUserInfo() != null) {
-                String[] login = url.getRawUserInfo().replace("+", "%2B").split(":", 2);
-                proxy.username(URLDecoder.decode(login[0], UTF_8))
-                        .password(login.length < 2 ? "" : URLDecoder.decode(login[1], UTF_8));
-            }
-        } catch (URISyntaxException e) { // Its message would show the password.
-            throw new IllegalArgumentException("the URL of the proxy is malformed: " + e.getReason());
+    private static Proxy parse(String url) {
+        Matcher parts = URL.matcher(url);
+        if (!parts.matches()) { // The URL may have a password.
+            throw new IllegalArgumentException(
+                    "the URL of the proxy is malformed, or has another scheme than http:// or https://");
         }
+        int usualPort = parts.group(1).equalsIgnoreCase("https") ? 443 : 80;
+        int port = parts.group(5) == null ? usualPort : Integer.parseInt(parts.group(5));
+        return new Proxy(
+                new HttpHost(parts.group(1), parts.group(4).replaceAll("[\\[\\]]", ""), port),
+                parts.group(2) == null ? null : unescaped(parts.group(2)),
+                unescaped(Objects.requireNonNullElse(parts.group(3), "")));
+    }
+
+    /** A plus, and a percent sign without its digits, stand for themselves. */
+    private static String unescaped(String text) {
+        return URLDecoder.decode(text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
     }
 
     /** An entry is {@code *}, a domain with its subdomains, an address, or a network such as {@code 10.0.0.0/8}. */

@@ -70,7 +70,7 @@ final class S3Bucket implements AutoCloseable {
                 .expectContinueEnabled(false);
         access.authorities().ifPresent(trusted -> connections.tlsTrustManagersProvider(trusted::trustManagers));
         if (hasKeys && access.authorities().isEmpty()) { // The other stores follow the SDK's own rules for proxies.
-            connections.proxyConfiguration(ProxyVariables.forEndpoint(endpoint.orElseThrow(), environment));
+            ProxyVariables.configure(connections, endpoint.orElseThrow(), environment);
         }
         this.identity = AwsIdentity.of(service, environment);
         this.http = new CancellableHttp(connections.build());

@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where the requests for an S3 store go. Only a server on loopback gets any. */
 class S3EndpointTest {
@@ -42,6 +43,9 @@ class S3EndpointTest {
             https | a.store.invalid | HTTPS_PROXY=http://proxy:1 HTTP_PROXY=http://other:2 | proxy:1
             https | a.store.invalid | HTTP_PROXY=http://proxy:1                            | none
             http  | a.store.invalid | http_proxy=proxy                                     | proxy:80
+            http  | a.store.invalid | HTTP_PROXY=http://my_proxy:1                         | my_proxy:1
+            http  | a.store.invalid | HTTP_PROXY=HTTPS://me:a@b^%@proxy                    | proxy:443
+            http  | a.store.invalid | HTTP_PROXY=http://[::1]:1                            | [::1]:1
             https | a.store.invalid | HTTPS_PROXY= all_proxy=http://proxy:1/               | proxy:1
             https | a.store.invalid | ALL_PROXY=proxy:1 NO_PROXY=x,.store.invalid          | none
             https | a.store.invalid | ALL_PROXY=proxy:1 no_proxy=STORE.invalid             | none
@@ -59,23 +63,22 @@ class S3EndpointTest {
 
         var proxy = ProxyVariables.forEndpoint(new S3Endpoint(scheme, host, -1, ""), environment);
 
-        assertThat(proxy.host() == null ? "none" : proxy.host() + ":" + proxy.port())
-                .isEqualTo(expected);
+        assertThat(proxy.map(Object::toString).orElse("none")).isEqualTo(expected);
     }
 
-    @Test
-    void malformedProxyIsRefusedWithoutItsPassword() {
+    @ParameterizedTest
+    @ValueSource(strings = {"http://me:top secret@proxy", "socks5://me:secret@proxy:1", "http://me:secret"})
+    void malformedProxyIsRefusedWithoutItsPassword(String url) {
         var endpoint = new S3Endpoint("http", "store.invalid", -1, "");
 
-        assertThatThrownBy(
-                        () -> ProxyVariables.forEndpoint(endpoint, Map.of("HTTP_PROXY", "http://me:top secret@proxy")))
+        assertThatThrownBy(() -> ProxyVariables.forEndpoint(endpoint, Map.of("HTTP_PROXY", url)))
                 .hasMessageContaining("proxy is malformed")
                 .hasMessageNotContaining("secret");
     }
 
     @Test
     void hostAndRegionWithUnderscoresAreReachedThroughAProxyWithAPassword() throws IOException {
-        String login = "Basic " + Base64.getEncoder().encodeToString("me:a@b+c".getBytes(UTF_8));
+        String login = "Basic " + Base64.getEncoder().encodeToString("me:a@b+c@%".getBytes(UTF_8));
         List<String> requests = new CopyOnWriteArrayList<>();
         HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
         proxy.createContext("/", exchange -> {
@@ -94,7 +97,7 @@ class S3EndpointTest {
         var environment = new HashMap<>(KEYS);
         environment.put(
                 "HTTP_PROXY",
-                "http://me:a%40b+c@127.0.0.1:" + proxy.getAddress().getPort());
+                "http://me:a%40b+c@%@127.0.0.1:" + proxy.getAddress().getPort());
 
         try (var store = new S3Store(
                 settings("http://my_store.invalid:9000/s3", "my_site"), Duration.ofMinutes(1), environment)) {
