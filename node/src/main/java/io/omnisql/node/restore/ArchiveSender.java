@@ -175,7 +175,7 @@ final class ArchiveSender implements AutoCloseable {
      * Where the message ends that begins at {@code start}. PostgreSQL reads the rest of a record's first page without waiting for it. If
      * a message ends there, it finds an invalid record, and may never ask for the rest.
      */
-    static long messageEnd(long start, long endOfObject) {
+    private static long messageEnd(long start, long endOfObject) {
         return Math.min(endOfObject, start - start % MESSAGE_BYTES_MAX + MESSAGE_BYTES_MAX);
     }
 
