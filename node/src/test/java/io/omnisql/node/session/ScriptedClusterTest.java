@@ -284,6 +284,33 @@ class ScriptedClusterTest {
             assertThat(client.query(sql)).startsWith("E[57P03").endsWith("Z[I]");
         }
 
+        @ParameterizedTest
+        @ValueSource(strings = {"read_level=leader", "read_level=linearizable", "idempotency_key=stale"})
+        void writeGetsNoErrorFromTheDataOfAFormerLeader(String setting) throws Exception {
+            WireClient client = open(FOLLOWER, "omnisql." + setting);
+            TestCluster.execute(direct, "INSERT INTO t VALUES (0)");
+            var confirmation = new CompletableFuture<ReadGrant>();
+            cluster.confirmation = confirmation;
+
+            client.start("UPDATE t SET id = 1 / id");
+
+            await().atMost(TestCluster.TIMEOUT).until(() -> confirmation.getNumberOfDependents() > 0 || !client.isSilentFor(MOMENT));
+            TestCluster.execute(direct, "UPDATE t SET id = 1");
+            cluster.endTerm();
+            cluster.confirmation = CompletableFuture.completedFuture(new ReadGrant.Local(1));
+            cluster.beginTerm();
+            assertThat(client.answer()).isEqualTo("C[UPDATE 1] Z[I]");
+        }
+
+        @Test
+        void cancellationNeedsNoConfirmedLeader() throws IOException {
+            WireClient client = open(FOLLOWER);
+            client.run("SET statement_timeout = 200");
+            loseMajority();
+
+            assertThat(client.query("INSERT INTO t SELECT 1 FROM pg_sleep(60)")).startsWith("E[57014");
+        }
+
         private static void loseMajority() {
             cluster.confirmation =
                     CompletableFuture.completedFuture(new ReadGrant.Refused(SqlError.of("57P03", "no majority")));

@@ -81,10 +81,13 @@ final class PrimaryLink implements Link {
         private final long startNanos = System.nanoTime();
         private Duration timeout = Duration.ZERO;
         private boolean needsBarrier;
+        private boolean needsMajority;
         private boolean usesSlots;
         private boolean commitsAsynchronously;
         /** Whether its answers so far may contain undecided transaction ids. */
         private boolean showsIds;
+        /** Whether it has an error that a later leader might not raise. No commit follows that would show this one to be current. */
+        private boolean hasUnconfirmedError;
 
         private boolean hasReachedPostgres;
         private @Nullable WatchedCommit watched;
@@ -200,6 +203,7 @@ final class PrimaryLink implements Link {
         }
         running.timeout = start.timeout();
         running.needsBarrier |= start.needsBarrier();
+        running.needsMajority |= start.needsMajority();
         running.usesSlots |= start.usesSlots();
         hasUndecidedIds |= start.showsIds();
         if (start.commitsAsynchronously() && !running.commitsAsynchronously) {
@@ -214,14 +218,15 @@ final class PrimaryLink implements Link {
         }
         if (start.usesSlots()) {
             Future<Void> prepared = Stages.onLoop(loop, tenure.replication().prepareSlots());
-            admitAfter(start.needsConfirmation() ? prepared.compose(_ -> confirmation(start)) : prepared, true);
+            admitAfter(
+                    start.needsConfirmation() ? prepared.compose(_ -> confirmation(start.timeout())) : prepared, true);
         } else if (start.needsConfirmation()) {
-            admitAfter(confirmation(start), true);
+            admitAfter(confirmation(start.timeout()), true);
         }
     }
 
-    private Future<Void> confirmation(Control.Start start) {
-        long deadline = System.nanoTime() + start.timeout().toNanos();
+    private Future<Void> confirmation(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         var read = new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, deadline);
         return Stages.onLoop(loop, tenure.replication().awaitRead(read)).compose(this::confirmed);
     }
@@ -258,6 +263,9 @@ final class PrimaryLink implements Link {
         if (hasUndecidedIds && running != null && WITH_VALUES.indexOf(frame.type()) >= 0) {
             running.showsIds = true;
         }
+        if (running != null && running.needsMajority && mayDependOnData(frame)) {
+            running.hasUnconfirmedError = true;
+        }
         if (BackendMessage.isFatal(frame) || running == null || running.status != 0) {
             frame.passTo(toClient);
         } else if (running.watched != null ? running.watched.answer(frame) : frame.type() == 'Z') {
@@ -265,6 +273,14 @@ final class PrimaryLink implements Link {
         } else if (running.watched == null) {
             frame.passTo(toClient);
         }
+    }
+
+    /** Whether this is an error, and tells neither of a lack of resources (class 53) nor of an intervention such as a cancel (57). */
+    private static boolean mayDependOnData(Frames frame) {
+        return frame.type() == 'E'
+                && frame.isFirst()
+                && !BackendMessage.isFatal(frame)
+                && !BackendMessage.sqlState(frame.bytes()).matches("5[37]...");
     }
 
     /** Lets the answers leave that have been read so far, at once or after a barrier. */
@@ -287,7 +303,8 @@ final class PrimaryLink implements Link {
         // If the termination comes from a stop of PostgreSQL, the barrier fails, and the client stays connected.
         boolean needsBarrier =
                 backendEnd.isTerminated() || (running != null && (running.needsBarrier || running.showsIds));
-        if (!needsBarrier && tenure.commits().areDecided() && primary.mayAnswer()) {
+        boolean isDecided = !needsBarrier && tenure.commits().areDecided() && primary.mayAnswer();
+        if (isDecided && (running == null || !running.hasUnconfirmedError)) {
             deliver(toClient, status, isCut);
             return;
         }
@@ -296,12 +313,22 @@ final class PrimaryLink implements Link {
         }
         var held = new Outbox();
         held.add(toClient.take());
-        barrier = Stages.onLoop(loop, startBarrier());
+        Future<Void> confirmed = confirmError();
+        barrier = isDecided ? confirmed : confirmed.compose(_ -> Stages.onLoop(loop, startBarrier()));
         setPaused(isPaused);
-        var _ = barrier.onFailure(ended -> lose(false)).onSuccess(decided -> {
-            setPaused(isPaused);
-            deliver(held, status, isCut);
-        });
+        var _ = barrier.onFailure(ended -> lose(confirmed.failed() && tenure.isCurrent()))
+                .onSuccess(decided -> {
+                    setPaused(isPaused);
+                    deliver(held, status, isCut);
+                });
+    }
+
+    private Future<Void> confirmError() {
+        if (running == null || !running.hasUnconfirmedError) {
+            return Future.succeededFuture();
+        }
+        running.hasUnconfirmedError = false;
+        return confirmation(running.timeout);
     }
 
     private CompletionStage<Void> startBarrier() {
