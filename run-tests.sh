@@ -256,7 +256,7 @@ case "$what" in
   simulate) maven -pl node -am test -Dtest="$simulation" "$@" ;;
   fuzz) maven -pl node -am package '-Dtest=*FuzzTest' "$@" ;;
   cluster) select_postgresql && maven -pl node -am verify -DskipUnitTests=true "$@" ;;
-  soak) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=FaultCampaignIT -Dhours=0 "$@" ;;
+  soak) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=FaultCampaignIT -Dhours=0 -Dtest.patience=4 "$@" ;;
   sharding) select_postgresql && maven -pl router -am verify -DskipUnitTests=true '-Dit.test=io/omnisql/router/*IT' "$@" ;;
   upgrade) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=MigrationIT,UpgradeIT -Dtest.upgrade=true "$@" ;;
   random-sql) select_postgresql && maven -pl node -am verify -DskipUnitTests=true -Dit.test=RandomSqlIT "$@" ;;

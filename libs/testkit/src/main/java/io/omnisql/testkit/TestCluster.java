@@ -33,11 +33,14 @@ public final class TestCluster implements AutoCloseable {
     public static final String PASSWORD = "correct horse";
     public static final String DATABASE = Names.DATABASE;
 
+    /** The factor of the deadlines, for tests whose load takes all processors. */
+    private static final int PATIENCE = Integer.getInteger("test.patience", 1);
+
     /** The deadline for conditions that a healthy cluster meets within seconds, also on a busy machine. */
-    public static final Duration TIMEOUT = Duration.ofSeconds(90);
+    public static final Duration TIMEOUT = Duration.ofSeconds(90).multipliedBy(PATIENCE);
 
     /** Three starts and two encrypted snapshots keep two cores busy for 20 s, and other tests may leave them only a fifth. */
-    private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(3).multipliedBy(PATIENCE);
 
     private static final Path SAVED_LOGS = Path.of("target", "cluster-logs");
     /** 1.5 s. With the default of 0.5 s, a busy machine could change the leader during unrelated tests. */
