@@ -59,7 +59,9 @@ final class ScriptedCluster implements AutoCloseable {
     /** Counts for the sessions that begin later. */
     volatile boolean hasTablespaces;
 
+    volatile boolean isReadReplica;
     volatile CompletableFuture<Void> barrier = completedFuture(null);
+    final AtomicInteger barriers = new AtomicInteger();
     final AtomicInteger barriersWithIds = new AtomicInteger();
     final AtomicInteger catalogVersion = new AtomicInteger();
     volatile long leadersIndex = 1;
@@ -267,7 +269,7 @@ final class ScriptedCluster implements AutoCloseable {
 
         @Override
         public boolean isReadReplica() {
-            return false;
+            return isReadReplica;
         }
 
         @Override

@@ -88,6 +88,7 @@ class ScriptedClusterTest {
     @BeforeEach
     void reset() throws SQLException {
         cluster.mayAnswer = true;
+        cluster.isReadReplica = false;
         cluster.decidedPosition = () -> 0;
         cluster.barrier = CompletableFuture.completedFuture(null);
         cluster.confirmation = CompletableFuture.completedFuture(new ReadGrant.Local(1));
@@ -679,6 +680,16 @@ class ScriptedClusterTest {
             assertThat(client.prepared("TABLE t")).startsWith("E[57P03").endsWith("Z[I]");
             client.run("SET omnisql.read_level = local");
             assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("0");
+        }
+
+        @Test
+        void loginAtAReadReplicaDoesNotWaitForAPromotion() {
+            cluster.isReadReplica = true;
+            cluster.endTerm();
+            var login = new FutureTask<>(() -> open(LEADER));
+            Thread.startVirtualThread(login);
+
+            assertThatThrownBy(() -> login.get(15, TimeUnit.SECONDS)).hasMessageContaining("57P03");
         }
 
         @Test

@@ -137,8 +137,9 @@ public final class RoleLookup implements AutoCloseable {
         }
     }
 
+    /** A read replica is never promoted, and one of a standby cluster never has a term. */
     private boolean isFailingOver() {
-        return replication.term() == null && !replication.lacksLeader();
+        return !replication.isReadReplica() && replication.term() == null && !replication.lacksLeader();
     }
 
     private <T> T ask(Lookup<T> lookup) throws IOException {
