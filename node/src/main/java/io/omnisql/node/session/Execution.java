@@ -148,11 +148,21 @@ final class Execution {
                 transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
                 dispatch();
             });
-        } else if (run.delivery() == Delivery.KEYED) {
+        } else if (run.delivery() == Delivery.KEYED || hidesKeyedWrite(run)) {
             runKeyed(run, target);
         } else {
             send(run, target);
         }
+    }
+
+    /** The router does not know the stored code. */
+    private boolean hidesKeyedWrite(Route.Run run) {
+        return run.settings().idempotencyKey() != null
+                && run.site() == Site.LEADER
+                && !isInBlock()
+                && request.isOneTransaction()
+                && RequestRouter.isKeyable(request, effects)
+                && state.footprintAtPrimary(request.executed()).traits().contains(Trait.HIDDEN_WRITE);
     }
 
     // ---- while it runs
@@ -197,6 +207,10 @@ final class Execution {
 
     private Control.Start start(Route.Run run, Effects sent, Request part) {
         Set<Trait> reached = state.planAtPrimary(part.executed()).traits();
+        if (reached.contains(Trait.HIDDEN_WRITE)) {
+            sent.addHiddenWrite();
+            effects.addHiddenWrite();
+        }
         boolean usesSlots = sent.has(Trait.SLOT) || reached.contains(Trait.SLOT);
         boolean mayCommit = mayWrite(sent) || (sent.readsOutsideBlock() && reached.contains(Trait.COMMIT_MODE));
         boolean commitsAsynchronously = mayCommit && state.commitsWithoutWaiting();
@@ -278,7 +292,7 @@ final class Execution {
         var probe = new SettingsProbe(session.startup().settingNames(), state, request.executed());
         Exchange exchange = announced(target);
         String key = Objects.requireNonNull(run.settings().idempotencyKey());
-        var write = new KeyedWrite(session.targets(), target, request, key, start(run, effects, request));
+        var write = new KeyedWrite(session.targets(), target, request, key, start(run, exchange.effects(), request));
         Future<List<Buffer>> answers = write.run(effects.mayCommit(), content, probe);
         await(new Calling(target), answers, answered -> {
             if (answered.succeeded()) {

@@ -285,12 +285,20 @@ final class Preparation {
 
     /** A query must not repeat the write of a function. No request may skip the changes that a lost attempt has taken from a slot. */
     private Future<Boolean> mayHaveHadEffect(Route.Run run, Target target) {
-        Future<Boolean> mayHaveWritten = recovery.mayQueryHaveWritten()
-                ? Routines.isAnyVolatile(target, request.executed(), callLimit(run))
-                : Future.succeededFuture(false);
+        Future<Boolean> mayHaveWritten =
+                recovery.mayQueryHaveWritten() ? mayWriteUnnoticed(run, target) : Future.succeededFuture(false);
         return mayHaveWritten.compose(wrote -> wrote || run.site() != Site.LEADER
                 ? mayHaveWritten
                 : state.mayConsumeChanges(target, request.executed(), callLimit(run)));
+    }
+
+    /** Any other write fails in the repetition, because that is READ ONLY. */
+    private Future<Boolean> mayWriteUnnoticed(Route.Run run, Target target) {
+        Set<Trait> reached = state.footprintAtPrimary(request.executed()).traits();
+        return reached.contains(Trait.CATCHES_REFUSAL)
+                        || (reached.contains(Trait.HIDDEN_WRITE) && !recovery.mustBeReadOnly())
+                ? Future.succeededFuture(true)
+                : Routines.isAnyVolatile(target, request.executed(), callLimit(run));
     }
 
     /** A standby must not get state that the node cannot copy. It would also grant an advisory lock, which excludes nobody there. */

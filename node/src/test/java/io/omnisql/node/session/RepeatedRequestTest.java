@@ -55,6 +55,7 @@ class RepeatedRequestTest {
             TestCluster.execute(owner, """
                     CREATE TABLE t (id serial, n int, v text, at timestamptz, amount numeric, tags int[]);
                     CREATE FUNCTION add(int) RETURNS int LANGUAGE sql AS 'INSERT INTO t (n) VALUES ($1) RETURNING id';
+                    CREATE VIEW adding AS SELECT add(7);
                     CREATE FUNCTION set_context(text) RETURNS text LANGUAGE sql AS $$SELECT set_config('app.' || 'tenant', $1, false)$$""");
         }
         asSuperuser("CREATE ROLE other; GRANT ALL ON t, t_id_seq TO other; GRANT other TO " + TestCluster.ROLE);
@@ -360,5 +361,12 @@ class RepeatedRequestTest {
                 UPDATE pg_omnisql.idempotency_keys SET result = substr(result, 1, position('INSERT 0 1' IN result) + 10)""");
 
         assertThat(second.prepared(INSERT, "7", "a")).startsWith("N[01000").contains(FIRST_RESULT);
+    }
+
+    @Test
+    void keyCoversAQueryThatWritesThroughAView() {
+        assertThat(first.value("TABLE adding")).isEqualTo("1");
+
+        assertThat(second.value("TABLE adding")).isEqualTo("1");
     }
 }

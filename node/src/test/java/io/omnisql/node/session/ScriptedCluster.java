@@ -207,6 +207,7 @@ final class ScriptedCluster implements AutoCloseable {
 
         @Override
         public CompletionStage<Void> barrier() {
+            barriers.incrementAndGet();
             return equals(primary) ? barrier : CompletableFuture.failedFuture(new IOException("The term has ended"));
         }
 

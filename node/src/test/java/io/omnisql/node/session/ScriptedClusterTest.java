@@ -72,6 +72,9 @@ class ScriptedClusterTest {
                 CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON gated INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION gate();
                 CREATE FUNCTION slow_write() RETURNS int LANGUAGE sql AS 'SELECT pg_advisory_xact_lock_shared(1); INSERT INTO t VALUES (1) RETURNING id';
                 CREATE VIEW writing AS SELECT slow_write();
+                CREATE FUNCTION try_write() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN slow_write(); EXCEPTION WHEN OTHERS THEN RETURN 0; END';
+                CREATE VIEW trying AS SELECT try_write();
+                CREATE FUNCTION stable_try() RETURNS int STABLE LANGUAGE sql AS 'SELECT try_write()';
                 CREATE VIEW consuming AS SELECT 1 AS one FROM pg_advisory_xact_lock_shared(1)
                     UNION ALL SELECT 2 FROM pg_logical_slot_get_changes('feed', NULL, NULL) WHERE false;
                 CREATE VIEW peeking AS SELECT FROM pg_logical_slot_peek_changes('feed', NULL, NULL) WHERE false;
@@ -236,12 +239,13 @@ class ScriptedClusterTest {
             assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("0");
         }
 
-        @Test
-        void commitWithoutAMajorityEndsWithAnUnknownOutcome() throws Exception {
+        @ParameterizedTest
+        @ValueSource(strings = {"INSERT INTO gated VALUES (1)", "TABLE writing"})
+        void commitWithoutAMajorityEndsWithAnUnknownOutcome(String sql) throws Exception {
             WireClient client = open(FOLLOWER, "omnisql.timeout=100ms");
             cluster.barrier = new CompletableFuture<>();
 
-            startBlocked(client, "INSERT INTO gated VALUES (1)");
+            startBlocked(client, sql);
 
             assertThat(client.answer()).startsWith("E[40003").endsWith("Z[I]");
             assertThat(client.value("SELECT 1")).isEqualTo("1");
@@ -295,7 +299,8 @@ class ScriptedClusterTest {
 
             client.start("UPDATE t SET id = 1 / id");
 
-            await().atMost(TestCluster.TIMEOUT).until(() -> confirmation.getNumberOfDependents() > 0 || !client.isSilentFor(MOMENT));
+            await().atMost(TestCluster.TIMEOUT)
+                    .until(() -> confirmation.getNumberOfDependents() > 0 || !client.isSilentFor(MOMENT));
             TestCluster.execute(direct, "UPDATE t SET id = 1");
             cluster.endTerm();
             cluster.confirmation = CompletableFuture.completedFuture(new ReadGrant.Local(1));
@@ -496,7 +501,10 @@ class ScriptedClusterTest {
                     "BEGIN; INSERT INTO gated VALUES (1); COMMIT",
                     "DO 'BEGIN INSERT INTO gated VALUES (1); END'",
                     "SELECT slow_write()",
-                    "TABLE writing"
+                    "TABLE writing",
+                    "TABLE trying",
+                    "SELECT stable_try()",
+                    "SELECT nextval('s') FROM writing"
                 })
         void requestThatMayHaveCommittedIsNotRepeated(String sql) throws Exception {
             WireClient client = open(FOLLOWER);
@@ -670,6 +678,16 @@ class ScriptedClusterTest {
         }
 
         @Test
+        void loginAtAReadReplicaDoesNotWaitForAPromotion() {
+            cluster.isReadReplica = true;
+            cluster.endTerm();
+            var login = new FutureTask<>(() -> open(LEADER));
+            Thread.startVirtualThread(login);
+
+            assertThatThrownBy(() -> login.get(15, TimeUnit.SECONDS)).hasMessageContaining("57P03");
+        }
+
+        @Test
         void withoutALeaderRequestsTimeOutButClientsCanLogInAndReadLocally() throws IOException {
             cluster.endTerm();
             WireClient client = open(FOLLOWER, "omnisql.timeout=200ms");
@@ -680,16 +698,6 @@ class ScriptedClusterTest {
             assertThat(client.prepared("TABLE t")).startsWith("E[57P03").endsWith("Z[I]");
             client.run("SET omnisql.read_level = local");
             assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("0");
-        }
-
-        @Test
-        void loginAtAReadReplicaDoesNotWaitForAPromotion() {
-            cluster.isReadReplica = true;
-            cluster.endTerm();
-            var login = new FutureTask<>(() -> open(LEADER));
-            Thread.startVirtualThread(login);
-
-            assertThatThrownBy(() -> login.get(15, TimeUnit.SECONDS)).hasMessageContaining("57P03");
         }
 
         @Test

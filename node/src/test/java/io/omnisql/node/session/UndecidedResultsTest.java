@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.omnisql.testkit.PlainPostgres;
+import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +44,15 @@ class UndecidedResultsTest {
                 CREATE VIEW horizon AS SELECT pg_snapshot_xmin(pg_current_snapshot());
                 CREATE FUNCTION haste%s;
                 CREATE VIEW hasty AS SELECT haste();
+                CREATE FUNCTION add() RETURNS int LANGUAGE sql AS 'INSERT INTO plain VALUES (1) RETURNING n';
+                CREATE VIEW adding AS SELECT add();
+                CREATE TABLE guarded AS SELECT 1 AS n;
+                ALTER TABLE guarded ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+                CREATE POLICY audited ON guarded USING (add() = 1);
+                CREATE TABLE single AS SELECT 1 AS n;
+                CREATE FUNCTION add_for(single) RETURNS int LANGUAGE sql AS 'SELECT add()';
+                CREATE PROCEDURE batch() LANGUAGE plpgsql AS 'BEGIN PERFORM add(); COMMIT; END';
+                CREATE VIEW reading AS SELECT has_written();
                 CREATE TABLE event (n int);
                 CREATE FUNCTION relax() RETURNS trigger LANGUAGE plpgsql
                     AS $$BEGIN PERFORM set_config('Synchronous_Commit', 'local', true); RETURN NULL; END$$;
@@ -132,7 +143,12 @@ class UndecidedResultsTest {
             strings = {
                 "SET synchronous_commit = off -> INSERT INTO plain VALUES (1)",
                 "BEGIN; SET LOCAL synchronous_commit = local; INSERT INTO plain VALUES (1) -> COMMIT",
-                "SELECT 1 -> SELECT haste()"
+                "SELECT 1 -> SELECT haste()",
+                "SET synchronous_commit = off -> CALL batch()",
+                "SET synchronous_commit = off -> TABLE adding",
+                "SET synchronous_commit = off -> TABLE guarded",
+                "SET synchronous_commit = off -> SELECT s.add_for FROM single s",
+                "SELECT 1 -> SELECT set_config(k, 'off', true), add() FROM (VALUES ('synchronous_commit')) AS wanted (k)"
             })
     void otherSessionsSeeAnAsynchronousCommitOnlyWhenItIsDecided(String steps) throws IOException, SQLException {
         String[] sql = steps.split(" -> ", 2);
@@ -154,6 +170,59 @@ class UndecidedResultsTest {
             assertThat(writer.answer()).doesNotContain("E[");
             cluster.barrier = new CompletableFuture<>();
             assertThat(reader.value("TABLE plain")).as("without a barrier").isEqualTo("1");
+        }
+    }
+
+    @Test
+    void preparedQueryOfAViewThatWritesWaitsForItsAsynchronousCommit() throws IOException {
+        try (WireClient client = cluster.open(FOLLOWER, "synchronous_commit=off")) {
+            client.prepared("TABLE adding");
+            var barrier = new CompletableFuture<Void>();
+            cluster.barrier = barrier;
+
+            client.send(WireClient.bind(""), WireClient.EXECUTE, WireClient.SYNC);
+
+            assertThat(client.isSilentFor(MOMENT)).isTrue();
+            barrier.complete(null);
+            assertThat(client.answer()).contains("D[1]");
+        }
+    }
+
+    @Test
+    void queryOfAViewThatOnlyReadsDoesNotWait() throws IOException {
+        try (WireClient client = cluster.open(FOLLOWER, "synchronous_commit=off")) {
+            cluster.barrier = new CompletableFuture<>();
+
+            client.run("TABLE reading", "TABLE event");
+        }
+    }
+
+    @Test
+    void parameterNamesTheCommitModeInAnyCase() throws IOException {
+        try (WireClient client = cluster.open(FOLLOWER)) {
+            client.run("BEGIN", "INSERT INTO plain VALUES (1)");
+            client.prepared("SELECT set_config($1, $2, true)", "Synchronous_Commit", "off");
+
+            assertLastWaits(client, "COMMIT");
+        }
+    }
+
+    /** A second barrier would hold the WAL sender after each read from its socket. */
+    @Test
+    void replicationConnectionWaitsOnlyForItsOwnBarrier() throws IOException, SQLException {
+        try (Connection superuser = postgres.connectAsSuperuser("postgres")) {
+            TestCluster.execute(superuser, "ALTER ROLE " + TestCluster.ROLE + " REPLICATION");
+        }
+        try (WireClient feed = cluster.open(FOLLOWER, "replication=database");
+                WireClient writer = cluster.open(FOLLOWER, "synchronous_commit=off", "omnisql.timeout=10min")) {
+            writer.start("COPY plain FROM STDIN");
+            writer.answerUpTo("G");
+            cluster.barriers.set(0);
+
+            feed.run("IDENTIFY_SYSTEM");
+
+            assertThat(cluster.barriers).hasValue(1);
+            assertThat(writer.exchange(new ClientMessage.CopyDone())).contains("C[COPY 0]");
         }
     }
 

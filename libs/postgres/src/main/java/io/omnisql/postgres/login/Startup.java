@@ -105,7 +105,12 @@ public record Startup(String role, Map<String, String> parameters, ClientSetting
 
     /** Whether the client asks for a connection of logical or physical replication. */
     public boolean isReplication() {
-        return LOGICAL.equals(parameters.get("replication")) || isPhysicalReplication();
+        return asksForReplication(parameters);
+    }
+
+    /** Like {@link #isReplication}, for the parameters of a StartupMessage. */
+    public static boolean asksForReplication(Map<String, String> given) {
+        return LOGICAL.equals(given.get("replication")) || asksForPhysicalReplication(given);
     }
 
     /** Whether the client asks for a connection of physical replication, as pg_basebackup does. */

@@ -131,8 +131,23 @@ final class CaughtErrors {
         return found;
     }
 
-    /** It skips the code that only a write runs, such as a trigger. The write itself is refused first, also in a primary's READ ONLY block. */
+    /** The words by which a query may write without calling a function: those of views, policies, operators and functions of a row. */
+    List<Integer> hiddenWriters(Map<Integer, Set<Integer>> users) {
+        return reaching(writing, users).stream()
+                .filter(word -> (word & Words.CALLED) == 0)
+                .toList();
+    }
+
     private List<Integer> catchersOf(Set<Integer> refused, Map<Integer, Set<Integer>> users) {
+        Set<Integer> reaching = reaching(refused, users);
+        return enclosed.entrySet().stream()
+                .filter(code -> code.getValue().stream().anyMatch(reaching::contains))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** It skips the code that only a write runs, such as a trigger. The write itself is refused first, also in a primary's READ ONLY block. */
+    private static Set<Integer> reaching(Set<Integer> refused, Map<Integer, Set<Integer>> users) {
         Set<Integer> reaching = new HashSet<>();
         Deque<Integer> due = new ArrayDeque<>(refused);
         while (!due.isEmpty()) {
@@ -142,10 +157,7 @@ final class CaughtErrors {
                 due.addAll(users.getOrDefault(word | Words.WRITTEN, Set.of()));
             }
         }
-        return enclosed.entrySet().stream()
-                .filter(code -> code.getValue().stream().anyMatch(reaching::contains))
-                .map(Map.Entry::getKey)
-                .toList();
+        return reaching;
     }
 
     private static Set<Integer> calls(Set<String> functions, int statement) {

@@ -232,7 +232,7 @@ public final class Classifier {
         }
         if (token == Token.WORD) {
             keyword(value);
-        } else if (token == Token.STRING && (setConfigDepth >= 0 || head(0).equals("do"))) {
+        } else if (token == Token.STRING && (traits.contains(Trait.SET_CONFIG) || head(0).equals("do"))) {
             mark(Trait.COMMIT_MODE, lexer.value().toLowerCase(Locale.ROOT).contains(COMMIT_SETTING));
         } else if (lexer.symbol() == '(') {
             opened();

@@ -2,6 +2,7 @@ package io.omnisql.postgres.sql;
 
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -123,6 +124,8 @@ public record Statement(
         OPAQUE,
         /** The node has not read it, so it may even end a block. */
         UNREAD,
+        /** It may write through code that it does not call by name, such as the function of a view or a policy. */
+        HIDDEN_WRITE,
         /** It may catch the error with which a standby refuses it, for example for a write. */
         CATCHES_REFUSAL,
         /** It may catch an error that the primary does not raise in a READ ONLY transaction either. */
@@ -169,7 +172,8 @@ public record Statement(
 
     /** This statement with the raw bytes of its parameters, which may name settings and values for set_config. */
     public Statement boundTo(String parameters) {
-        Set<Trait> more = parameters.contains(Classifier.COMMIT_SETTING) ? Set.of(Trait.COMMIT_MODE) : Set.of();
+        boolean namesMode = parameters.toLowerCase(Locale.ROOT).contains(Classifier.COMMIT_SETTING);
+        Set<Trait> more = namesMode ? Set.of(Trait.COMMIT_MODE) : Set.of();
         var bound = new Names(Set.of(), Classifier.dottedNames(parameters), Words.NONE, Footprint.NONE);
         return new Statement(kind, union(traits, more), name, value, body, hints, names.with(bound));
     }

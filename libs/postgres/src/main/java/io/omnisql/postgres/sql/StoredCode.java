@@ -75,6 +75,7 @@ public final class StoredCode {
             }
         });
         caught.find(users).forEach((word, footprint) -> add(word, footprint, changed));
+        caught.hiddenWriters(users).forEach(word -> add(word, Footprint.of(Trait.HIDDEN_WRITE), changed));
         while (!changed.isEmpty()) {
             int word = changed.remove();
             add(word | Words.WRITTEN, behind(word), changed);

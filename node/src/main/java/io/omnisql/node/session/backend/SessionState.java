@@ -146,6 +146,11 @@ public final class SessionState {
         return footprint;
     }
 
+    /** What the statements would do at the primary, according to the code as it was last read. */
+    public Footprint footprintAtPrimary(List<Statement> planned) {
+        return footprint(Site.LEADER, planned);
+    }
+
     /** What the statements would do at this node's standby, according to the code as it was last read. */
     public Footprint footprintAtStandby(List<Statement> planned) {
         return footprint(Site.STANDBY, planned);

@@ -5,6 +5,7 @@ import io.omnisql.node.replication.Primary;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.node.session.wire.Sockets;
+import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.server.Names;
@@ -12,6 +13,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +45,11 @@ public final class PrimarySessions implements ClientSessions {
             Set<PrimaryLink> links) {
         Tenure neverHeld() {
             return new Tenure(replication, primary, new Handover(), commits, links);
+        }
+
+        Tenure withoutAsynchronousCommits() {
+            var none = new AsynchronousCommits(primary, replication.queries());
+            return new Tenure(replication, primary, handover, none, links);
         }
 
         boolean isCurrent() {
@@ -84,9 +91,7 @@ public final class PrimarySessions implements ClientSessions {
 
     private Future<Link> connect(Context loop, Tenure current, Buffer startup, boolean isRelayed, ChoreVisit visit) {
         return sockets.connect(current.primary().socketAddress(), startup).map(postgres -> {
-            // Sessions for barriers go on during a hold, so that change feeds get the last writes.
-            Tenure shared = superusersDatabase(startup, BARRIERS) != null ? current.neverHeld() : current;
-            var link = new PrimaryLink(loop, shared, postgres, isRelayed, visit);
+            var link = new PrimaryLink(loop, shareOf(startup, current), postgres, isRelayed, visit);
             current.links().add(link);
             if (!current.isCurrent()) {
                 link.termEnded();
@@ -96,15 +101,33 @@ public final class PrimarySessions implements ClientSessions {
         });
     }
 
+    /**
+     * Sessions for barriers go on during a hold, so that change feeds get the last writes. The messages of a WAL sender wait for such a
+     * barrier anyway. A second one would hold the sender after each read, and its WAL would cause the next message.
+     */
+    private static Tenure shareOf(Buffer startup, Tenure current) {
+        if (superusersDatabase(startup, BARRIERS) != null) {
+            return current.neverHeld();
+        }
+        boolean isSender = Startup.asksForReplication(parametersWith("replication", startup));
+        return isSender ? current.withoutAsynchronousCommits() : current;
+    }
+
     /** The database of a session of the superuser with this application name; null for any other session. */
     private static @Nullable String superusersDatabase(Buffer startup, String application) {
-        return startup.toString(StandardCharsets.ISO_8859_1).contains(application)
+        Map<String, String> parameters = parametersWith(application, startup);
+        return Names.SUPERUSER.equals(parameters.get("user")) && application.equals(parameters.get("application_name"))
+                ? parameters.getOrDefault("database", Names.SUPERUSER)
+                : null;
+    }
+
+    /** The parameters of a StartupMessage that contains this text. Most do not, and are not decoded. */
+    private static Map<String, String> parametersWith(String text, Buffer startup) {
+        return startup.toString(StandardCharsets.ISO_8859_1).contains(text)
                         && StartupPacket.decode(startup.slice(Integer.BYTES, startup.length()))
                                 instanceof StartupPacket.StartupMessage message
-                        && Names.SUPERUSER.equals(message.parameters().get("user"))
-                        && application.equals(message.parameters().get("application_name"))
-                ? message.parameters().getOrDefault("database", Names.SUPERUSER)
-                : null;
+                ? message.parameters()
+                : Map.of();
     }
 
     /** Cancels the statement of a backend. Completes when PostgreSQL has handled the request. */

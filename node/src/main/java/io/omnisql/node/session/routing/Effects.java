@@ -41,6 +41,11 @@ public final class Effects {
         }
     }
 
+    /** A statement has turned out to reach a {@link Trait#HIDDEN_WRITE}, which counts like a call. */
+    public void addHiddenWrite() {
+        callsRoutines = true;
+    }
+
     /** Whether a statement has this kind. */
     public boolean has(Kind kind) {
         return kinds.contains(kind);

@@ -108,7 +108,7 @@ public final class RequestRouter {
     }
 
     /** A key has no effect on transaction blocks. */
-    private static boolean isKeyable(Request request, Effects executed) {
+    public static boolean isKeyable(Request request, Effects executed) {
         return !executed.has(Kind.BEGIN)
                 && !executed.has(Kind.COMMIT)
                 && !executed.has(Kind.ROLLBACK)
