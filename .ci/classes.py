@@ -13,7 +13,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 ADDED_MAX = 2
 
-# The classes that are not named here are in every run. The number of turns must be no multiple of 3: see version in run.
+# The classes that are not named here are in every run.
 JAVA_TURNS = (
     "DamageIT FastPathIT ReadersTest ClientMessagesFuzzTest",
     "MachinesIT OperatorMemoryIT RecoveryTimeTest",

@@ -122,4 +122,5 @@ class FullTest(unittest.TestCase):
     def test_every_step_is_a_stage(self):
         stages = re.findall(r"^stage_(\w+)\(\)", (HERE / "run").read_text() + (HERE / "full-stages.sh").read_text(), re.MULTILINE)
 
-        self.assertCountEqual({step.stage for step in STEPS.values()}, stages)
+        # The steps formats and cluster include the stage versions.
+        self.assertCountEqual({step.stage for step in STEPS.values()} | {"versions"}, stages)

@@ -36,7 +36,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, java, programs, deployment, kubernetes]
+        stage: [lint, java, versions, programs, deployment, kubernetes]
     steps:
       - uses: actions/checkout@v5
         with:
