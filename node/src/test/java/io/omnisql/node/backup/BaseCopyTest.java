@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.omnisql.backup.archive.BackupWriter;
 import io.omnisql.backup.store.ObjectStore;
 import io.omnisql.backup.store.StoreSettings;
+import io.omnisql.node.replication.snapshot.StalledSender;
 import io.omnisql.node.restore.TestArchive;
 import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.TestPostgres;
@@ -20,8 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BaseCopyTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String BACKUP_WAITS =
-            "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'omnisql-backup' AND wait_event = 'ClientWrite'";
 
     /** The copy stands still where it would wait for the store. */
     @Test
@@ -32,16 +31,15 @@ class BaseCopyTest {
                 ObjectStore store = ObjectStore.open(StoreSettings.of(location.toString()));
                 BackupWriter writer =
                         TestArchive.create(postgres.server(), store).archive().writeBackup("stalled")) {
-            session.execute("CREATE DATABASE dropped");
+            StalledSender.createDatabases(session);
             var copy = new FutureTask<>(() -> {
                 new BaseCopy(writer, (_, _, _) -> resumed.join()).stream(postgres.server());
                 return true;
             });
             Thread.ofPlatform().daemon().start(copy);
-            await().atMost(TIMEOUT).until(() -> session.single(BACKUP_WAITS).equals("1"));
+            await().atMost(TIMEOUT).until(() -> resumed.getNumberOfDependents() > 0);
 
-            session.deadline(TIMEOUT);
-            session.execute("DROP DATABASE dropped");
+            StalledSender.dropDatabases(session);
 
             resumed.complete(null);
             assertThatThrownBy(() -> copy.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))

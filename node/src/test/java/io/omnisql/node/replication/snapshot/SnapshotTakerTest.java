@@ -48,13 +48,13 @@ class SnapshotTakerTest {
                 SnapshotSource.UNLIMITED,
                 () -> false);
         try (PostgresSession session = postgres.session()) {
-            session.execute("CREATE DATABASE dropped");
+            StalledSender.createDatabases(session);
             Thread.ofPlatform().daemon().start(new SnapshotTaker(source, folder, upload)::take);
             await().atMost(Duration.ofSeconds(30))
                     .until(() ->
                             upload.bytes() > 0 && session.single(BACKUP_WAITS).equals("1"));
 
-            session.execute("DROP DATABASE dropped");
+            StalledSender.dropDatabases(session);
 
             assertThat(upload.hasFailed()).isTrue();
         } finally {
