@@ -11,8 +11,10 @@ import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.postgresql.PGConnection;
 
 /** Faults of single files and processes of a PostgreSQL, which go on while its main process runs. */
 final class PartialFaults {
@@ -40,17 +43,28 @@ final class PartialFaults {
     private final List<Integer> damagedNodes = new ArrayList<>();
 
     /** Creates the table that gets damaged. Nobody reads it, so the nodes must find the damage by themselves. */
-    PartialFaults(TestCluster cluster) throws SQLException {
+    PartialFaults(TestCluster cluster) throws IOException, SQLException {
         this.cluster = cluster;
-        cluster.execute(
-                "CREATE TABLE still AS SELECT n, md5(n::text) FROM generate_series(1, 10000) n",
-                "VACUUM (FREEZE, ANALYZE) still");
+        createFrozenTable(cluster);
         this.file = cluster.query("SELECT pg_relation_filepath('still')").getFirst();
         cluster.leader().executeInPostgres("CHECKPOINT");
         cluster.execute("COMMENT ON TABLE still IS 'after the checkpoint'");
         cluster.awaitReady();
         for (TestNode node : cluster.followers()) {
             node.executeInPostgres("CHECKPOINT");
+        }
+    }
+
+    /**
+     * A standby's feedback can keep VACUUM from freezing. A new leader's ANALYZE would then set hint bits, and the next checkpoint would
+     * overwrite the damage.
+     */
+    private static void createFrozenTable(TestCluster cluster) throws IOException, SQLException {
+        try (Connection session = cluster.leader().connect("leader")) {
+            TestCluster.execute(session, "BEGIN", "CREATE TABLE still (filler text)");
+            var rows = new StringReader(("x".repeat(32) + "\n").repeat(10_000));
+            session.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY still FROM STDIN (FREEZE)", rows);
+            TestCluster.execute(session, "COMMIT");
         }
     }
 

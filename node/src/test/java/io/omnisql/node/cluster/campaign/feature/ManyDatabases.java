@@ -35,11 +35,17 @@ final class ManyDatabases implements Feature {
             done.incrementAndGet();
             raise(session, ERRORS.get(random.nextInt(ERRORS.size())));
         } catch (SQLException e) {
-            if (!AFTER_AN_INTERRUPTED_STEP.contains(String.valueOf(e.getSQLState()))) {
+            if (!AFTER_AN_INTERRUPTED_STEP.contains(String.valueOf(e.getSQLState())) && !hasMetAutovacuum(e)) {
                 throw e;
             }
         }
         LockSupport.parkNanos(Duration.ofSeconds(4).toNanos()); // Each database is 7 MB of WAL.
+    }
+
+    /** PostgreSQL lets no ordinary role force a worker out. For a session of the node, a superuser, its error has another detail. */
+    private static boolean hasMetAutovacuum(SQLException error) {
+        return "42501".equals(error.getSQLState())
+                && String.valueOf(error.getMessage()).contains("pg_signal_backend");
     }
 
     /** Sets half of the planner's parameters, which the seed selects, to one of their limits. */
