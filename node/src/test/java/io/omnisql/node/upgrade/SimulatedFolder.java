@@ -72,7 +72,7 @@ final class SimulatedFolder {
         History at = Objects.requireNonNullElse(current.shutdown, current.accepted);
         boolean isClean = current.shutdown != null;
         return new ControlFile(
-                PostgresVersion.V17, 1, false, isClean, at.position(), at.timeline(), 0, 0, 0, 0, true, Map.of());
+                PostgresVersion.V17, 1, false, isClean, at.position(), at.timeline(), 0, 0, 0, 0, 0, true, Map.of());
     }
 
     void releaseData(boolean keepsCopy) {

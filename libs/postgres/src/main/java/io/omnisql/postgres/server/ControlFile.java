@@ -21,6 +21,7 @@ import java.util.zip.CRC32C;
  *     first checkpoint on
  * @param redo where the replay of the last checkpoint begins; all earlier changes of pages are on the disk
  * @param nextTransaction the lower 32 bits of the next transaction id at that checkpoint
+ * @param oldestWithTimestamp the first transaction that has a commit timestamp at that checkpoint; 0 if none has
  * @param hasChecksums whether the pages have checksums
  * @param limits the primary's values, as far as these data know them, of the settings that must not be lower on a standby
  */
@@ -35,6 +36,7 @@ public record ControlFile(
         int recoveryTimeline,
         long redo,
         int nextTransaction,
+        int oldestWithTimestamp,
         boolean hasChecksums,
         Map<String, Integer> limits) {
     /** PostgreSQL keeps the fields within one sector. */
@@ -78,6 +80,7 @@ public record ControlFile(
                 bytes.getInt(at.minRecoveryPoint() + 8),
                 bytes.getLong(40),
                 bytes.getInt(at.nextXid()),
+                bytes.getInt(at.oldestCommitTsXid()),
                 bytes.getInt(at.dataChecksumVersion()) != 0,
                 Map.of(
                         "max_connections", bytes.getInt(at.maxConnections()),

@@ -198,6 +198,35 @@ public final class DataFolder {
         DurableFile.force(data().resolve("pg_wal"));
     }
 
+    /** Copies a file into one without a name, which disappears when it is closed. Both channels stay at their positions. */
+    FileChannel temporaryCopy(FileChannel original) throws IOException {
+        FileChannel copy = FileChannel.open(
+                folder.resolve("copy.new"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+        try {
+            long bytes = original.size();
+            while (copy.position() < bytes) {
+                if (original.transferTo(copy.position(), bytes, copy) == 0) {
+                    throw new IOException("A file has shrunk while it was copied");
+                }
+            }
+            return copy.position(0);
+        } catch (IOException e) {
+            copy.close();
+            throw e;
+        }
+    }
+
+    /** Adds an empty file to a folder in {@code pgdata}. PostgreSQL must not run. */
+    void createEmpty(String child, String name) throws IOException {
+        Path empty = Files.write(folder.resolve("empty.new"), new byte[0]);
+        user.give(empty);
+        Folders.moveInto(empty, data(), child, name);
+    }
+
     /** The text that says where the recovery of a base backup or a rewind begins. */
     Optional<String> backupLabel() throws IOException {
         try {

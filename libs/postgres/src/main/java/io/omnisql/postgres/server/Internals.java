@@ -22,15 +22,21 @@ public record Internals(
         boolean needsLogicalWal,
         boolean pipelineOpensBlock) {
     private static final Internals V17 =
-            new Internals(0xD116, 0x8, 12, new ControlLayout(1700, 64, 136, 180, 252, 288), 64, false, false);
+            new Internals(0xD116, 0x8, 12, new ControlLayout(1700, 64, 112, 136, 180, 252, 288), 64, false, false);
     private static final Internals V18 =
-            new Internals(0xD118, 0x8, 16, new ControlLayout(1800, 64, 136, 180, 252, 292), 64, false, true);
+            new Internals(0xD118, 0x8, 16, new ControlLayout(1800, 64, 112, 136, 180, 252, 292), 64, false, true);
     private static final Internals V19 =
-            new Internals(0xD122, 0x4, 16, new ControlLayout(1905, 72, 144, 188, 268, 308), 128, true, true);
+            new Internals(0xD122, 0x4, 16, new ControlLayout(1905, 72, 120, 144, 188, 268, 308), 128, true, true);
 
     /** {@code PG_CONTROL_VERSION}, and the offsets of fields of {@code ControlFileData} in {@code pg_control.h}, by their names there. */
     public record ControlLayout(
-            int version, int nextXid, int minRecoveryPoint, int maxConnections, int dataChecksumVersion, int crc) {}
+            int version,
+            int nextXid,
+            int oldestCommitTsXid,
+            int minRecoveryPoint,
+            int maxConnections,
+            int dataChecksumVersion,
+            int crc) {}
 
     /** The details of this version. */
     public static Internals of(PostgresVersion version) {

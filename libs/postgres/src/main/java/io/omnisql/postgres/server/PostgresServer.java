@@ -350,7 +350,7 @@ public final class PostgresServer implements AutoCloseable {
         if (!hasLogicalWal()) {
             files.deleteLogicalSlots(); // PostgreSQL would not start with them.
         }
-        CommitTimestamps.fillUpAfter(endCause(), files.data());
+        CommitTimestamps.fillUp(files);
         // After a crash, the process id in these locks may belong to another process.
         files.delete("postmaster.pid");
         Files.deleteIfExists(Path.of(socket(PORT) + ".lock"));

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.omnisql.postgres.client.PostgresSession;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,12 +15,12 @@ import org.junit.jupiter.api.Test;
 class CommitTimestampsTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    /** More transactions than one file has timestamps for, and so many pages that a spread checkpoint takes minutes. */
+    /** More transactions than three files have timestamps for, and so many pages that a spread checkpoint takes minutes. */
     private static final String WRITES = """
             DO $$ BEGIN
                 CREATE TABLE t AS SELECT 0 AS n, repeat('x', 1000) AS filler FROM generate_series(1, 20000);
                 SET synchronous_commit = off;
-                FOR i IN 1..27000 LOOP INSERT INTO t VALUES (i); COMMIT; END LOOP;
+                FOR i IN 1..80000 LOOP INSERT INTO t VALUES (i); COMMIT; END LOOP;
             END $$""";
 
     @Test
@@ -42,11 +44,34 @@ class CommitTimestampsTest {
                     with.startPrimary();
 
                     with.awaitSessions(SOON);
-                    assertThat(single(with, "SELECT count(*) FROM public.t")).isEqualTo("47000");
+                    assertThat(single(with, "SELECT count(*) FROM public.t")).isEqualTo("100000");
                 } finally {
                     with.kill();
                 }
             }
+        }
+    }
+
+    @Test
+    void fileThatHasLostTimestampsStaysShortAndOnlyEarlierOnesAreFilledUp() throws IOException {
+        try (var postgres = TestPostgres.start(Map.of("track_commit_timestamp", "on"))) {
+            PostgresServer server = postgres.server();
+            single(server, "SELECT pg_current_xact_id()");
+            try (PostgresSession session = postgres.session()) {
+                session.execute("CHECKPOINT");
+            }
+            assertThat(single(server, "SELECT oldest_commit_ts_xid FROM pg_control_checkpoint()"))
+                    .isEqualTo(Integer.toString(server.files().control().oldestWithTimestamp()));
+            server.kill();
+            Path truncated = Files.write(server.files().data().resolve("pg_commit_ts/0000"), new byte[0]);
+            Path beforeWraparound = Files.createFile(truncated.resolveSibling("28027"));
+
+            CommitTimestamps.fillUp(server.files());
+
+            assertThat(truncated).isEmptyFile();
+            assertThat(beforeWraparound).hasSize(256 << 10);
+            assertThat(truncated.resolveSibling("28028")).hasSize(256 << 10);
+            assertThat(truncated.resolveSibling("28029")).doesNotExist();
         }
     }
 
