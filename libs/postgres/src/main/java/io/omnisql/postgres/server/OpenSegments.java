@@ -10,15 +10,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The segments of {@code pg_wal}, held open during a rewind. pg_rewind deletes those before the record of the last common checkpoint,
- * although the recovery begins earlier, where that checkpoint began. The node's log may no longer have that WAL.
+ * The segments of {@code pg_wal}, held open during a rewind, because the node's log may no longer have their WAL. pg_rewind loses two
+ * kinds that the recovery needs. It deletes those before the record of the last common checkpoint, although the recovery begins earlier,
+ * where that checkpoint began. And it empties each that the source has too, and deletes it if the source removes its own meanwhile.
  */
 final class OpenSegments implements AutoCloseable {
     private static final int SEGMENTS_MAX = 1_024;
     private static final int SEGMENT_BITS = 24;
+    private static final long SEGMENT_BYTES = 1L << SEGMENT_BITS;
+
+    /** Copies take at most one of so many parts of the free space. The rest is for pg_rewind. */
+    private static final int PARTS_OF_FREE_SPACE = 4;
 
     private final DataFolder files;
     private final Map<String, FileChannel> segments = new HashMap<>();
+    private final Map<String, FileChannel> copies = new HashMap<>();
 
     /** Opens nothing yet. */
     OpenSegments(DataFolder files) {
@@ -34,20 +40,29 @@ final class OpenSegments implements AutoCloseable {
                 .filter(name -> name.substring(DataFolder.TIMELINE_DIGITS).compareTo(last) <= 0)
                 .limit(SEGMENTS_MAX)
                 .toList();
+        long copiesMax = files.usableBytes() / PARTS_OF_FREE_SPACE / SEGMENT_BYTES;
         for (String name : names) {
-            segments.put(name, files.openWal(name));
+            FileChannel segment = files.openWal(name);
+            segments.put(name, segment);
+            if (copies.size() < copiesMax) {
+                copies.put(name, files.temporaryCopy(segment));
+            }
         }
     }
 
-    /** Durably puts back the segments from the start of the label's checkpoint up to that of its record. All their WAL is common. */
+    /** Durably puts back the lost segments from the start of the label's checkpoint on. None of them follows the fork of the timelines. */
     void restoreFor(String backupLabel) throws IOException {
         String from = segmentOf("START WAL LOCATION", backupLabel);
         String until = segmentOf("CHECKPOINT LOCATION", backupLabel);
         Set<String> present = Set.copyOf(files.walFiles());
         for (Map.Entry<String, FileChannel> segment : segments.entrySet()) {
-            String number = segment.getKey().substring(DataFolder.TIMELINE_DIGITS);
-            if (number.compareTo(from) >= 0 && number.compareTo(until) < 0 && !present.contains(segment.getKey())) {
-                files.writeWal(segment.getKey(), segment.getValue());
+            String name = segment.getKey();
+            String number = name.substring(DataFolder.TIMELINE_DIGITS);
+            boolean wasEmptied = segment.getValue().size() < SEGMENT_BYTES;
+            boolean isNeeded = number.compareTo(from) >= 0 && (wasEmptied || number.compareTo(until) < 0);
+            FileChannel content = wasEmptied ? copies.get(name) : segment.getValue();
+            if (isNeeded && content != null && !present.contains(name)) {
+                files.writeWal(name, content);
             }
         }
     }
@@ -70,6 +85,9 @@ final class OpenSegments implements AutoCloseable {
     public void close() throws IOException {
         for (FileChannel segment : segments.values()) {
             segment.close();
+        }
+        for (FileChannel copy : copies.values()) {
+            copy.close();
         }
     }
 }

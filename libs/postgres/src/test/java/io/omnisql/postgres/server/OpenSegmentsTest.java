@@ -26,4 +26,27 @@ class OpenSegmentsTest {
             assertThat(needed).hasSize(16 << 20);
         }
     }
+
+    /** pg_rewind empties a file before it asks for its contents, and deletes it if the source no longer has it. */
+    @Test
+    void segmentThatTheSourceRemovesDuringARewindComesBackAndAnUndecidedOneDoesNot() throws IOException {
+        try (var postgres = TestPostgres.start();
+                var segments = new OpenSegments(postgres.server().files())) {
+            try (var session = postgres.session()) {
+                session.execute("SELECT pg_switch_wal()");
+            }
+            assertThat(postgres.server().shutDown(Duration.ofMinutes(1))).isTrue();
+            Path common = postgres.folder().resolve("pgdata/pg_wal/000000010000000000000001");
+            Path undecided = common.resolveSibling("000000010000000000000002");
+            byte[] contents = Files.readAllBytes(common);
+
+            segments.open();
+            Files.delete(Files.write(common, new byte[0]));
+            Files.delete(undecided);
+            segments.restoreFor("START WAL LOCATION: 0/1000028\nCHECKPOINT LOCATION: 0/1000080\n");
+
+            assertThat(common).hasBinaryContent(contents);
+            assertThat(undecided).doesNotExist();
+        }
+    }
 }
