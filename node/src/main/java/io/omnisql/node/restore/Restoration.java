@@ -12,6 +12,7 @@ import io.omnisql.postgres.server.ArchiveRecovery;
 import io.omnisql.postgres.server.ControlFile;
 import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.postgres.server.PostgresServer;
+import io.omnisql.postgres.server.PreparedTransactions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -128,6 +129,7 @@ final class Restoration implements AutoCloseable {
         checkDisk(plan.backup().databaseBytes());
         files.stageBaseBackup(folder -> unpack(folder, copies, histories));
         files.replaceByStaged();
+        PreparedTransactions.deleteFutureFiles(files, segment -> plan.read(archive.wal(), segment));
     }
 
     private Optional<Path> prepareDownload() throws IOException {

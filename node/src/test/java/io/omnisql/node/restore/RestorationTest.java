@@ -68,7 +68,9 @@ class RestorationTest {
             session.execute("CREATE TABLE public.numbers (n int)");
             session.execute("CREATE ROLE merchant");
             session.execute("CREATE DATABASE shop STRATEGY file_copy OWNER merchant");
+            Path future = Files.createFile(origin.server().files().data().resolve("pg_twophase/0000000000001000"));
             backup = writer.backUp("20300131T120000Z-0001");
+            Files.delete(future);
             for (int n = 1; n <= LAST; n++) {
                 session.execute("SELECT pg_create_restore_point('before " + n + "'), pg_switch_wal()");
                 session.execute("INSERT INTO public.numbers VALUES (" + n + ")");
@@ -121,6 +123,14 @@ class RestorationTest {
     @AfterAll
     static void closeStore() throws IOException {
         store.close();
+    }
+
+    /** Such a file would hide the record that prepares its transaction. */
+    @Test
+    void fileOfATransactionThatWasPreparedDuringTheBackupIsGone() throws IOException {
+        assertThat(restore(
+                        new RestoreTarget.Time(idle), (_, _, _) -> {}, "SELECT count(*) FROM pg_ls_dir('pg_twophase')"))
+                .isZero();
     }
 
     /** Returns the highest number in the restored data, which a primary serves after a restart. */

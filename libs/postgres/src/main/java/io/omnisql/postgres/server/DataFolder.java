@@ -227,11 +227,12 @@ public final class DataFolder {
         Folders.moveInto(empty, data(), child, name);
     }
 
-    /** The text that says where the recovery of a base backup or a rewind begins. */
-    Optional<String> backupLabel() throws IOException {
+    /** Where the recovery of a base backup or a rewind begins. */
+    Optional<BackupLabel> backupLabel() throws IOException {
         try {
             ByteBuffer bytes = head(data().resolve("backup_label"), LABEL_BYTES_MAX);
-            return Optional.of(StandardCharsets.ISO_8859_1.decode(bytes).toString());
+            return Optional.of(
+                    BackupLabel.parse(StandardCharsets.ISO_8859_1.decode(bytes).toString()));
         } catch (NoSuchFileException none) {
             return Optional.empty();
         }

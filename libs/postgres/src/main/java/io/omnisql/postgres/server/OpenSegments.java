@@ -6,8 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The segments of {@code pg_wal}, held open during a rewind, because the node's log may no longer have their WAL. pg_rewind loses two
@@ -16,8 +14,6 @@ import java.util.regex.Pattern;
  */
 final class OpenSegments implements AutoCloseable {
     private static final int SEGMENTS_MAX = 1_024;
-    private static final int SEGMENT_BITS = 24;
-    private static final long SEGMENT_BYTES = 1L << SEGMENT_BITS;
 
     /** Copies take at most one of so many parts of the free space. The rest is for pg_rewind. */
     private static final int PARTS_OF_FREE_SPACE = 4;
@@ -33,14 +29,13 @@ final class OpenSegments implements AutoCloseable {
 
     /** Opens the newest segments up to the last checkpoint; later ones are recycled files. PostgreSQL must have shut down. */
     void open() throws IOException {
-        long checkpoint = files.control().checkpoint();
-        String last = segmentOf(checkpoint >>> Integer.SIZE, Integer.toUnsignedLong((int) checkpoint));
+        String last = WalSegments.nameWithoutTimeline(files.control().checkpoint());
         List<String> names = files.walFiles().reversed().stream()
                 .filter(name -> !name.endsWith(".history"))
                 .filter(name -> name.substring(DataFolder.TIMELINE_DIGITS).compareTo(last) <= 0)
                 .limit(SEGMENTS_MAX)
                 .toList();
-        long copiesMax = files.usableBytes() / PARTS_OF_FREE_SPACE / SEGMENT_BYTES;
+        long copiesMax = files.usableBytes() / PARTS_OF_FREE_SPACE / WalSegments.BYTES;
         for (String name : names) {
             FileChannel segment = files.openWal(name);
             segments.put(name, segment);
@@ -51,34 +46,20 @@ final class OpenSegments implements AutoCloseable {
     }
 
     /** Durably puts back the lost segments from the start of the label's checkpoint on. None of them follows the fork of the timelines. */
-    void restoreFor(String backupLabel) throws IOException {
-        String from = segmentOf("START WAL LOCATION", backupLabel);
-        String until = segmentOf("CHECKPOINT LOCATION", backupLabel);
+    void restoreFor(BackupLabel label) throws IOException {
+        String from = WalSegments.nameWithoutTimeline(label.redo());
+        String until = WalSegments.nameWithoutTimeline(label.checkpoint());
         Set<String> present = Set.copyOf(files.walFiles());
         for (Map.Entry<String, FileChannel> segment : segments.entrySet()) {
             String name = segment.getKey();
             String number = name.substring(DataFolder.TIMELINE_DIGITS);
-            boolean wasEmptied = segment.getValue().size() < SEGMENT_BYTES;
+            boolean wasEmptied = segment.getValue().size() < WalSegments.BYTES;
             boolean isNeeded = number.compareTo(from) >= 0 && (wasEmptied || number.compareTo(until) < 0);
             FileChannel content = wasEmptied ? copies.get(name) : segment.getValue();
             if (isNeeded && content != null && !present.contains(name)) {
                 files.writeWal(name, content);
             }
         }
-    }
-
-    /** The name of the segment with a position of the label, without the timeline. */
-    private static String segmentOf(String field, String backupLabel) throws IOException {
-        Matcher position =
-                Pattern.compile(field + ": ([0-9A-F]{1,8})/([0-9A-F]{1,8})").matcher(backupLabel);
-        if (!position.find()) {
-            throw new IOException("The backup_label of pg_rewind lacks its " + field);
-        }
-        return segmentOf(Long.parseLong(position.group(1), 16), Long.parseLong(position.group(2), 16));
-    }
-
-    private static String segmentOf(long high, long low) {
-        return "%08X%08X".formatted(high, low >> SEGMENT_BITS);
     }
 
     @Override

@@ -351,6 +351,7 @@ public final class PostgresServer implements AutoCloseable {
             files.deleteLogicalSlots(); // PostgreSQL would not start with them.
         }
         CommitTimestamps.fillUp(files);
+        PreparedTransactions.deleteFutureFiles(files, WalSegments.of(files));
         // After a crash, the process id in these locks may belong to another process.
         files.delete("postmaster.pid");
         Files.deleteIfExists(Path.of(socket(PORT) + ".lock"));

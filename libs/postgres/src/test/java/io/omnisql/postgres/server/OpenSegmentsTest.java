@@ -21,7 +21,7 @@ class OpenSegmentsTest {
 
             segments.open();
             Files.delete(needed);
-            segments.restoreFor("START WAL LOCATION: 0/1000028\nCHECKPOINT LOCATION: 0/2000028\n");
+            segments.restoreFor(new BackupLabel(0x1000028, 0x2000028));
 
             assertThat(needed).hasSize(16 << 20);
         }
@@ -43,7 +43,7 @@ class OpenSegmentsTest {
             segments.open();
             Files.delete(Files.write(common, new byte[0]));
             Files.delete(undecided);
-            segments.restoreFor("START WAL LOCATION: 0/1000028\nCHECKPOINT LOCATION: 0/1000080\n");
+            segments.restoreFor(new BackupLabel(0x1000028, 0x1000080));
 
             assertThat(common).hasBinaryContent(contents);
             assertThat(undecided).doesNotExist();
