@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** A check that reads the pages at full speed, on a thread of its own. It ends at the first damage that it confirms. Thread-safe. */
-public final class FullCheck {
+public final class FullCheck implements RunningCheck {
     private static final int SUSPECTS_MAX = 16_384;
     private static final Duration TIME_MAX = Duration.ofDays(1);
 
@@ -120,10 +120,7 @@ public final class FullCheck {
                 (found, failure) -> failure == null && found.findings().isEmpty() && found.difference() == null);
     }
 
-    /**
-     * Returns whether the check has read so many bytes or has ended, if necessary after a wait of up to {@code time}. After the end it
-     * throws like {@link #awaitIntact()}.
-     */
+    @Override
     public boolean awaitRead(long bytes, Duration time) throws IOException {
         if (isRunning() && doneBytes.get() < bytes) {
             LockSupport.parkNanos(time.toNanos());
@@ -135,7 +132,7 @@ public final class FullCheck {
         return true;
     }
 
-    /** Waits for the end. Throws {@link IOException} unless the copy is intact. */
+    @Override
     public void awaitIntact() throws IOException {
         List<Finding> findings = Blocking.await(result, TIME_MAX, "The source could not check its copy")
                 .findings();

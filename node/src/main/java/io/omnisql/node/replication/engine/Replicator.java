@@ -25,7 +25,7 @@ import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.damage.CheckSettings;
 import io.omnisql.node.replication.damage.DamageChecks;
-import io.omnisql.node.replication.damage.FullCheck;
+import io.omnisql.node.replication.damage.RunningCheck;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalProgress;
 import io.omnisql.node.replication.primary.RunningPrimary;
@@ -425,7 +425,7 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         return progress.isBeforeFirstTerm();
     }
 
-    private Optional<FullCheck> verifyForSnapshot() {
+    private Optional<RunningCheck> verifyForSnapshot() {
         return hasOnlyFirstCopy() ? Optional.empty() : Optional.of(damage().verify(DamageChecks.Purpose.SNAPSHOT));
     }
 

@@ -1,6 +1,6 @@
 package io.omnisql.node.replication.snapshot;
 
-import io.omnisql.node.replication.damage.FullCheck;
+import io.omnisql.node.replication.damage.RunningCheck;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.SnapshotMark;
 import io.omnisql.postgres.server.PostgresServer;
@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 public record SnapshotSource(
         PostgresServer server,
         Applied applied,
-        Supplier<Optional<FullCheck>> verification,
+        Supplier<Optional<RunningCheck>> verification,
         LongFunction<CompletableFuture<Optional<SnapshotMark>>> mark,
         int rateKib,
         BooleanSupplier isUrgent) {

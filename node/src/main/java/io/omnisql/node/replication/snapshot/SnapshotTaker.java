@@ -2,7 +2,7 @@ package io.omnisql.node.replication.snapshot;
 
 import io.omnisql.base.concurrent.Blocking;
 import io.omnisql.base.concurrent.Periodic;
-import io.omnisql.node.replication.damage.FullCheck;
+import io.omnisql.node.replication.damage.RunningCheck;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.omnipaxos.SnapshotMark;
 import java.io.IOException;
@@ -31,6 +31,8 @@ final class SnapshotTaker {
     private final Upload upload;
     private final StreamChecksum checksum;
     private long uncheckedFrom;
+    private volatile boolean waitsForCheck;
+    private volatile boolean mayPassCheck;
 
     SnapshotTaker(SnapshotSource source, SnapshotFolder folder, Upload upload) {
         this.source = source;
@@ -57,14 +59,14 @@ final class SnapshotTaker {
 
     private SnapshotContents taken() throws IOException {
         var applied = new AppliedPoints(upload.point());
-        Optional<FullCheck> verification = source.verification().get();
+        Optional<RunningCheck> verification = source.verification().get();
         BaseBackupReader.Written backup;
         try (var sampling = new Periodic()) {
             sampling.start("snapshot-points", SAMPLE_PERIOD, () -> sample(applied));
             sampling.start(
                     "snapshot-stall",
                     StalledBackup.PERIOD,
-                    new StalledBackup(source.server(), upload::bytes, upload::fail)::check);
+                    new StalledBackup(source.server(), upload::bytes, this::giveWay)::check);
             checkSource(verification);
             backup = BaseBackupReader.write(
                     source.server(), source.currentRateKib(), bytes -> send(bytes, verification));
@@ -85,7 +87,7 @@ final class SnapshotTaker {
         return new SnapshotContents(upload.bytes(), checksum.finish(), mark, point);
     }
 
-    private void send(ByteBuffer bytes, Optional<FullCheck> verification) throws IOException {
+    private void send(ByteBuffer bytes, Optional<RunningCheck> verification) throws IOException {
         if (upload.bytes() >= uncheckedFrom) {
             checkSource(verification);
         }
@@ -94,13 +96,25 @@ final class SnapshotTaker {
     }
 
     /** Waits until the verification is far enough ahead, or has ended. */
-    private void checkSource(Optional<FullCheck> verification) throws IOException {
+    private void checkSource(Optional<RunningCheck> verification) throws IOException {
+        waitsForCheck = true;
         while (verification.isPresent()
-                && !verification.get().awaitRead(upload.bytes() + CHECK_LEAD_BYTES, CHECK_POLL)) {
+                && !verification.get().awaitRead(upload.bytes() + CHECK_LEAD_BYTES, CHECK_POLL)
+                && !mayPassCheck) {
             upload.requireNoFailure();
         }
+        waitsForCheck = false;
         folder.requireSpace(); // PostgreSQL keeps all WAL until the backup ends.
         uncheckedFrom = upload.bytes() + SnapshotFolder.SPACE_CHECK_BYTES;
+    }
+
+    /** The verification may itself wait for {@code DROP DATABASE}. The backup then goes ahead, and waits for it at its end. */
+    private void giveWay(String reason) {
+        if (waitsForCheck) {
+            mayPassCheck = true;
+        } else {
+            upload.fail(reason);
+        }
     }
 
     private void sample(AppliedPoints applied) {

@@ -29,7 +29,7 @@ public final class StalledBackup {
     private long lastBytes;
     private int stalledChecks;
 
-    /** {@code end} gets the reason, and must make PostgreSQL's backup end without waiting for the receiver. */
+    /** {@code end} gets the reason, and must make PostgreSQL's backup go on, or end without waiting for the receiver. */
     public StalledBackup(PostgresServer server, LongSupplier receivedBytes, Consumer<String> end) {
         this.server = server;
         this.receivedBytes = receivedBytes;
@@ -43,7 +43,7 @@ public final class StalledBackup {
         lastBytes = bytes;
         try {
             if (stalledChecks >= CHECKS_MAX && server.queries().single(IS_AWAITED, row -> row.getBoolean(1))) {
-                LOG.infof("A stalled snapshot or base backup ends, because it delays DROP DATABASE: bytes=%d", bytes);
+                LOG.infof("A stalled snapshot or base backup gives way to DROP DATABASE: bytes=%d", bytes);
                 stalledChecks = 0;
                 end.accept("It stood still, and delayed DROP DATABASE");
             }

@@ -3,6 +3,7 @@ package io.omnisql.node.replication.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.node.replication.damage.RunningCheck;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.snapshot.StreamChecksum.Algorithm;
 import io.omnisql.postgres.client.PostgresSession;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,58 @@ class SnapshotTakerTest {
             assertThat(upload.hasFailed()).isTrue();
         } finally {
             upload.delete();
+        }
+    }
+
+    @Test
+    void snapshotGoesOnWhileItsCheckWaitsForDropDatabase(@TempDir Path path) throws IOException {
+        SnapshotFolder folder = SnapshotFolder.open(path);
+        var buffer = new SendBuffer(folder.head(1), Integer.MAX_VALUE, 1_000);
+        var upload = new Upload(1, LogPoint.ORIGIN, Algorithm.CRC_32C, buffer, System::nanoTime);
+        var check = new StuckCheck();
+        var source = new SnapshotSource(
+                postgres.server(),
+                () -> LogPoint.ORIGIN,
+                () -> Optional.of(check),
+                _ -> CompletableFuture.completedFuture(Optional.empty()),
+                SnapshotSource.UNLIMITED,
+                () -> false);
+        try (PostgresSession session = postgres.session()) {
+            StalledSender.createDatabases(session);
+            Thread.ofPlatform().daemon().start(new SnapshotTaker(source, folder, upload)::take);
+            await().atMost(Duration.ofSeconds(30)).until(check.isAwaited::get);
+
+            StalledSender.dropDatabases(session);
+
+            await().atMost(Duration.ofSeconds(60)).until(() -> check.isAwaitedAtTheEnd.get() || upload.hasFailed());
+            assertThat(upload.hasFailed()).isFalse();
+        } finally {
+            check.end.complete(null);
+            upload.delete();
+        }
+    }
+
+    /** Lets the backup begin, and then makes no progress. */
+    private static final class StuckCheck implements RunningCheck {
+        private final AtomicBoolean hasBegun = new AtomicBoolean();
+        private final AtomicBoolean isAwaited = new AtomicBoolean();
+        private final AtomicBoolean isAwaitedAtTheEnd = new AtomicBoolean();
+        private final CompletableFuture<Void> end = new CompletableFuture<>();
+
+        @Override
+        public boolean awaitRead(long bytes, Duration time) {
+            if (!hasBegun.getAndSet(true)) {
+                return true;
+            }
+            isAwaited.set(true);
+            LockSupport.parkNanos(time.toNanos());
+            return false;
+        }
+
+        @Override
+        public void awaitIntact() {
+            isAwaitedAtTheEnd.set(true);
+            end.join();
         }
     }
 
