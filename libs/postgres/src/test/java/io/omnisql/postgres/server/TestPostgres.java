@@ -70,6 +70,13 @@ public final class TestPostgres implements AutoCloseable {
         return postgres;
     }
 
+    /** Another server with a copy of the data, not started yet. This one must not run. */
+    TestPostgres copy() throws IOException {
+        Path other = Files.createTempDirectory("omnisql-pg-");
+        copy(folder.resolve("pgdata"), other.resolve("pgdata"));
+        return new TestPostgres(other, Map.of());
+    }
+
     /** The server's programs of {@link #VERSION}. */
     public static PostgresBinaries binaries() throws IOException {
         return VERSION == PostgresVersion.DEFAULT
