@@ -45,7 +45,10 @@ final class OpenSegments implements AutoCloseable {
         }
     }
 
-    /** Durably puts back the lost segments from the start of the label's checkpoint on. None of them follows the fork of the timelines. */
+    /**
+     * Durably puts back the lost segments from the start of the label's checkpoint on. The one in which the timelines fork may end with
+     * undecided WAL, as it does when pg_rewind keeps it. That must be erased before PostgreSQL starts.
+     */
     void restoreFor(BackupLabel label) throws IOException {
         String from = WalSegments.nameWithoutTimeline(label.redo());
         String until = WalSegments.nameWithoutTimeline(label.checkpoint());
