@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  * @param recoveryPoint position up to which a standby must replay before its data are consistent; 0 on a primary, from its
  *     first checkpoint on
  * @param redo where the replay of the last checkpoint begins; all earlier changes of pages are on the disk
- * @param nextTransaction the lower 32 bits of the next transaction id at that checkpoint
+ * @param nextTransaction the lower 32 bits of the next transaction id at that checkpoint, or at a later one that was replayed
  * @param oldestWithTimestamp the first transaction that has a commit timestamp at that checkpoint; 0 if none has
  * @param hasChecksums whether the pages have checksums
  * @param limits the primary's values, as far as these data know them, of the settings that must not be lower on a standby

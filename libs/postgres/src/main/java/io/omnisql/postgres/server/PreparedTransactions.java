@@ -25,7 +25,7 @@ public final class PreparedTransactions {
     /**
      * Durably deletes the files that PostgreSQL would reject. The WAL has their contents. PostgreSQL must not run.
      *
-     * @param wal where the checkpoint of a base backup or a rewind is. If it is not there, nothing happens
+     * @param wal where the starting checkpoint is. If that of a base backup or a rewind is not there, nothing happens
      */
     public static void deleteFutureFiles(DataFolder files, WalSegments wal) throws IOException {
         List<String> names = names(files.data().resolve(FOLDER));

@@ -19,19 +19,21 @@ final class StartingCheckpoint {
 
     private StartingCheckpoint() {}
 
-    /** Its next transaction id. Empty if this WAL lacks the label's checkpoint. */
+    /**
+     * Its next transaction id. Empty if this WAL lacks the label's checkpoint. The id in {@code pg_control} is only a substitute: a replay
+     * raises it to that of each later checkpoint.
+     */
     static OptionalInt nextTransaction(DataFolder files, WalSegments wal) throws IOException {
         ControlFile control = files.control();
         Optional<BackupLabel> label = files.backupLabel();
-        if (label.isEmpty()) {
-            return OptionalInt.of(control.nextTransaction());
-        }
+        long checkpoint = label.map(BackupLabel::checkpoint).orElse(control.checkpoint());
+        long redo = label.map(BackupLabel::redo).orElse(control.redo());
         int field = OFFSET_IN_RECORD + Internals.of(control.version()).control().nextXid() - OFFSET_IN_CONTROL;
-        ByteBuffer record = read(wal, label.get().checkpoint(), field + Integer.BYTES);
-        return !record.hasRemaining()
-                        && record.getLong(OFFSET_IN_RECORD) == label.get().redo()
-                ? OptionalInt.of(record.getInt(field))
-                : OptionalInt.empty();
+        ByteBuffer record = read(wal, checkpoint, field + Integer.BYTES);
+        if (!record.hasRemaining() && record.getLong(OFFSET_IN_RECORD) == redo) {
+            return OptionalInt.of(record.getInt(field));
+        }
+        return label.isPresent() ? OptionalInt.empty() : OptionalInt.of(control.nextTransaction());
     }
 
     /** The start of a record, without the headers of pages. The buffer stays incomplete if the WAL ends first. */

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,28 @@ class PreparedTransactionsTest {
         prepareTheSecondAndCheckpoint();
         postgres.server().kill();
         Files.write(control, beforeTheCheckpoint);
+
+        assertBothAreRecovered();
+    }
+
+    /** The replay of a checkpoint's record already puts its next transaction id into {@code pg_control}. */
+    @Test
+    void crashBeforeTheEndOfARestartpointLosesNone() throws IOException {
+        DataFolder files = postgres.server().files();
+        Path control = files.data().resolve("global/pg_control");
+        session.execute("CHECKPOINT");
+        byte[] beforeTheCheckpoint = Files.readAllBytes(control);
+        prepareTheSecondAndCheckpoint();
+        String id = session.single("SELECT transaction FROM pg_prepared_xacts WHERE gid = 'late'");
+        Path file = files.data().resolve("pg_twophase/%016X".formatted(Long.parseLong(id)));
+        byte[] contents = Files.readAllBytes(file);
+        postgres.server().kill();
+        Files.write(control, beforeTheCheckpoint);
+        postgres.server().startStandby();
+        postgres.server().awaitSessions(Duration.ofMinutes(1));
+        postgres.server().kill();
+        Files.write(file, contents);
+        assertThat(files.control().nextTransaction()).isGreaterThan(Integer.parseInt(id));
 
         assertBothAreRecovered();
     }
