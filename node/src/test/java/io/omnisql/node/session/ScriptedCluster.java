@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -310,8 +311,10 @@ final class ScriptedCluster implements AutoCloseable {
 
         @Override
         public CompletionStage<ReadGrant> awaitRead(ReadRequest request) {
+            var late = new ReadGrant.Refused(SqlError.of("57P03", "not confirmed in time"));
+            long leftNanos = request.deadlineNanos() - System.nanoTime();
             return id == 1 && request.level() == ReadLevel.LINEARIZABLE
-                    ? confirmation
+                    ? confirmation.copy().completeOnTimeout(late, leftNanos, TimeUnit.NANOSECONDS)
                     : completedFuture(new ReadGrant.Local(1));
         }
 

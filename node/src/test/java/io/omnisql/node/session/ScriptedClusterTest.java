@@ -309,6 +309,21 @@ class ScriptedClusterTest {
         }
 
         @Test
+        void errorOutlastsAShortTimeoutWhileTheLeaderIsConfirmed() throws IOException {
+            WireClient client = open(FOLLOWER, "omnisql.timeout=1ms");
+            client.run("BEGIN", "SAVEPOINT before");
+            var confirmation = new CompletableFuture<ReadGrant>();
+            cluster.confirmation = confirmation;
+
+            client.start("INSERT INTO t VALUES (1 / 0)");
+
+            assertThat(client.isSilentFor(MOMENT)).isTrue();
+            confirmation.complete(new ReadGrant.Local(1));
+            assertThat(client.answer()).startsWith("E[22012").endsWith("Z[E]");
+            client.run("ROLLBACK TO before", "COMMIT");
+        }
+
+        @Test
         void cancellationNeedsNoConfirmedLeader() throws IOException {
             WireClient client = open(FOLLOWER);
             client.run("SET statement_timeout = 200");

@@ -37,6 +37,9 @@ final class PrimaryLink implements Link {
     /** The messages that can contain a value: rows, the data of COPY, the result of a function, notices and errors. */
     private static final String WITH_VALUES = "DdVNE";
 
+    /** A confirmation may take this long on a busy, healthy cluster. Giving it up costs the client its transaction. */
+    private static final Duration ERROR_WAIT_MIN = Duration.ofSeconds(1);
+
     private final Context loop;
     private final PrimarySessions.Tenure tenure;
     private final Primary primary;
@@ -328,7 +331,7 @@ final class PrimaryLink implements Link {
             return Future.succeededFuture();
         }
         running.hasUnconfirmedError = false;
-        return confirmation(running.timeout);
+        return confirmation(running.timeout.compareTo(ERROR_WAIT_MIN) > 0 ? running.timeout : ERROR_WAIT_MIN);
     }
 
     private CompletionStage<Void> startBarrier() {
