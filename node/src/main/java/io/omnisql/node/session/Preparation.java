@@ -298,7 +298,7 @@ final class Preparation {
         return reached.contains(Trait.CATCHES_REFUSAL)
                         || (reached.contains(Trait.HIDDEN_WRITE) && !recovery.mustBeReadOnly())
                 ? Future.succeededFuture(true)
-                : Routines.isAnyVolatile(target, request.executed(), callLimit(run));
+                : Routines.mayHaveWritten(target, request.executed(), recovery.mustBeReadOnly(), callLimit(run));
     }
 
     /** A standby must not get state that the node cannot copy. It would also grant an advisory lock, which excludes nobody there. */

@@ -75,6 +75,7 @@ class ScriptedClusterTest {
                 CREATE FUNCTION try_write() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN slow_write(); EXCEPTION WHEN OTHERS THEN RETURN 0; END';
                 CREATE VIEW trying AS SELECT try_write();
                 CREATE FUNCTION stable_try() RETURNS int STABLE LANGUAGE sql AS 'SELECT try_write()';
+                CREATE FUNCTION stable_write() RETURNS int STABLE LANGUAGE sql AS 'SELECT slow_write()';
                 CREATE VIEW consuming AS SELECT 1 AS one FROM pg_advisory_xact_lock_shared(1)
                     UNION ALL SELECT 2 FROM pg_logical_slot_get_changes('feed', NULL, NULL) WHERE false;
                 CREATE VIEW peeking AS SELECT FROM pg_logical_slot_peek_changes('feed', NULL, NULL) WHERE false;
@@ -185,6 +186,20 @@ class ScriptedClusterTest {
             assertThat(client.answer()).contains(answer);
             TestCluster.execute(superuser, "SELECT pg_drop_replication_slot('feed')");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "SET work_mem = '9MB'; "})
+    void queryOfAFunctionThatCannotWriteIsRepeated(String before) throws Exception {
+        WireClient client = open(FOLLOWER);
+        TestCluster.execute(direct, "BEGIN", "LOCK t");
+        client.start(before + "SELECT cbrt(count(*)) FROM t");
+        awaitBlocked();
+
+        failOver();
+
+        TestCluster.execute(direct, "COMMIT");
+        assertThat(client.answer()).contains("D[0]").doesNotContain("E[");
     }
 
     @Nested
@@ -519,7 +534,11 @@ class ScriptedClusterTest {
                     "TABLE writing",
                     "TABLE trying",
                     "SELECT stable_try()",
-                    "SELECT nextval('s') FROM writing"
+                    "SELECT nextval('s') FROM writing",
+                    "SELECT stable_write()",
+                    "SELECT nextval('s'), stable_write()",
+                    "SET work_mem = '9MB'; SELECT stable_write()",
+                    "SELECT nextval('s'), lo_create(0), pg_advisory_xact_lock_shared(1)"
                 })
         void requestThatMayHaveCommittedIsNotRepeated(String sql) throws Exception {
             WireClient client = open(FOLLOWER);

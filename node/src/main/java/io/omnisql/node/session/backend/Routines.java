@@ -9,20 +9,34 @@ import java.util.Set;
 
 /** Asks the catalog about the functions that a request names. An overloaded name stands for all its functions. Event loop only. */
 public final class Routines {
-    private static final String FIND_VOLATILE = """
-            SELECT true FROM pg_catalog.pg_proc WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[])
-            AND oid OPERATOR(pg_catalog.>=) 16384 AND provolatile OPERATOR(pg_catalog.=) 'v' LIMIT 1""".formatted(SessionProbe.LIST);
+    private static final String FIND =
+            "SELECT true FROM pg_catalog.pg_proc WHERE proname OPERATOR(pg_catalog.=) ANY (%s::pg_catalog.name[]) AND (%s) LIMIT 1";
+    private static final String IS_VOLATILE = "provolatile OPERATOR(pg_catalog.=) 'v'";
+    private static final String IS_USERS = "oid OPERATOR(pg_catalog.>=) 16384";
+
+    /** The languages internal and C have the ids 12 and 13. */
+    private static final String IS_INTERPRETED = "prolang OPERATOR(pg_catalog.>) 13";
+
+    private static final String FIND_VOLATILE = FIND.formatted(SessionProbe.LIST, IS_USERS + " AND " + IS_VOLATILE);
+    private static final String FIND_ANY_WRITER =
+            FIND.formatted(SessionProbe.LIST, IS_VOLATILE + " OR " + IS_USERS + " AND " + IS_INTERPRETED);
 
     private Routines() {}
 
-    /** Whether a lost query may have written. Only a volatile function can; any other writer fails in a READ ONLY transaction. */
-    public static Future<Boolean> isAnyVolatile(Target idle, List<Statement> statements, Duration limit) {
+    /**
+     * Whether a lost query may have written, and its repetition would not show that.
+     *
+     * @param isReadOnly whether the repetition is READ ONLY. If not, nothing stops a STABLE function that writes through another one
+     */
+    public static Future<Boolean> mayHaveWritten(
+            Target idle, List<Statement> statements, boolean isReadOnly, Duration limit) {
         Set<String> names = new HashSet<>();
         statements.forEach(statement -> names.addAll(statement.routines()));
         if (names.isEmpty()) {
             return Future.succeededFuture(false);
         }
-        Script script = Script.readCommitted().add(FIND_VOLATILE, SessionProbe.list(names));
+        String find = isReadOnly ? FIND_VOLATILE : FIND_ANY_WRITER;
+        Script script = Script.readCommitted().add(find, SessionProbe.list(names));
         return idle.call(script.end(), 1, limit).map(answer -> !answer.rows().isEmpty());
     }
 }
