@@ -363,6 +363,15 @@ class RepeatedRequestTest {
         assertThat(second.prepared(INSERT, "7", "a")).startsWith("N[01000").contains(FIRST_RESULT);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"TABLE adding", "INSERT INTO t (n) VALUES (1) RETURNING id"})
+    void repeatedCopyDoesNotSucceedWithoutItsRows(String query) {
+        String copy = "COPY (" + query + ") TO STDOUT";
+        assertThat(first.query(copy)).contains("d[1").endsWith("C[COPY 1] Z[I]");
+
+        assertThat(second.query(copy)).startsWith("E[40003").endsWith("Z[I]");
+    }
+
     @Test
     void keyCoversAQueryThatWritesThroughAView() {
         assertThat(first.value("TABLE adding")).isEqualTo("1");

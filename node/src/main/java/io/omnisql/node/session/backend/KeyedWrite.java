@@ -55,6 +55,11 @@ public final class KeyedWrite {
             "the result of a write with an idempotency key is larger than " + (Target.ANSWER_BYTES_MAX >> 20) + " MiB",
             "The write was rolled back. Return fewer rows or columns.");
 
+    private static final SqlError COPY_NOT_STORED = SqlError.withHint(
+            SqlState.STATEMENT_COMPLETION_UNKNOWN,
+            "the write with this idempotency key was committed, but the data of its COPY were not stored",
+            "Do not repeat the write. Use RETURNING without COPY for a result that can be repeated.");
+
     private static final SqlError NOT_COMPARED = SqlError.withHint(
             SqlState.WARNING,
             "the idempotency key was used through an earlier release, so this request was not compared with the first one",
@@ -222,6 +227,9 @@ public final class KeyedWrite {
         List<StoredResult> results = StoredResult.parse(stored);
         if (results.size() != request.executed().size()) {
             throw new SqlFailure(StoredResult.MISMATCH);
+        }
+        if (results.stream().anyMatch(StoredResult::isOfCopy)) {
+            throw new SqlFailure(COPY_NOT_STORED);
         }
         Future<List<Buffer>> others = isQuery()
                 ? call(FrontendMessage.close('S', "").appendBuffer(FrontendMessage.SYNC))

@@ -7,6 +7,7 @@ import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -41,6 +42,11 @@ record StoredResult(@Nullable Buffer description, List<Buffer> rows, Buffer comp
             }
         }
         return results;
+    }
+
+    /** Whether it is that of a COPY, whose data are not stored. */
+    boolean isOfCopy() {
+        return completion.toString(StandardCharsets.ISO_8859_1).startsWith("COPY ", Frames.HEADER_BYTES);
     }
 
     /** The description with all columns in text format, as in the answer to a Query. */
