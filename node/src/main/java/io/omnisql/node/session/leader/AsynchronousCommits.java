@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the requests at one primary whose commits may be visible before they are decided. While there is one, the answer of any session
@@ -18,6 +19,11 @@ final class AsynchronousCommits {
     private static final Logger LOG = Logger.getLogger(AsynchronousCommits.class);
     private static final Executor NEXT_POLL =
             CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
+    private static final Executor NEXT_SLOW_POLL =
+            CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Thread::startVirtualThread);
+
+    /** Those of about a minute. */
+    private static final int QUICK_POLLS = 240;
 
     private final AtomicInteger open = new AtomicInteger();
     private final Primary primary;
@@ -45,22 +51,34 @@ final class AsynchronousCommits {
 
     /** The request's session is closed. Its backend does not notice that, and can still commit, so it counts until that has exited. */
     void abandon(int processId, BooleanSupplier isTermCurrent) {
-        NEXT_POLL.execute(() -> {
-            if (isTermCurrent.getAsBoolean() && mayRun(processId)) {
-                abandon(processId, isTermCurrent);
-            } else {
+        poll(processId, isTermCurrent, 1);
+    }
+
+    /** Only the end of the backend or of the term ends the polls, because giving up would show an undecided commit. */
+    private void poll(int processId, BooleanSupplier isTermCurrent, long number) {
+        (number <= QUICK_POLLS ? NEXT_POLL : NEXT_SLOW_POLL).execute(() -> {
+            String cause = isTermCurrent.getAsBoolean() ? whyItMayRun(processId) : null;
+            if (cause == null) {
                 var _ = primary.barrier().thenRun(this::end);
+                return;
             }
+            if (number == QUICK_POLLS) {
+                LOG.warnf(
+                        "All answers wait for a majority until the backend of a closed session with synchronous_commit off has exited: pid=%d cause=%s",
+                        processId, cause);
+            }
+            poll(processId, isTermCurrent, number + 1);
         });
     }
 
-    private boolean mayRun(int processId) {
+    /** Null if the backend has exited. */
+    private @Nullable String whyItMayRun(int processId) {
         try {
-            return queries.single(
+            boolean runs = queries.single(
                     "SELECT EXISTS (SELECT FROM pg_stat_get_activity(?))", row -> row.getBoolean(1), processId);
+            return runs ? "it still runs" : null;
         } catch (IOException e) {
-            LOG.debugf("Cannot tell whether a backend has exited: pid=%d cause=%s", processId, e.getMessage());
-            return true;
+            return "cannot tell whether it runs: " + e.getMessage();
         }
     }
 }
