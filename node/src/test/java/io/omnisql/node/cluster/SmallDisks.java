@@ -46,7 +46,7 @@ public final class SmallDisks implements AutoCloseable {
         }
         for (int id : cluster.ids()) {
             Path folder = Files.createDirectories(cluster.node(id).folder());
-            require("mkfs.ext4", "-q", "-m", "0", image(folder), "1500M");
+            require("mkfs.ext4", "-q", "-m", "0", image(folder), "2500M");
             mountImage(folder);
             mounted.add(folder);
         }
