@@ -203,7 +203,8 @@ spec:
     port: 5432
     protocol: "TCP"
     targetPort: "sql"
-  - name: "http"
+  - appProtocol: "tcp"
+    name: "http"
     port: 8080
     protocol: "TCP"
     targetPort: "http"
@@ -330,6 +331,16 @@ spec:
       protocol: "UDP"
     - port: 53
       protocol: "TCP"
+  - ports:
+    - port: 5353
+      protocol: "UDP"
+    - port: 5353
+      protocol: "TCP"
+    to:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: "openshift-dns"
+      podSelector: {}
   ingress:
   - from:
     - podSelector:

@@ -199,7 +199,8 @@ spec:
     port: 5432
     protocol: "TCP"
     targetPort: "sql"
-  - name: "http"
+  - appProtocol: "tcp"
+    name: "http"
     port: 8080
     protocol: "TCP"
     targetPort: "http"
@@ -326,6 +327,16 @@ spec:
       protocol: "UDP"
     - port: 53
       protocol: "TCP"
+  - ports:
+    - port: 5353
+      protocol: "UDP"
+    - port: 5353
+      protocol: "TCP"
+    to:
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: "openshift-dns"
+      podSelector: {}
   ingress:
   - from:
     - podSelector:

@@ -3,6 +3,8 @@ package io.omnisql.operator.dependent.network;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyBuilder;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyEgressRule;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyEgressRuleBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the parts of the cluster's NetworkPolicies. Kubernetes combines them: traffic is allowed if any policy allows it. */
 public final class NetworkRules {
     private static final int DNS = 53;
+    private static final int OPENSHIFT_DNS = 5353;
 
     private NetworkRules() {}
 
@@ -84,9 +87,16 @@ public final class NetworkRules {
         return podsAnywhere(Map.of(Names.SOFTWARE, "prometheus"));
     }
 
-    /** The ports of DNS. */
-    public static List<NetworkPolicyPort> dns() {
-        return List.of(port("UDP", DNS), tcp(DNS));
+    /** The rules for DNS. A policy sees the port of the server's pod, which on OpenShift differs from that of its Service. */
+    public static List<NetworkPolicyEgressRule> dns() {
+        return List.of(
+                new NetworkPolicyEgressRuleBuilder()
+                        .withPorts(port("UDP", DNS), tcp(DNS))
+                        .build(),
+                new NetworkPolicyEgressRuleBuilder()
+                        .withTo(pods(null, Map.of("kubernetes.io/metadata.name", "openshift-dns")))
+                        .withPorts(port("UDP", OPENSHIFT_DNS), tcp(OPENSHIFT_DNS))
+                        .build());
     }
 
     /** Pods with these labels in any namespace. */

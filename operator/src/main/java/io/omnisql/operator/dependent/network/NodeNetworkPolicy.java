@@ -42,9 +42,7 @@ public final class NodeNetworkPolicy {
                 .withTo(peers)
                 .withPorts(betweenPeers)
                 .endEgress()
-                .addNewEgress()
-                .withPorts(NetworkRules.dns())
-                .endEgress()
+                .addAllToEgress(NetworkRules.dns())
                 .endSpec()
                 .build());
     }

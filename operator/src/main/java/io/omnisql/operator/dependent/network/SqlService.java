@@ -45,6 +45,11 @@ public final class SqlService {
 
     private static List<ServicePort> ports(DesiredState desired) {
         var sql = PeerService.port("sql", Ports.SQL);
-        return desired.spec().tls().asksClients() ? List.of(sql) : List.of(sql, PeerService.port("http", Ports.HTTP));
+        var http = PeerService.port("http", Ports.HTTP);
+        if (desired.encrypted()) {
+            // Istio takes the name for plain HTTP. With "https", a load balancer could begin to check a path.
+            http.setAppProtocol("tcp");
+        }
+        return desired.spec().tls().asksClients() ? List.of(sql) : List.of(sql, http);
     }
 }

@@ -42,9 +42,7 @@ final class RouterNetworkPolicy {
                 .withTo(NetworkRules.pods(Map.of(ShardedNames.DATABASE, names.database())))
                 .withPorts(NetworkRules.tcp(Ports.SQL))
                 .endEgress()
-                .addNewEgress()
-                .withPorts(NetworkRules.dns())
-                .endEgress()
+                .addAllToEgress(NetworkRules.dns())
                 .endSpec()
                 .build());
     }
