@@ -2052,6 +2052,8 @@ spec:
                 \ 'TB': 1073741824.0, 'kB': 1.0}[u])).all(n, n * 2048.0 <= quantity(self.resources.postgres.memory).asApproximateFloat()\
                 \ && (!has(self.readers.resources) || n * 2048.0 <= quantity(self.readers.resources.postgres.memory).asApproximateFloat()))"
           status:
+            default:
+              observedGeneration: -1
             properties:
               backup:
                 description: "The newest backup. Missing if the spec asks for no backups."

@@ -1503,6 +1503,8 @@ spec:
               rule: "has(self.firstGroup) == has(oldSelf.firstGroup) && (!has(self.firstGroup)\
                 \ || self.firstGroup == oldSelf.firstGroup)"
           status:
+            default:
+              observedGeneration: -1
             properties:
               conditions:
                 items:

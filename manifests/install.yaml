@@ -2159,6 +2159,8 @@ spec:
                 \ 'TB': 1073741824.0, 'kB': 1.0}[u])).all(n, n * 2048.0 <= quantity(self.resources.postgres.memory).asApproximateFloat()\
                 \ && (!has(self.readers.resources) || n * 2048.0 <= quantity(self.readers.resources.postgres.memory).asApproximateFloat()))"
           status:
+            default:
+              observedGeneration: -1
             properties:
               backup:
                 description: "The newest backup. Missing if the spec asks for no backups."
@@ -3951,6 +3953,8 @@ spec:
               rule: "has(self.firstGroup) == has(oldSelf.firstGroup) && (!has(self.firstGroup)\
                 \ || self.firstGroup == oldSelf.firstGroup)"
           status:
+            default:
+              observedGeneration: -1
             properties:
               conditions:
                 items:

@@ -81,7 +81,7 @@ public final class ClusterDefinition {
 
     private static void complete(CustomResourceDefinition definition) {
         var schema = definition.getSpec().getVersions().getFirst().getSchema().getOpenAPIV3Schema();
-        completeConditions(at(schema, "status", "conditions"));
+        completeStatus(at(schema, "status"));
         keyed(at(schema, "status", "members"), "ordinal");
         at(schema, "status", "members").getItems().getSchema().setRequired(List.of("ordinal", "pod", "state"));
         // The cost of a rule is estimated from the largest possible value.
@@ -157,7 +157,10 @@ public final class ClusterDefinition {
         at(metadata, "annotations").getAdditionalProperties().getSchema().setMaxLength(4096L);
     }
 
-    static void completeConditions(JSONSchemaProps conditions) {
+    static void completeStatus(JSONSchemaProps status) {
+        // Tools such as Flux take a resource without an observed generation for ready.
+        status.setDefault(JsonNodeFactory.instance.objectNode().put("observedGeneration", -1));
+        var conditions = at(status, "conditions");
         keyed(conditions, "type");
         conditions.setMaxItems(32L);
         var condition = conditions.getItems().getSchema();

@@ -25,7 +25,7 @@ public final class ShardedDefinition {
         template.getXKubernetesValidations().add(ParameterRules.sharedBuffers(false));
         template.getXKubernetesValidations().add(ParameterRules.noSessionDefaults());
         at(schema, "spec", "networkPolicy", "clients").setMaxItems(32L);
-        ClusterDefinition.completeConditions(at(schema, "status", "conditions"));
+        ClusterDefinition.completeStatus(at(schema, "status"));
         var groups = at(schema, "status", "groups");
         ClusterDefinition.keyed(groups, "number");
         groups.setMaxItems(99L);

@@ -448,4 +448,12 @@ class ClusterRulesTest {
         assertThat(spec.resources().node().cpu()).isEqualTo("1");
         assertThat(spec.postgresql().parameters()).containsEntry("max_connections", "200");
     }
+
+    /** Flux takes a resource without an observed generation for ready. */
+    @Test
+    void newClusterSaysThatNoOperatorHasObservedIt() {
+        assertThat(apply("unobserved", "{storage: {size: 1Gi}}").getStatus())
+                .extracting(OmniSqlClusterStatus::observedGeneration)
+                .isEqualTo(-1L);
+    }
 }
