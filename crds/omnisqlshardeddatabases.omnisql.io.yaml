@@ -202,6 +202,27 @@ spec:
                       type: "string"
                     default: {}
                     type: "object"
+                  externalTrafficPolicy:
+                    description: "If missing: Local with loadBalancerSourceRanges,\
+                      \ so that the network policy sees the client's address; else\
+                      \ Cluster."
+                    enum:
+                    - "Cluster"
+                    - "Local"
+                    type: "string"
+                  loadBalancerSourceRanges:
+                    default: []
+                    description: "Addresses that the load balancer and the network\
+                      \ policy admit, such as 192.0.2.0/24."
+                    items:
+                      maxLength: 43
+                      type: "string"
+                      x-kubernetes-validations:
+                      - message: "write a network such as 192.0.2.0/24, or 192.0.2.7/32\
+                          \ for one address"
+                        rule: "isCIDR(self) && cidr(self) == cidr(self).masked()"
+                    maxItems: 64
+                    type: "array"
                   type:
                     default: "ClusterIP"
                     enum:
@@ -210,6 +231,12 @@ spec:
                     - "NodePort"
                     type: "string"
                 type: "object"
+                x-kubernetes-validations:
+                - message: "loadBalancerSourceRanges needs the type LoadBalancer"
+                  rule: "size(self.?loadBalancerSourceRanges.orValue([])) == 0 ||\
+                    \ self.type == 'LoadBalancer'"
+                - message: "externalTrafficPolicy needs the type LoadBalancer or NodePort"
+                  rule: "!has(self.externalTrafficPolicy) || self.type != 'ClusterIP'"
               template:
                 description: "The cluster of each group. The routers also use its\
                   \ images, podUser and scheduling."
@@ -1470,6 +1497,19 @@ spec:
                       \ clients' certificates. Nodes load changes without a restart."
                     pattern: "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$"
                     type: "string"
+                  dnsNames:
+                    default: []
+                    description: "Mode Operator: further host names in the certificate,\
+                      \ such as that of a load balancer."
+                    items:
+                      maxLength: 253
+                      type: "string"
+                      x-kubernetes-validations:
+                      - message: "write a host name in lower case, such as db.example.org,\
+                          \ and no IP address"
+                        rule: "self.matches('^([*][.])?([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?[.])*[a-z]([-a-z0-9]{0,61}[a-z0-9])?$')"
+                    maxItems: 32
+                    type: "array"
                   mode:
                     default: "Operator"
                     description: "Operator: the operator issues and renews the certificates.\
@@ -1486,6 +1526,10 @@ spec:
                     pattern: "^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$"
                     type: "string"
                 type: "object"
+                x-kubernetes-validations:
+                - message: "dnsNames needs the mode Operator: the operator cannot\
+                    \ add names to another certificate"
+                  rule: "size(self.?dnsNames.orValue([])) == 0 || self.mode == 'Operator'"
             required:
             - "template"
             type: "object"

@@ -6,6 +6,8 @@ import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Max;
 import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Pattern;
+import io.fabric8.generator.annotation.Size;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,12 @@ public record TlsSpec(
         @JsonPropertyDescription(
                 "Mode Operator: lifetime of the certificate authority. It is replaced when a third of the lifetime is left.")
         int authorityDays,
+
+        @Default("[]")
+        @Size(max = 32)
+        @JsonPropertyDescription(
+                "Mode Operator: further host names in the certificate, such as that of a load balancer.")
+        List<String> dnsNames,
 
         @Default("None")
         @JsonPropertyDescription(

@@ -61,7 +61,7 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
 
     private UpdateControl<OmniSqlCluster> reconcileLive(OmniSqlCluster cluster, Context<OmniSqlCluster> context)
             throws NodeRefusal {
-        OutdatedDefinition.check(cluster.getSpec());
+        OutdatedDefinition.check(cluster);
         parts.executor.releaseFinalizer(cluster);
         var planned = parts.planner.plan(cluster, parts.executor.handOverRefusedAt(cluster), context);
         return parts.reporter.report(planned, parts.executor.carryOut(planned, context));

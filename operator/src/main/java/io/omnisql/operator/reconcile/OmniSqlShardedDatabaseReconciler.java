@@ -46,6 +46,7 @@ import io.omnisql.operator.reconcile.certificate.CertificateHolder;
 import io.omnisql.operator.reconcile.certificate.CertificateObservation;
 import io.omnisql.operator.reconcile.kubernetes.FailureReport;
 import io.omnisql.operator.reconcile.kubernetes.LiveResource;
+import io.omnisql.operator.reconcile.kubernetes.OutdatedDefinition;
 import io.omnisql.operator.reconcile.kubernetes.Refusals;
 import io.omnisql.operator.reconcile.sharding.GroupClusters;
 import io.omnisql.operator.reconcile.sharding.GroupClusters.Result;
@@ -88,6 +89,7 @@ public class OmniSqlShardedDatabaseReconciler implements Reconciler<OmniSqlShard
 
     private UpdateControl<OmniSqlShardedDatabase> reconcileLive(
             OmniSqlShardedDatabase database, Context<OmniSqlShardedDatabase> context) {
+        OutdatedDefinition.check(database);
         var clusters = sharding.groups.of(database);
         String firstGroup = database.getSpec().firstGroup();
         if (firstGroup == null) {

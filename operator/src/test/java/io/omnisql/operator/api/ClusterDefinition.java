@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceColumnDefi
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaPropsBuilder;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRule;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRuleBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.omnisql.base.settings.PostgresVersion;
@@ -105,6 +106,8 @@ public final class ClusterDefinition {
         var role = at(schema, "spec", "roles").getItems().getSchema();
         simplify(role);
         at(role, "memberOf").getItems().getSchema().setMaxLength(63L);
+        at(schema, "spec", "services").getProperties().values().forEach(ExposureRules::restrictService);
+        ExposureRules.restrictCertifiedNames(at(schema, "spec", "tls"));
         completeSchemasAndQueries(at(schema, "spec"));
         completeDatabases(at(schema, "spec", "databases"));
         simplify(at(schema, "spec", "networkPolicy", "egress").getItems().getSchema());
@@ -181,10 +184,8 @@ public final class ClusterDefinition {
         var label = labels.getItems().getSchema();
         label.setMaxLength(63L);
         label.setPattern("^[a-z][a-z0-9_]*$");
-        label.setXKubernetesValidations(List.of(new ValidationRuleBuilder()
-                .withRule("!(self in ['value', 'server'])")
-                .withMessage("a label must not have the name value or server")
-                .build()));
+        label.setXKubernetesValidations(
+                List.of(rule("!(self in ['value', 'server'])", "a label must not have the name value or server")));
     }
 
     private static void completeDatabases(JSONSchemaProps databases) {
@@ -193,6 +194,10 @@ public final class ClusterDefinition {
             keyed(list, "name");
             simplify(list.getItems().getSchema());
         }
+    }
+
+    static ValidationRule rule(String holds, String message) {
+        return new ValidationRuleBuilder().withRule(holds).withMessage(message).build();
     }
 
     static void keyed(JSONSchemaProps list, String key) {

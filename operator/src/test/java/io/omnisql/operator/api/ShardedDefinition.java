@@ -25,6 +25,8 @@ public final class ShardedDefinition {
         template.getXKubernetesValidations().add(ParameterRules.sharedBuffers(false));
         template.getXKubernetesValidations().add(ParameterRules.noSessionDefaults());
         at(schema, "spec", "networkPolicy", "clients").setMaxItems(32L);
+        ExposureRules.restrictService(at(schema, "spec", "service"));
+        ExposureRules.restrictCertifiedNames(at(schema, "spec", "tls"));
         ClusterDefinition.completeStatus(at(schema, "status"));
         var groups = at(schema, "status", "groups");
         ClusterDefinition.keyed(groups, "number");

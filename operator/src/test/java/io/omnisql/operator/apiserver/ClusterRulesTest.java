@@ -199,6 +199,11 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, roles: [{name: omnisql_metrics}]}                             | must not be one of OmniSQL's
             {storage: {size: 1Gi}, pooler: {poolSize: 201}}                                      | less than or equal to 200
             {storage: {size: 1Gi}, pooler: {enabled: true}, tls: {clientAuth: Required, clientAuthoritySecretName: c}} | no client certificate
+            {storage: {size: 1Gi}, tls: {dnsNames: [192.0.2.7]}}                                 | write a host name
+            {storage: {size: 1Gi}, tls: {mode: Insecure, dnsNames: [db]}}                        | needs the mode Operator
+            {storage: {size: 1Gi}, services: {client: {externalTrafficPolicy: Local}}}           | needs the type LoadBalancer or NodePort
+            {storage: {size: 1Gi}, services: {readOnly: {loadBalancerSourceRanges: ['::/0']}}}   | needs the type LoadBalancer
+            {storage: {size: 1Gi}, services: {readWrite: {type: LoadBalancer, loadBalancerSourceRanges: [192.0.2.7/24]}}} | write a network
             {storage: {size: 1Gi}, fencedOrdinal: 3}                                             | must be less than replicas
             {storage: {size: 1Gi}, postgresql: {version: '16.1'}}                                | or a minor version such as
             {storage: {size: 1Gi}, postgresql: {version: '17.6'}, images: {postgres: mine}}      | set either

@@ -263,6 +263,13 @@ final class RunningOperator implements AutoCloseable {
                 (voters + "/" + voters).equals(status.ready()) && holds(status, Condition.READY, Condition.TRUE));
     }
 
+    /** Applies the spec, and waits until the cluster is ready with it. */
+    void applyUntilReady(String spec) {
+        apply(spec);
+        Long generation = cluster().require().getMetadata().getGeneration();
+        awaitStatus(status -> generation.equals(status.observedGeneration()) && status.holds(Condition.READY));
+    }
+
     static boolean holds(OmniSqlClusterStatus status, String type, String value) {
         return condition(status, type)
                 .filter(condition -> condition.status().equals(value))

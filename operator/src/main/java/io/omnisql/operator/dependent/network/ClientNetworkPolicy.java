@@ -30,9 +30,10 @@ public final class ClientNetworkPolicy {
         var routers = Optional.ofNullable(metadata.getLabels().get(ShardedNames.DATABASE))
                 .map(database ->
                         NetworkRules.pods(new ShardedNames(metadata.getNamespace(), database).selector(), null));
-        return Stream.concat(NetworkRules.clients(desired.spec().networkPolicy().clients()).stream(), routers.stream())
-                .distinct()
-                .toList();
+        var spec = desired.spec();
+        var named = NetworkRules.clients(
+                spec.networkPolicy().clients(), spec.services().enabled());
+        return Stream.concat(named.stream(), routers.stream()).distinct().toList();
     }
 
     private static List<NetworkPolicyPort> ports(DesiredState desired) {

@@ -3,7 +3,6 @@ package io.omnisql.operator.dependent.network;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyEgressRule;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyEgressRuleBuilder;
-import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.omnisql.operator.api.NetworkAccess.Destination;
 import io.omnisql.operator.dependent.desired.DesiredState;
 import java.util.Optional;
@@ -30,11 +29,7 @@ public final class EgressNetworkPolicy {
     private static NetworkPolicyEgressRule rule(Destination destination) {
         var peer = destination.cidr() == null
                 ? NetworkRules.pods(destination.podLabels(), destination.namespaceLabels())
-                : new NetworkPolicyPeerBuilder()
-                        .withNewIpBlock()
-                        .withCidr(destination.cidr())
-                        .endIpBlock()
-                        .build();
+                : NetworkRules.addresses(destination.cidr());
         return new NetworkPolicyEgressRuleBuilder()
                 .withTo(peer)
                 .withPorts(NetworkRules.tcp(destination.port()))

@@ -9,10 +9,12 @@ import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeerBuilder;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.omnisql.operator.api.NetworkAccess;
+import io.omnisql.operator.api.ServiceExposure;
 import io.omnisql.operator.dependent.desired.DesiredState;
 import io.omnisql.operator.dependent.desired.Names;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the parts of the cluster's NetworkPolicies. Kubernetes combines them: traffic is allowed if any policy allows it. */
@@ -68,13 +70,24 @@ public final class NetworkRules {
                         .build();
     }
 
-    /** The clients of a spec. If it names none: all pods in the namespace. */
-    public static List<NetworkPolicyPeer> clients(List<NetworkAccess.Client> clients) {
-        return clients.isEmpty()
-                ? List.of(pods(Map.of()))
-                : clients.stream()
-                        .map(client -> pods(client.podLabels(), client.namespaceLabels()))
-                        .toList();
+    /** The pods that a spec names, or else all pods in the namespace; and the source ranges of its Services. */
+    public static List<NetworkPolicyPeer> clients(List<NetworkAccess.Client> clients, List<ServiceExposure> services) {
+        var inside = clients.isEmpty()
+                ? Stream.of(pods(Map.of()))
+                : clients.stream().map(client -> pods(client.podLabels(), client.namespaceLabels()));
+        var outside = services.stream()
+                .flatMap(service -> service.loadBalancerSourceRanges().stream())
+                .map(NetworkRules::addresses);
+        return Stream.concat(inside, outside).toList();
+    }
+
+    /** The addresses of a network in CIDR notation. */
+    static NetworkPolicyPeer addresses(String cidr) {
+        return new NetworkPolicyPeerBuilder()
+                .withNewIpBlock()
+                .withCidr(cidr)
+                .endIpBlock()
+                .build();
     }
 
     /** The operator's pods in any namespace. */

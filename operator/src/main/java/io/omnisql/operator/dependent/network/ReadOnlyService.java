@@ -1,9 +1,7 @@
 package io.omnisql.operator.dependent.network;
 
 import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.omnisql.operator.dependent.desired.DesiredState;
-import io.omnisql.operator.dependent.desired.Ports;
 import java.util.Optional;
 
 /**
@@ -19,15 +17,12 @@ public final class ReadOnlyService {
             return Optional.empty();
         }
         var names = desired.names();
-        return Optional.of(new ServiceBuilder()
-                .withMetadata(desired.owned(names.readOnly()))
-                .withNewSpec()
-                .withType("ClusterIP")
-                .withTrafficDistribution("PreferClose")
-                .withSelector(desired.readsAtReaders() ? names.readerSelector() : names.selector())
-                .withPorts(PeerService.port("sql", Ports.SQL))
-                .addAllToPorts(PeerService.poolerPorts(desired))
-                .endSpec()
-                .build());
+        var service = SqlService.of(
+                desired.owned(names.readOnly()),
+                desired.spec().services().readOnly(),
+                desired.readsAtReaders() ? names.readerSelector() : names.selector(),
+                SqlService.sqlPorts(desired));
+        service.getSpec().setTrafficDistribution("PreferClose");
+        return Optional.of(service);
     }
 }

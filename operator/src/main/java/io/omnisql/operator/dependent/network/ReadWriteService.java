@@ -1,9 +1,7 @@
 package io.omnisql.operator.dependent.network;
 
 import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.omnisql.operator.dependent.desired.DesiredState;
-import io.omnisql.operator.dependent.desired.Ports;
 
 /**
  * The Service for transactions. It leads to the leader, so that no other node forwards them. While no leader is known, it selects all
@@ -22,14 +20,10 @@ public final class ReadWriteService {
         if (desired.leader() != null) {
             selector.put(POD, desired.leader());
         }
-        return new ServiceBuilder()
-                .withMetadata(desired.owned(names.readWrite()))
-                .withNewSpec()
-                .withType("ClusterIP")
-                .withSelector(selector)
-                .withPorts(PeerService.port("sql", Ports.SQL))
-                .addAllToPorts(PeerService.poolerPorts(desired))
-                .endSpec()
-                .build();
+        return SqlService.of(
+                desired.owned(names.readWrite()),
+                desired.spec().services().readWrite(),
+                selector,
+                SqlService.sqlPorts(desired));
     }
 }

@@ -5,12 +5,13 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.ServicePort;
-import io.omnisql.operator.api.Services;
+import io.omnisql.operator.api.ServiceExposure;
 import io.omnisql.operator.dependent.desired.DesiredState;
 import io.omnisql.operator.dependent.desired.Ports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Service for reads and writes. It selects all ready members, because each accepts both. A change of the leader does not affect it.
@@ -28,19 +29,37 @@ public final class SqlService {
 
     /** A Service for clients that selects the pods with these labels. */
     public static Service of(
-            ObjectMeta owned, Services.Client client, Map<String, String> pods, List<ServicePort> ports) {
+            ObjectMeta owned, ServiceExposure exposure, Map<String, String> pods, List<ServicePort> ports) {
         var metadata = new ObjectMetaBuilder(owned);
-        if (!client.annotations().isEmpty()) {
-            metadata.withAnnotations(client.annotations());
+        if (!exposure.annotations().isEmpty()) {
+            metadata.withAnnotations(exposure.annotations());
         }
         return new ServiceBuilder()
                 .withMetadata(metadata.build())
                 .withNewSpec()
-                .withType(client.type().name())
+                .withType(exposure.type().name())
+                .withLoadBalancerSourceRanges(exposure.loadBalancerSourceRanges())
+                .withExternalTrafficPolicy(trafficPolicy(exposure))
                 .withSelector(pods)
                 .withPorts(ports)
                 .endSpec()
                 .build();
+    }
+
+    /** A network policy can admit the source ranges only if the packets keep their source address. */
+    private static @Nullable String trafficPolicy(ServiceExposure exposure) {
+        var chosen = exposure.externalTrafficPolicy();
+        if (chosen != null) {
+            return chosen.name();
+        }
+        return exposure.loadBalancerSourceRanges().isEmpty() ? null : ServiceExposure.TrafficPolicy.Local.name();
+    }
+
+    /** The ports with PostgreSQL's protocol. */
+    static List<ServicePort> sqlPorts(DesiredState desired) {
+        var ports = new ArrayList<>(List.of(PeerService.port("sql", Ports.SQL)));
+        ports.addAll(PeerService.poolerPorts(desired));
+        return ports;
     }
 
     private static List<ServicePort> ports(DesiredState desired) {

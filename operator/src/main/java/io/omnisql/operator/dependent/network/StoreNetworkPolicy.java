@@ -77,11 +77,7 @@ public final class StoreNetworkPolicy {
 
     private static NetworkPolicyEgressRule at(String cidr, int port) {
         return new NetworkPolicyEgressRuleBuilder(anywhere(port))
-                .addNewTo()
-                .withNewIpBlock()
-                .withCidr(cidr)
-                .endIpBlock()
-                .endTo()
+                .withTo(NetworkRules.addresses(cidr))
                 .build();
     }
 }

@@ -31,7 +31,8 @@ final class RouterNetworkPolicy {
                 .endPodSelector()
                 .withPolicyTypes("Ingress", "Egress")
                 .addNewIngress()
-                .withFrom(NetworkRules.clients(access.clients()))
+                .withFrom(NetworkRules.clients(
+                        access.clients(), List.of(desired.spec().service())))
                 .withPorts(NetworkRules.tcp(Ports.SQL))
                 .endIngress()
                 .addNewIngress()

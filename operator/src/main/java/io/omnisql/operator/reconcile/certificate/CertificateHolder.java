@@ -28,7 +28,7 @@ public record CertificateHolder(HasMetadata resource, TlsSpec tls, List<String> 
         return new CertificateHolder(
                 cluster,
                 spec.tls(),
-                names.certified(),
+                withDnsNames(names.certified(), spec.tls()),
                 Stream.concat(services.map(names::host), pods).toList());
     }
 
@@ -38,8 +38,15 @@ public record CertificateHolder(HasMetadata resource, TlsSpec tls, List<String> 
         return new CertificateHolder(
                 database,
                 database.getSpec().tls(),
-                names.certified(),
+                withDnsNames(names.certified(), database.getSpec().tls()),
                 List.of(names.shared().host(names.database())));
+    }
+
+    private static List<String> withDnsNames(List<String> own, TlsSpec tls) {
+        return Stream.concat(own.stream(), tls.dnsNames().stream())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     Names names() {

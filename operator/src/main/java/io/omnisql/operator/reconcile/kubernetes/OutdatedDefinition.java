@@ -1,6 +1,6 @@
 package io.omnisql.operator.reconcile.kubernetes;
 
-import io.omnisql.operator.api.OmniSqlClusterSpec;
+import io.fabric8.kubernetes.client.CustomResource;
 import java.lang.reflect.RecordComponent;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,25 +16,25 @@ public final class OutdatedDefinition extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    private OutdatedDefinition(String missing) {
+    private OutdatedDefinition(String kind, String missing) {
         super(
-                "the definition of the resource OmniSqlCluster is older than the operator: it lacks %s. Apply manifests/install.yaml or crds/ of the operator's release"
-                        .formatted(missing));
+                "the definition of the resource %s is older than the operator: it lacks %s. Apply manifests/install.yaml or crds/ of the operator's release"
+                        .formatted(kind, missing));
     }
 
     /** Throws this exception if the spec lacks a value that the definition of this release always gives. */
-    public static void check(@Nullable OmniSqlClusterSpec spec) {
-        missing("spec", spec, OmniSqlClusterSpec.class).ifPresent(field -> {
-            throw new OutdatedDefinition(field);
+    public static void check(CustomResource<?, ?> resource) {
+        missing("spec", resource.getSpec()).ifPresent(field -> {
+            throw new OutdatedDefinition(resource.getKind(), field);
         });
     }
 
-    private static Optional<String> missing(String path, @Nullable Object value, Class<?> type) {
+    private static Optional<String> missing(String path, @Nullable Object value) {
         if (value == null) {
             return Optional.of(path);
         }
-        return type.isRecord()
-                ? Stream.of(type.getRecordComponents())
+        return value instanceof Record
+                ? Stream.of(value.getClass().getRecordComponents())
                         .flatMap(component -> missing(path, value, component).stream())
                         .findFirst()
                 : Optional.empty();
@@ -44,9 +44,7 @@ public final class OutdatedDefinition extends RuntimeException {
         try {
             Object value = component.getAccessor().invoke(record);
             boolean optional = component.getAnnotatedType().isAnnotationPresent(Nullable.class);
-            return value == null && optional
-                    ? Optional.empty()
-                    : missing(path + "." + component.getName(), value, component.getType());
+            return value == null && optional ? Optional.empty() : missing(path + "." + component.getName(), value);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("the components of the spec are public", e);
         }
