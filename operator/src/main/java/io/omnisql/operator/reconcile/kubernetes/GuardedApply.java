@@ -1,6 +1,8 @@
 package io.omnisql.operator.reconcile.kubernetes;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -18,9 +20,11 @@ public final class GuardedApply {
 
     private GuardedApply() {}
 
-    /** Applies the wanted object. {@code seen} is the existing object with its name, or null if there was none. */
-    public static void apply(KubernetesClient client, HasMetadata wanted, @Nullable HasMetadata seen, String manager) {
-        send(client, wanted, seen, new PatchContext.Builder().withFieldManager(manager));
+    /** Applies the wanted object, and returns the stored one. {@code seen} is the existing object with its name, or null if there was none. */
+    @CanIgnoreReturnValue
+    public static HasMetadata apply(
+            KubernetesClient client, HasMetadata wanted, @Nullable HasMetadata seen, String manager) {
+        return send(client, wanted, seen, new PatchContext.Builder().withFieldManager(manager));
     }
 
     /** Throws what {@link #apply} would throw, and stores nothing. */
@@ -33,8 +37,12 @@ public final class GuardedApply {
                 new PatchContext.Builder().withFieldManager(manager).withDryRun(List.of("All")));
     }
 
-    private static void send(
+    @CanIgnoreReturnValue
+    private static HasMetadata send(
             KubernetesClient client, HasMetadata wanted, @Nullable HasMetadata seen, PatchContext.Builder options) {
+        if (wanted instanceof StatefulSet set) {
+            PodTemplateCheck.run(client, set);
+        }
         var metadata = wanted.getMetadata();
         if (seen == null) {
             metadata.setResourceVersion(VERSION_OF_NONE);
@@ -45,7 +53,7 @@ public final class GuardedApply {
                 metadata.setResourceVersion(seen.getMetadata().getResourceVersion());
             }
         }
-        client.resource(wanted)
+        return client.resource(wanted)
                 .patch(options.withPatchType(PatchType.SERVER_SIDE_APPLY)
                         .withForce(true)
                         .build());

@@ -57,7 +57,7 @@ public final class ObjectApplier {
     /**
      * The result of an apply.
      *
-     * @param changed at least one object was applied
+     * @param changed at least one object was changed
      * @param foreign kinds and names of foreign objects that have wanted names, except those of a former cluster of the same name
      * @param blocked no object was changed because of a conflict; if false, conflicts affect only the objects of read replicas
      * @param missed the wanted objects that were refused, or that need a refused one
@@ -162,8 +162,9 @@ public final class ObjectApplier {
             heldPods.filter(unchanged.negate()).ifPresent(missed::add);
             var next = heldPods.isPresent() ? withOldStartSettings((ConfigMap) object) : object;
             if (found == null || isDue(next, found, context)) {
-                if (refusals.attempt(() -> applyOne(next, found, context))) {
-                    changed = true;
+                var stored = refusals.resultOf(() -> applyOne(next, found, context));
+                if (stored.isPresent()) {
+                    changed |= found == null || differ(stored.get(), found);
                 } else {
                     missed.add(object);
                 }
@@ -252,14 +253,22 @@ public final class ObjectApplier {
         return !matches(existing, wanted, context) && !ConnectionSecret.isOvertaken(wanted, existing);
     }
 
-    private void applyOne(HasMetadata object, @Nullable HasMetadata existing, Context<?> context) {
+    /** An apply changes nothing if Kubernetes stores a wanted value in another form, such as 1Gi for 1024Mi. */
+    private static boolean differ(HasMetadata stored, HasMetadata before) {
+        return !stored.getMetadata()
+                .getResourceVersion()
+                .equals(before.getMetadata().getResourceVersion());
+    }
+
+    private HasMetadata applyOne(HasMetadata object, @Nullable HasMetadata existing, Context<?> context) {
         String manager = context.getControllerConfiguration().fieldManager();
-        GuardedApply.apply(client, object, existing, manager);
+        var stored = GuardedApply.apply(client, object, existing, manager);
         LOG.debugf(
                 "Object applied: kind=%s namespace=%s name=%s",
                 object.getKind(),
                 object.getMetadata().getNamespace(),
                 object.getMetadata().getName());
+        return stored;
     }
 
     private static <T extends HasMetadata> boolean matches(T existing, T object, Context<?> context) {

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Collects what is refused in one reconciliation, so that the steps that do not depend on it can continue. */
@@ -17,12 +18,20 @@ public final class Refusals {
      */
     @CanIgnoreReturnValue
     public boolean attempt(Runnable step) {
+        return resultOf(() -> {
+                    step.run();
+                    return true;
+                })
+                .isPresent();
+    }
+
+    /** Runs a step as {@link #attempt} does, and returns its result; empty if Kubernetes refuses it. */
+    <T> Optional<T> resultOf(Supplier<T> step) {
         try {
-            step.run();
-            return true;
+            return Optional.of(step.get());
         } catch (KubernetesClientException failure) {
             reports.add(FailureReport.lasting(failure));
-            return false;
+            return Optional.empty();
         }
     }
 
