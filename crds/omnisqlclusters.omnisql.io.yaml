@@ -1696,6 +1696,83 @@ spec:
                     - "preferred"
                     - "required"
                     type: "string"
+                  nodeAffinity:
+                    description: "Node affinity, as in a pod's spec."
+                    properties:
+                      preferredDuringSchedulingIgnoredDuringExecution:
+                        items:
+                          properties:
+                            preference:
+                              properties:
+                                matchExpressions:
+                                  items:
+                                    properties:
+                                      key:
+                                        type: "string"
+                                      operator:
+                                        type: "string"
+                                      values:
+                                        items:
+                                          type: "string"
+                                        type: "array"
+                                    type: "object"
+                                  type: "array"
+                                matchFields:
+                                  items:
+                                    properties:
+                                      key:
+                                        type: "string"
+                                      operator:
+                                        type: "string"
+                                      values:
+                                        items:
+                                          type: "string"
+                                        type: "array"
+                                    type: "object"
+                                  type: "array"
+                              type: "object"
+                            weight:
+                              maximum: 100.0
+                              minimum: 1.0
+                              type: "integer"
+                          type: "object"
+                        maxItems: 32
+                        type: "array"
+                      requiredDuringSchedulingIgnoredDuringExecution:
+                        properties:
+                          nodeSelectorTerms:
+                            items:
+                              properties:
+                                matchExpressions:
+                                  items:
+                                    properties:
+                                      key:
+                                        type: "string"
+                                      operator:
+                                        type: "string"
+                                      values:
+                                        items:
+                                          type: "string"
+                                        type: "array"
+                                    type: "object"
+                                  type: "array"
+                                matchFields:
+                                  items:
+                                    properties:
+                                      key:
+                                        type: "string"
+                                      operator:
+                                        type: "string"
+                                      values:
+                                        items:
+                                          type: "string"
+                                        type: "array"
+                                    type: "object"
+                                  type: "array"
+                              type: "object"
+                            type: "array"
+                        type: "object"
+                    type: "object"
                   nodeSelector:
                     additionalProperties:
                       pattern: "^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$"
@@ -1738,6 +1815,40 @@ spec:
                       \ for example topology.kubernetes.io/zone."
                     pattern: "^[-A-Za-z0-9._/]{1,317}$"
                     type: "string"
+                  topologySpreadConstraints:
+                    default: []
+                    description: "As in a pod's spec, without a selector: members,\
+                      \ read replicas and routers are spread separately."
+                    items:
+                      properties:
+                        maxSkew:
+                          default: 1
+                          maximum: 100.0
+                          minimum: 1.0
+                          type: "integer"
+                        minDomains:
+                          maximum: 100.0
+                          minimum: 1.0
+                          type: "integer"
+                        nodeAffinityPolicy:
+                          pattern: "^(Honor|Ignore)$"
+                          type: "string"
+                        nodeTaintsPolicy:
+                          pattern: "^(Honor|Ignore)$"
+                          type: "string"
+                        topologyKey:
+                          maxLength: 317
+                          minLength: 1
+                          type: "string"
+                        whenUnsatisfiable:
+                          default: "DoNotSchedule"
+                          pattern: "^(DoNotSchedule|ScheduleAnyway)$"
+                          type: "string"
+                      required:
+                      - "topologyKey"
+                      type: "object"
+                    maxItems: 8
+                    type: "array"
                 type: "object"
               schemas:
                 default: []

@@ -489,6 +489,7 @@ spec:
     antiAffinity: "preferred"
     topologyKey: "kubernetes.io/hostname"
     spread: true
+    topologySpreadConstraints: []
   podUser:
     id: 10001
     assignedByPlatform: false

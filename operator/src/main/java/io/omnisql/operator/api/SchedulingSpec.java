@@ -3,9 +3,13 @@ package io.omnisql.operator.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Max;
+import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Pattern;
+import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
+import io.fabric8.kubernetes.api.model.NodeAffinity;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +40,29 @@ public record SchedulingSpec(
         String topologyKey,
 
         @Default("true") @JsonPropertyDescription("Whether pods are spread evenly over zones if possible.")
-        boolean spread) {
+        boolean spread,
+
+        @JsonPropertyDescription("Node affinity, as in a pod's spec.") @Nullable
+        NodeAffinity nodeAffinity,
+
+        @Default("[]")
+        @Size(max = 8)
+        @JsonPropertyDescription(
+                "As in a pod's spec, without a selector: members, read replicas and routers are spread separately.")
+        List<SpreadConstraint> topologySpreadConstraints) {
+
+    /** A topology spread constraint, as in a pod's spec. The operator adds the selector. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record SpreadConstraint(
+            @Required @Size(min = 1, max = 317) String topologyKey,
+            @Default("1") @Min(1) @Max(100) int maxSkew,
+
+            @Default("DoNotSchedule") @Pattern("^(DoNotSchedule|ScheduleAnyway)$")
+            String whenUnsatisfiable,
+
+            @Min(1) @Max(100) @Nullable Integer minDomains,
+            @Pattern("^(Honor|Ignore)$") @Nullable String nodeAffinityPolicy,
+            @Pattern("^(Honor|Ignore)$") @Nullable String nodeTaintsPolicy) {}
 
     /** Whether anti-affinity is a requirement or a preference. */
     public enum AntiAffinity {

@@ -116,11 +116,19 @@ public final class ClusterDefinition {
                 .getSchema()
                 .setPattern("^age1[02-9ac-hj-np-z]{58}$");
         at(schema, "spec", "storage", "storageClassName").setMaxLength(253L);
-        // Kubernetes would refuse a wrong selector only in the new pod, after the old one is gone.
-        at(schema, "spec", "scheduling", "nodeSelector").setMaxProperties(256L);
-        checkLabelValues(at(schema, "spec", "scheduling", "nodeSelector"));
-        at(schema, "spec", "scheduling", "tolerations").setMaxItems(32L);
+        completeScheduling(at(schema, "spec", "scheduling"));
         at(schema, "spec", "networkPolicy", "clients").setMaxItems(32L);
+    }
+
+    private static void completeScheduling(JSONSchemaProps scheduling) {
+        at(scheduling, "nodeSelector").setMaxProperties(256L);
+        checkLabelValues(at(scheduling, "nodeSelector"));
+        at(scheduling, "tolerations").setMaxItems(32L);
+        var preferred = at(scheduling, "nodeAffinity", "preferredDuringSchedulingIgnoredDuringExecution");
+        preferred.setMaxItems(32L);
+        var weight = at(preferred.getItems().getSchema(), "weight");
+        weight.setMinimum(1.0);
+        weight.setMaximum(100.0);
     }
 
     /**

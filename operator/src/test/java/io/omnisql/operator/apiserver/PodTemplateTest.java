@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.omnisql.operator.api.Condition;
+import io.omnisql.operator.dependent.desired.Names;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -50,5 +51,25 @@ class PodTemplateTest {
         operator.applyUntilReady(spec("scheduling: {tolerations: [{key: '', operator: Exists}]}"));
 
         assertThat(pod().getSpec().getTolerations().getFirst().getKey()).isNull();
+    }
+
+    @Test
+    void podsGetTheNodeAffinityAndTheSpreadOfTheSpec() {
+        operator.applyUntilReady(spec("""
+                scheduling: {topologySpreadConstraints: [{topologyKey: topology.kubernetes.io/zone, nodeTaintsPolicy: Honor}],
+                  nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [
+                    {weight: 7, preference: {matchExpressions: [{key: ssd, operator: Exists}]}}]}}"""));
+
+        var pod = pod().getSpec();
+        assertThat(pod.getAffinity().getNodeAffinity().getPreferredDuringSchedulingIgnoredDuringExecution())
+                .extracting(term -> term.getWeight())
+                .containsExactly(7);
+        assertThat(pod.getAffinity().getPodAntiAffinity()).isNotNull();
+        assertThat(pod.getTopologySpreadConstraints()).singleElement().satisfies(spread -> {
+            assertThat(spread.getWhenUnsatisfiable()).isEqualTo("DoNotSchedule");
+            assertThat(spread.getNodeTaintsPolicy()).isEqualTo("Honor");
+            assertThat(spread.getLabelSelector().getMatchLabels())
+                    .isEqualTo(new Names(operator.namespace(), "db").selector());
+        });
     }
 }

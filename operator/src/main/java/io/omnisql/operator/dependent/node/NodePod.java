@@ -10,8 +10,6 @@ import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
-import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
-import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.omnisql.operator.api.OmniSqlClusterSpec.Images;
@@ -27,7 +25,6 @@ import io.omnisql.operator.dependent.secret.ConnectionSecret;
 import io.omnisql.operator.dependent.secret.PeerSecret;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +81,7 @@ public final class NodePod {
                 .withTerminationGracePeriodSeconds(GRACE_SECONDS)
                 .withAffinity(PodPlacement.affinity(desired, role))
                 .withTopologySpreadConstraints(
-                        scheduling.spread() ? List.of(spread(desired.names().selector(role))) : List.of())
+                        PodPlacement.spread(scheduling, desired.names().selector(role)))
                 .withInitContainers(initContainers(desired, role))
                 .withContainers(NodeContainer.desired(desired, role))
                 .withVolumes(volumes(desired, role))
@@ -107,6 +104,7 @@ public final class NodePod {
                 .withPriorityClassName(scheduling.priorityClassName())
                 .withImagePullSecrets(secret == null ? List.of() : List.of(new LocalObjectReference(secret)))
                 .withNodeSelector(scheduling.nodeSelector().isEmpty() ? null : scheduling.nodeSelector())
+                .withAffinity(PodPlacement.toMachines(scheduling))
                 .withTolerations(PodPlacement.tolerations(scheduling))
                 .withSecurityContext(securityContext(user));
     }
@@ -139,18 +137,6 @@ public final class NodePod {
             containers.add(QueryExporter.container(desired));
         }
         return containers;
-    }
-
-    /** Spreads the pods with these labels over zones, where that is possible. */
-    public static TopologySpreadConstraint spread(Map<String, String> pods) {
-        return new TopologySpreadConstraintBuilder()
-                .withMaxSkew(1)
-                .withTopologyKey("topology.kubernetes.io/zone")
-                .withWhenUnsatisfiable("ScheduleAnyway")
-                .withNewLabelSelector()
-                .withMatchLabels(pods)
-                .endLabelSelector()
-                .build();
     }
 
     private static List<Volume> volumes(DesiredState desired, Role role) {

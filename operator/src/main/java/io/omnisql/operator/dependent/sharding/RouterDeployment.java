@@ -20,7 +20,6 @@ import io.omnisql.operator.dependent.node.PostgresContainer;
 import io.omnisql.operator.dependent.node.RouterSecretMount;
 import io.omnisql.operator.dependent.secret.CertificateSecret;
 import io.omnisql.operator.dependent.secret.RouterSecret;
-import java.util.List;
 
 /** The Deployment of the routers. Each has a PostgreSQL in a sidecar, as a node has, but its files end with the pod. */
 final class RouterDeployment {
@@ -66,8 +65,7 @@ final class RouterDeployment {
         var scheduling = template.scheduling();
         return NodePod.unprivileged(scheduling, template.images(), template.podUser())
                 .withAffinity(PodPlacement.apart(scheduling, names.selector()))
-                .withTopologySpreadConstraints(
-                        scheduling.spread() ? List.of(NodePod.spread(names.selector())) : List.of())
+                .withTopologySpreadConstraints(PodPlacement.spread(scheduling, names.selector()))
                 .withInitContainers(postgres(desired))
                 .withContainers(router(desired))
                 .withVolumes(NodePod.commonVolumes(names.routers()))
