@@ -875,6 +875,297 @@ spec:
                 description: "Stops all changes by the operator, except the renewal\
                   \ of certificates and updates of the status."
                 type: "boolean"
+              podAdditions:
+                description: "Sidecars, volumes and variables for members and read\
+                  \ replicas. After a change the pods are replaced one at a time."
+                properties:
+                  env:
+                    default: []
+                    description: "Environment variables for the containers node and\
+                      \ postgres."
+                    items:
+                      properties:
+                        name:
+                          maxLength: 128
+                          pattern: "^[A-Za-z_][A-Za-z0-9_]*$"
+                          type: "string"
+                        value:
+                          type: "string"
+                        valueFrom:
+                          properties:
+                            configMapKeyRef:
+                              properties:
+                                key:
+                                  type: "string"
+                                name:
+                                  type: "string"
+                              required:
+                              - "key"
+                              - "name"
+                              type: "object"
+                            fieldRef:
+                              properties:
+                                apiVersion:
+                                  default: "v1"
+                                  type: "string"
+                                fieldPath:
+                                  type: "string"
+                              required:
+                              - "fieldPath"
+                              type: "object"
+                            secretKeyRef:
+                              properties:
+                                key:
+                                  type: "string"
+                                name:
+                                  type: "string"
+                              required:
+                              - "key"
+                              - "name"
+                              type: "object"
+                          type: "object"
+                      required:
+                      - "name"
+                      type: "object"
+                    maxItems: 32
+                    type: "array"
+                    x-kubernetes-list-map-keys:
+                    - "name"
+                    x-kubernetes-list-type: "map"
+                    x-kubernetes-validations:
+                    - message: "POD_NAME and the variables that begin with OMNISQL_,\
+                        \ QUARKUS_, SMALLRYE_ or PG belong to the operator"
+                      rule: "self.all(v, !v.name.matches('(?i)^(OMNISQL_|QUARKUS_|SMALLRYE_|PG|POD_NAME$)'))"
+                  sidecars:
+                    default: []
+                    description: "Further containers. They run as podUser, with a\
+                      \ read-only root file system."
+                    items:
+                      properties:
+                        args:
+                          default: []
+                          items:
+                            type: "string"
+                          maxItems: 64
+                          type: "array"
+                        command:
+                          default: []
+                          items:
+                            type: "string"
+                          maxItems: 64
+                          type: "array"
+                        env:
+                          default: []
+                          items:
+                            properties:
+                              name:
+                                maxLength: 128
+                                pattern: "^[A-Za-z_][A-Za-z0-9_]*$"
+                                type: "string"
+                              value:
+                                type: "string"
+                              valueFrom:
+                                properties:
+                                  configMapKeyRef:
+                                    properties:
+                                      key:
+                                        type: "string"
+                                      name:
+                                        type: "string"
+                                    required:
+                                    - "key"
+                                    - "name"
+                                    type: "object"
+                                  fieldRef:
+                                    properties:
+                                      apiVersion:
+                                        default: "v1"
+                                        type: "string"
+                                      fieldPath:
+                                        type: "string"
+                                    required:
+                                    - "fieldPath"
+                                    type: "object"
+                                  secretKeyRef:
+                                    properties:
+                                      key:
+                                        type: "string"
+                                      name:
+                                        type: "string"
+                                    required:
+                                    - "key"
+                                    - "name"
+                                    type: "object"
+                                type: "object"
+                            required:
+                            - "name"
+                            type: "object"
+                          maxItems: 32
+                          type: "array"
+                          x-kubernetes-list-map-keys:
+                          - "name"
+                          x-kubernetes-list-type: "map"
+                        image:
+                          pattern: "^[!-~]{1,512}$"
+                          type: "string"
+                        name:
+                          pattern: "^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$"
+                          type: "string"
+                        ports:
+                          default: []
+                          items:
+                            properties:
+                              containerPort:
+                                maximum: 65535.0
+                                minimum: 1.0
+                                type: "integer"
+                              name:
+                                type: "string"
+                            required:
+                            - "containerPort"
+                            - "name"
+                            type: "object"
+                          maxItems: 8
+                          type: "array"
+                          x-kubernetes-list-map-keys:
+                          - "containerPort"
+                          x-kubernetes-list-type: "map"
+                        resources:
+                          description: "Resource requests. The memory limit equals\
+                            \ the request."
+                          properties:
+                            cpu:
+                              anyOf:
+                              - type: "integer"
+                              - type: "string"
+                              default: "100m"
+                              x-kubernetes-int-or-string: true
+                              x-kubernetes-validations:
+                              - message: "cpu must be a quantity that is not negative"
+                                rule: "type(self) == int ? self >= 0 : isQuantity(self)\
+                                  \ && !self.startsWith('-')"
+                            memory:
+                              default: "640Mi"
+                              maxLength: 20
+                              type: "string"
+                              x-kubernetes-validations:
+                              - message: "memory must be a quantity"
+                                rule: "isQuantity(self)"
+                          type: "object"
+                        volumeMounts:
+                          default: []
+                          items:
+                            properties:
+                              mountPath:
+                                maxLength: 256
+                                type: "string"
+                              name:
+                                pattern: "^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$"
+                                type: "string"
+                              readOnly:
+                                type: "boolean"
+                              subPath:
+                                type: "string"
+                            required:
+                            - "mountPath"
+                            - "name"
+                            type: "object"
+                          maxItems: 16
+                          type: "array"
+                          x-kubernetes-list-map-keys:
+                          - "mountPath"
+                          x-kubernetes-list-type: "map"
+                      required:
+                      - "image"
+                      - "name"
+                      - "resources"
+                      type: "object"
+                    maxItems: 8
+                    type: "array"
+                    x-kubernetes-list-map-keys:
+                    - "name"
+                    x-kubernetes-list-type: "map"
+                  volumeMounts:
+                    default: []
+                    description: "Mounts for the containers node and postgres."
+                    items:
+                      properties:
+                        mountPath:
+                          maxLength: 256
+                          type: "string"
+                        name:
+                          pattern: "^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$"
+                          type: "string"
+                        readOnly:
+                          type: "boolean"
+                        subPath:
+                          type: "string"
+                      required:
+                      - "mountPath"
+                      - "name"
+                      type: "object"
+                    maxItems: 16
+                    type: "array"
+                    x-kubernetes-list-map-keys:
+                    - "mountPath"
+                    x-kubernetes-list-type: "map"
+                    x-kubernetes-validations:
+                    - message: "mountPath must be below /mnt, /usr/share or /etc/ssl,\
+                        \ so that it hides no data of the node"
+                      rule: "self.all(m, m.mountPath.matches('^/(mnt|usr/share|etc/ssl)/[^/]')\
+                        \ && !m.mountPath.contains('..'))"
+                  volumes:
+                    default: []
+                    description: "Volumes for volumeMounts and for the sidecars."
+                    items:
+                      properties:
+                        configMap:
+                          properties:
+                            name:
+                              type: "string"
+                          required:
+                          - "name"
+                          type: "object"
+                        emptyDir:
+                          properties:
+                            sizeLimit:
+                              maxLength: 20
+                              type: "string"
+                              x-kubernetes-validations:
+                              - message: "sizeLimit must be a quantity such as 64Mi"
+                                rule: "isQuantity(self)"
+                          type: "object"
+                        name:
+                          pattern: "^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$"
+                          type: "string"
+                        persistentVolumeClaim:
+                          properties:
+                            claimName:
+                              type: "string"
+                          required:
+                          - "claimName"
+                          type: "object"
+                        secret:
+                          properties:
+                            secretName:
+                              type: "string"
+                          required:
+                          - "secretName"
+                          type: "object"
+                      required:
+                      - "name"
+                      type: "object"
+                      x-kubernetes-validations:
+                      - message: "set one of configMap, secret, persistentVolumeClaim\
+                          \ and emptyDir"
+                        rule: "[has(self.configMap), has(self.secret), has(self.persistentVolumeClaim),\
+                          \ has(self.emptyDir)].exists_one(set, set)"
+                    maxItems: 16
+                    type: "array"
+                    x-kubernetes-list-map-keys:
+                    - "name"
+                    x-kubernetes-list-type: "map"
+                type: "object"
               podDisruptionBudget:
                 default: {}
                 description: "Limit for evictions of pods."

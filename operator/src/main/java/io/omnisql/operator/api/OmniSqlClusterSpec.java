@@ -197,7 +197,12 @@ public record OmniSqlClusterSpec(
         @JsonPropertyDescription(
                 "Labels and annotations for all pods. After a change the pods are replaced one at a time.")
         @Nullable
-        MetadataSpec podMetadata) {
+        MetadataSpec podMetadata,
+
+        @JsonPropertyDescription(
+                "Sidecars, volumes and variables for members and read replicas. After a change the pods are replaced one at a time.")
+        @Nullable
+        PodAdditions podAdditions) {
 
     /** The restore with which the cluster begins. */
     public Optional<BootstrapSpec.FromBackup> fromBackup() {

@@ -116,8 +116,23 @@ public final class ClusterDefinition {
                 .getSchema()
                 .setPattern("^age1[02-9ac-hj-np-z]{58}$");
         at(schema, "spec", "storage", "storageClassName").setMaxLength(253L);
+        completeAdditions(at(schema, "spec", "podAdditions"));
         completeScheduling(at(schema, "spec", "scheduling"));
         at(schema, "spec", "networkPolicy", "clients").setMaxItems(32L);
+    }
+
+    private static void completeAdditions(JSONSchemaProps additions) {
+        for (var list : List.of(at(additions, "sidecars"), at(additions, "volumes"))) {
+            keyed(list, "name");
+            simplify(list.getItems().getSchema());
+        }
+        var sidecar = at(additions, "sidecars").getItems().getSchema();
+        keyed(at(sidecar, "ports"), "containerPort");
+        at(sidecar, "resources", "memory").setMaxLength(20L);
+        for (var container : List.of(additions, sidecar)) {
+            keyed(at(container, "env"), "name");
+            keyed(at(container, "volumeMounts"), "mountPath");
+        }
     }
 
     private static void completeScheduling(JSONSchemaProps scheduling) {

@@ -204,6 +204,10 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, services: {client: {externalTrafficPolicy: Local}}}           | needs the type LoadBalancer or NodePort
             {storage: {size: 1Gi}, services: {readOnly: {loadBalancerSourceRanges: ['::/0']}}}   | needs the type LoadBalancer
             {storage: {size: 1Gi}, services: {readWrite: {type: LoadBalancer, loadBalancerSourceRanges: [192.0.2.7/24]}}} | write a network
+            {storage: {size: 1Gi}, podAdditions: {env: [{name: omnisql_insecure}]}}              | belong to the operator
+            {storage: {size: 1Gi}, podAdditions: {volumes: [{name: a}]}}                         | set one of configMap
+            {storage: {size: 1Gi}, podAdditions: {volumeMounts: [{name: a, mountPath: /var/lib/omnisql/data}]}} | must be below /mnt
+            {storage: {size: 1Gi}, podAdditions: {volumeMounts: [{name: a, mountPath: /mnt/../run}]}}           | must be below /mnt
             {storage: {size: 1Gi}, fencedOrdinal: 3}                                             | must be less than replicas
             {storage: {size: 1Gi}, postgresql: {version: '16.1'}}                                | or a minor version such as
             {storage: {size: 1Gi}, postgresql: {version: '17.6'}, images: {postgres: mine}}      | set either

@@ -2,11 +2,14 @@ package io.omnisql.operator.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.dependent.desired.Names;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,10 +42,13 @@ class PodTemplateTest {
         operator.applyUntilReady(spec(""));
         String uid = pod().getMetadata().getUid();
 
-        operator.apply(spec("scheduling: {tolerations: [{key: spot, operator: Exist}]}"));
+        operator.apply(spec("""
+                scheduling: {tolerations: [{key: spot, operator: Exist}]},
+                podAdditions: {sidecars: [{name: node, image: a, resources: {}, volumeMounts: [{name: run, mountPath: /run}]}]}"""));
 
         assertThat(operator.awaitReason(Condition.RECONCILED, "Invalid").message())
-                .contains("pods of StatefulSet db", "tolerations[0].operator", "Exists");
+                .contains(
+                        "pods of StatefulSet db", "tolerations[0].operator", "Exists", "Duplicate value", "added-run");
         assertThat(pod().getMetadata().getUid()).isEqualTo(uid);
     }
 
@@ -71,5 +77,35 @@ class PodTemplateTest {
             assertThat(spread.getLabelSelector().getMatchLabels())
                     .isEqualTo(new Names(operator.namespace(), "db").selector());
         });
+    }
+
+    @Test
+    void podWithAdditionsMeetsTheRestrictedStandard() {
+        MergePatch.apply(client.namespaces().withName(operator.namespace()), """
+                {"metadata": {"labels": {"pod-security.kubernetes.io/enforce": "restricted"}}}""");
+
+        operator.applyUntilReady(spec("""
+                podAdditions: {
+                  volumes: [{name: data, emptyDir: {sizeLimit: 1024Mi}}, {name: keys, secret: {secretName: keys}}],
+                  volumeMounts: [{name: keys, mountPath: /mnt/keys, readOnly: false}],
+                  env: [{name: MACHINE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}],
+                  sidecars: [{name: agent, image: agent, resources: {cpu: 1, memory: 32Mi}, ports: [{name: agent, containerPort: 9100}],
+                    volumeMounts: [{name: data, mountPath: /data}], env: [{name: PGHOST, value: localhost}]}]}"""));
+
+        var pod = pod().getSpec();
+        assertThat(pod.getContainers())
+                .extracting(container -> container.getName())
+                .containsExactly("node", "agent");
+        assertThat(pod.getContainers().getLast().getVolumeMounts())
+                .extracting(VolumeMount::getName)
+                .containsExactly("added-data");
+        assertThat(List.of(
+                        pod.getContainers().getFirst(), pod.getInitContainers().getLast()))
+                .allSatisfy(container -> {
+                    assertThat(container.getEnv()).extracting(EnvVar::getName).contains("MACHINE");
+                    assertThat(container.getVolumeMounts())
+                            .extracting(VolumeMount::getMountPath)
+                            .contains("/mnt/keys");
+                });
     }
 }

@@ -69,7 +69,7 @@ public final class NodePod {
                         desired.names().labels(role), desired.spec().podMetadata()))
                 .addToAnnotations(SETTINGS_DIGEST, digest)
                 .endMetadata()
-                .withSpec(spec(desired, role))
+                .withSpec(AddedParts.in(spec(desired, role), desired.spec()))
                 .build();
         return RouterSecretMount.admittingRouters(template, desired);
     }

@@ -69,7 +69,7 @@ public final class PostgresContainer {
         return ofImage(desired.postgresImage(), desired.spec().images(), name);
     }
 
-    private static ContainerBuilder ofImage(String image, Images images, String name) {
+    static ContainerBuilder ofImage(String image, Images images, String name) {
         return new ContainerBuilder()
                 .withName(name)
                 .withImage(image)
