@@ -664,7 +664,7 @@ spec:
         name: "tmp"
       - emptyDir:
           medium: "Memory"
-          sizeLimit: "128Mi"
+          sizeLimit: "416Mi"
         name: "shm"
       - configMap:
           defaultMode: 292

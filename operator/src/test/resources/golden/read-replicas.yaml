@@ -992,7 +992,7 @@ spec:
         name: "tmp"
       - emptyDir:
           medium: "Memory"
-          sizeLimit: "128Mi"
+          sizeLimit: "160Mi"
         name: "shm"
       - configMap:
           defaultMode: 292

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.omnisql.operator.api.OmniSqlClusterSpec.Images;
+import io.omnisql.operator.api.OmniSqlClusterSpec.Resources;
 import io.omnisql.operator.api.PodUser;
 import io.omnisql.operator.api.SchedulingSpec;
 import io.omnisql.operator.dependent.desired.DesiredState;
@@ -141,7 +142,7 @@ public final class NodePod {
 
     private static List<Volume> volumes(DesiredState desired, Role role) {
         var names = desired.names();
-        var volumes = new ArrayList<>(commonVolumes(names.settings(role)));
+        var volumes = new ArrayList<>(commonVolumes(names.settings(role), desired.resources(role)));
         volumes.add(secret("app-password", names.connection(), ConnectionSecret.PASSWORD));
         volumes.add(secret("admin-token", names.adminToken(), AdminTokenSecret.TOKEN));
         if (desired.encrypted()) {
@@ -169,11 +170,14 @@ public final class NodePod {
     }
 
     /** The volumes of every pod with PostgreSQL: temporary folders, and the ConfigMap with this name. */
-    public static List<Volume> commonVolumes(String settings) {
+    public static List<Volume> commonVolumes(String settings, Resources resources) {
         return List.of(
                 folder("run", null, "16Mi"),
                 folder("tmp", null, "64Mi"),
-                folder("shm", "Memory", "128Mi"),
+                folder(
+                        "shm",
+                        "Memory",
+                        SizedParameters.sharedMemory(resources.postgres().memory())),
                 new VolumeBuilder()
                         .withName("settings")
                         .withNewConfigMap()

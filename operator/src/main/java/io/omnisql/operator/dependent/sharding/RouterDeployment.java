@@ -68,7 +68,8 @@ final class RouterDeployment {
                 .withTopologySpreadConstraints(PodPlacement.spread(scheduling, names.selector()))
                 .withInitContainers(postgres(desired))
                 .withContainers(router(desired))
-                .withVolumes(NodePod.commonVolumes(names.routers()))
+                .withVolumes(NodePod.commonVolumes(
+                        names.routers(), desired.spec().routers().resources()))
                 .addToVolumes(
                         NodePod.folder(Names.VOLUME, null, FILES_MAX),
                         RouterSecretMount.volume(names),

@@ -16,4 +16,10 @@ class SizedParametersTest {
     void defaultsGrowWithMemoryAndVolumeUpToALimit(String memory, String volume, String parameters) {
         assertThat(SizedParameters.of(memory, volume)).hasToString(parameters);
     }
+
+    @ParameterizedTest
+    @CsvSource({"256Mi, 128Mi", "640Mi, 128Mi", "1G, 142Mi", "4480Mi, 1Gi", "8Gi, 1952Mi"})
+    void sharedMemoryFollowsTheMemoryLimit(String memory, String shared) {
+        assertThat(SizedParameters.sharedMemory(memory)).isEqualTo(shared);
+    }
 }
