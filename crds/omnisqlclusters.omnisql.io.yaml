@@ -51,6 +51,39 @@ spec:
         properties:
           spec:
             properties:
+              appSecretMetadata:
+                description: "Labels and annotations for the Secret NAME-app alone,\
+                  \ such as those of a tool that copies it."
+                properties:
+                  annotations:
+                    additionalProperties:
+                      maxLength: 4096
+                      type: "string"
+                    default: {}
+                    maxProperties: 32
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "a key must be a name such as team or example.org/team"
+                      rule: "self.all(k, !format.qualifiedName().validate(k).hasValue())"
+                    - message: "a key must not be one that the operator or Kubernetes\
+                        \ sets, such as app.kubernetes.io/name, instance, component\
+                        \ or managed-by"
+                      rule: "self.all(k, !k.matches('^(omnisql[.]io/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by)|(statefulset|apps|batch|pv)[.]kubernetes[.]io/.*|controller-revision-hash|pod-template-hash)$'))"
+                  labels:
+                    additionalProperties:
+                      pattern: "^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$"
+                      type: "string"
+                    default: {}
+                    maxProperties: 32
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "a key must be a name such as team or example.org/team"
+                      rule: "self.all(k, !format.qualifiedName().validate(k).hasValue())"
+                    - message: "a key must not be one that the operator or Kubernetes\
+                        \ sets, such as app.kubernetes.io/name, instance, component\
+                        \ or managed-by"
+                      rule: "self.all(k, !k.matches('^(omnisql[.]io/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by)|(statefulset|apps|batch|pv)[.]kubernetes[.]io/.*|controller-revision-hash|pod-template-hash)$'))"
+                type: "object"
               backup:
                 description: "Backups to an object store. After a change the members'\
                   \ pods are replaced one at a time."
@@ -1895,8 +1928,8 @@ spec:
                 type: "object"
               roles:
                 default: []
-                description: "Database roles. The first role may be listed, without\
-                  \ a password. Roles that are not in this list stay as they are."
+                description: "Database roles. The first role may be listed too. Roles\
+                  \ that are not in this list stay as they are."
                 items:
                   properties:
                     connectionLimit:
@@ -1950,6 +1983,7 @@ spec:
                         \ the key password. The key username is optional and must\
                         \ be the name of the role."
                       maxLength: 253
+                      minLength: 1
                       type: "string"
                     replication:
                       description: "Whether the role can open replication connections,\
@@ -2547,10 +2581,9 @@ spec:
                 \ 'Insecure'"
             - message: "tls.authorityDays must be at least three times tls.certificateDays"
               rule: "self.tls.authorityDays >= 3 * self.tls.certificateDays"
-            - message: "roles must not drop postgresql.owner or set its password:\
-                \ the Secret NAME-app has it"
-              rule: "self.roles.all(r, r.name != self.postgresql.owner || (r.ensure\
-                \ == 'present' && !has(r.passwordSecretName)))"
+            - message: "roles must not drop postgresql.owner"
+              rule: "self.roles.all(r, r.name != self.postgresql.owner || r.ensure\
+                \ == 'present')"
             - message: "the superuser is called postgres: postgresql.owner and roles\
                 \ must not use this name"
               rule: "!self.superuser.enabled || (self.postgresql.owner != 'postgres'\

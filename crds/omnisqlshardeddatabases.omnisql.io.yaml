@@ -43,6 +43,39 @@ spec:
         properties:
           spec:
             properties:
+              appSecretMetadata:
+                description: "Labels and annotations for the Secret NAME-app alone,\
+                  \ such as those of a tool that copies it."
+                properties:
+                  annotations:
+                    additionalProperties:
+                      maxLength: 4096
+                      type: "string"
+                    default: {}
+                    maxProperties: 32
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "a key must be a name such as team or example.org/team"
+                      rule: "self.all(k, !format.qualifiedName().validate(k).hasValue())"
+                    - message: "a key must not be one that the operator or Kubernetes\
+                        \ sets, such as app.kubernetes.io/name, instance, component\
+                        \ or managed-by"
+                      rule: "self.all(k, !k.matches('^(omnisql[.]io/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by)|(statefulset|apps|batch|pv)[.]kubernetes[.]io/.*|controller-revision-hash|pod-template-hash)$'))"
+                  labels:
+                    additionalProperties:
+                      pattern: "^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$"
+                      type: "string"
+                    default: {}
+                    maxProperties: 32
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "a key must be a name such as team or example.org/team"
+                      rule: "self.all(k, !format.qualifiedName().validate(k).hasValue())"
+                    - message: "a key must not be one that the operator or Kubernetes\
+                        \ sets, such as app.kubernetes.io/name, instance, component\
+                        \ or managed-by"
+                      rule: "self.all(k, !k.matches('^(omnisql[.]io/.*|app[.]kubernetes[.]io/(name|instance|component|managed-by)|(statefulset|apps|batch|pv)[.]kubernetes[.]io/.*|controller-revision-hash|pod-template-hash)$'))"
+                type: "object"
               firstGroup:
                 description: "An existing OmniSqlCluster that becomes group 1, with\
                   \ its data. It keeps its own spec, and needs the annotation omnisql.io/first-group-of\

@@ -47,9 +47,8 @@ import org.jspecify.annotations.Nullable;
         value = "self.tls.authorityDays >= 3 * self.tls.certificateDays",
         message = "tls.authorityDays must be at least three times tls.certificateDays")
 @ValidationRule(
-        value =
-                "self.roles.all(r, r.name != self.postgresql.owner || (r.ensure == 'present' && !has(r.passwordSecretName)))",
-        message = "roles must not drop postgresql.owner or set its password: the Secret NAME-app has it")
+        value = "self.roles.all(r, r.name != self.postgresql.owner || r.ensure == 'present')",
+        message = "roles must not drop postgresql.owner")
 @ValidationRule(
         value =
                 "!self.superuser.enabled || (self.postgresql.owner != 'postgres' && self.roles.all(r, r.name != 'postgres'))",
@@ -111,7 +110,7 @@ public record OmniSqlClusterSpec(
         @Default("[]")
         @Size(max = 50)
         @JsonPropertyDescription(
-                "Database roles. The first role may be listed, without a password. Roles that are not in this list stay as they are.")
+                "Database roles. The first role may be listed too. Roles that are not in this list stay as they are.")
         List<RoleSpec> roles,
 
         @Default("[]")
@@ -200,6 +199,11 @@ public record OmniSqlClusterSpec(
         MetadataSpec podMetadata,
 
         @JsonPropertyDescription(
+                "Labels and annotations for the Secret NAME-app alone, such as those of a tool that copies it.")
+        @Nullable
+        MetadataSpec appSecretMetadata,
+
+        @JsonPropertyDescription(
                 "Sidecars, volumes and variables for members and read replicas. After a change the pods are replaced one at a time.")
         @Nullable
         PodAdditions podAdditions) {
@@ -212,6 +216,14 @@ public record OmniSqlClusterSpec(
     /** The import with which the cluster begins. */
     public Optional<BootstrapSpec.FromImport> fromImport() {
         return Optional.ofNullable(bootstrap).map(BootstrapSpec::fromImport);
+    }
+
+    /** The name of the user's Secret with the password of the first role. */
+    public Optional<String> ownerSecretName() {
+        return roles.stream()
+                .filter(role -> role.name().equals(postgresql.owner()))
+                .findFirst()
+                .map(RoleSpec::passwordSecretName);
     }
 
     /** Container images. */

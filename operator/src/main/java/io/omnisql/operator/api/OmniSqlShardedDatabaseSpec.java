@@ -1,5 +1,6 @@
 package io.omnisql.operator.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Max;
@@ -63,7 +64,13 @@ public record OmniSqlShardedDatabaseSpec(
         TlsSpec tls,
 
         @Default("{}") @JsonPropertyDescription("Network access to routers and groups.")
-        Network networkPolicy) {
+        Network networkPolicy,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @JsonPropertyDescription(
+                "Labels and annotations for the Secret NAME-app alone, such as those of a tool that copies it.")
+        @Nullable
+        MetadataSpec appSecretMetadata) {
 
     /** The routers. */
     public record Routers(

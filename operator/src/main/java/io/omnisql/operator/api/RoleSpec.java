@@ -28,7 +28,7 @@ public record RoleSpec(
                 "present: the role is created if necessary. absent: it is dropped. A role that you remove from the list stays as it is.")
         Ensure ensure,
 
-        @Size(max = 253)
+        @Size(min = 1, max = 253)
         @JsonPropertyDescription(
                 "Name of the Secret with the role's password in the key password. The key username is optional and must be the name of the role.")
         @Nullable

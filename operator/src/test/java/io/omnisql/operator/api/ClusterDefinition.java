@@ -92,6 +92,7 @@ public final class ClusterDefinition {
         allowIntegers(value);
         value.setMaxLength(200L);
         value.setPattern("^([^$\\\\[:cntrl:]]|[$]user)*$");
+        boundMetadata(at(schema, "spec", "appSecretMetadata"));
         boundMetadata(at(schema, "spec", "podMetadata"));
         boundMetadata(at(schema, "spec", "storage", "claimMetadata"));
         parameters.getXKubernetesValidations().addFirst(ParameterRules.names());
@@ -177,7 +178,7 @@ public final class ClusterDefinition {
         labels.getAdditionalProperties().getSchema().setPattern("^([A-Za-z0-9]([A-Za-z0-9._-]{0,61}[A-Za-z0-9])?)?$");
     }
 
-    private static void boundMetadata(JSONSchemaProps metadata) {
+    static void boundMetadata(JSONSchemaProps metadata) {
         metadata.getProperties().values().forEach(entries -> entries.setMaxProperties(32L));
         checkLabelValues(at(metadata, "labels"));
         at(metadata, "annotations").getAdditionalProperties().getSchema().setMaxLength(4096L);

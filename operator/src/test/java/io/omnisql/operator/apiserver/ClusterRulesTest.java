@@ -145,7 +145,6 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, postgresql: {parameters: {work_mem: '1${x}'}}}                | should match
             {storage: {size: 1Gi}, postgresql: {parameters: {work_mem: "1\\n2"}}}                | should match
             {storage: {size: 1Gi}, postgresql: {owner: omnisql}}                                 | owner must not be
-            {storage: {size: 1Gi}, roles: [{name: app, passwordSecretName: mine}]}               | roles must not drop postgresql.owner or set its password
             {storage: {size: 1Gi}, roles: [{name: app, ensure: absent}]}                         | roles must not drop postgresql.owner
             {storage: {size: 1Gi}, roles: [{name: a, memberOf: [pg_execute_server_program]}]}    | memberOf must not name
             {storage: {size: 1Gi}, roles: [{name: postgres}], superuser: {enabled: true}}        | the superuser is called postgres

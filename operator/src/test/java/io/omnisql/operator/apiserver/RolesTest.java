@@ -148,4 +148,19 @@ class RolesTest {
                 .noneMatch(event -> event.toString().contains("unseen"));
         assertThat(operator.cluster().require().getStatus().toString()).doesNotContain("unseen");
     }
+
+    @Test
+    void connectionSecretFollowsTheOwnersOwnSecretAndKeepsThePasswordWithoutIt() {
+        apply("{name: app, passwordSecretName: from-vault}");
+        assertThat(message(Condition.FALSE)).contains("role app: the Secret from-vault does not exist");
+
+        secret("from-vault", Map.of(PASSWORD, "rotated"));
+        operator.reconcileUntil(
+                status -> status.holds(Condition.ROLES_READY) && owner("uri").contains("//app:rotated@"));
+        awaitPassword("app", "rotated");
+
+        operator.secret("from-vault").delete();
+        operator.reconcileUntil(status -> RunningOperator.holds(status, Condition.ROLES_READY, Condition.FALSE));
+        assertThat(owner(PASSWORD)).isEqualTo("rotated");
+    }
 }

@@ -474,4 +474,16 @@ class ClusterObjectsTest {
                         .map(mount -> mount.getName()))
                 .containsOnly("pooler", "queries", "certificate");
     }
+
+    @Test
+    void metadataOfTheApplicationsSecretReachesNoOtherObject() {
+        var cluster = SampleCluster.ofYaml("""
+                metadata: {name: db}
+                spec: {storage: {size: 1Gi}, appSecretMetadata: {annotations: {copy-to: shop}}}""");
+
+        assertThat(ClusterObjects.of(desired(cluster, true)))
+                .filteredOn(object -> Serialization.asJson(object).contains("copy-to"))
+                .extracting(object -> object.getMetadata().getName())
+                .containsExactly("db-app");
+    }
 }

@@ -37,6 +37,9 @@ public final class ConnectionSecret {
 
     private static final String READ_LEVEL = "options=-c%20omnisql.read_level%3D";
 
+    /** Annotation with the name of the user's Secret from which the operator copies the password. */
+    private static final String PASSWORD_SOURCE = "omnisql.io/password-from";
+
     private ConnectionSecret() {}
 
     /** Whether the object contains a password, which a person may change at any time. */
@@ -44,10 +47,13 @@ public final class ConnectionSecret {
         return password(object) != null;
     }
 
-    /** Whether a person has changed the password since the wanted object was built. */
+    /** Whether a person has changed the password since the wanted object was built, and that is no copy from another Secret. */
     public static boolean isOvertaken(HasMetadata wanted, HasMetadata existing) {
         String password = password(existing);
-        return hasPassword(wanted) && password != null && !password.equals(password(wanted));
+        return hasPassword(wanted)
+                && !wanted.getMetadata().getAnnotations().containsKey(PASSWORD_SOURCE)
+                && password != null
+                && !password.equals(password(wanted));
     }
 
     private static @Nullable String password(HasMetadata object) {
@@ -81,7 +87,14 @@ public final class ConnectionSecret {
             data.put("pooler-uri", access.uri(names.host(names.cluster()), Ports.POOLER, List.of()));
             data.put("pooler-jdbc-uri", access.jdbcUri(names.host(names.cluster()), Ports.POOLER, List.of()));
         }
-        return secret(desired.kept(names.connection()), data);
+        var metadata = Metadata.with(
+                        desired.kept(names.connection()), desired.spec().appSecretMetadata())
+                .edit();
+        desired.spec()
+                .ownerSecretName()
+                .filter(source -> !source.equals(names.connection()))
+                .ifPresent(source -> metadata.addToAnnotations(PASSWORD_SOURCE, source));
+        return secret(metadata.build(), data);
     }
 
     /** The Secret for the clients of a sharded database. */
@@ -89,7 +102,9 @@ public final class ConnectionSecret {
         var names = desired.names().shared();
         var access = new Access(
                 desired.template().postgresql().owner(), desired.credentials().ownerPassword(), true);
-        return secret(desired.kept(names.connection()), access.data(names.host(names.cluster()), desired.tls()));
+        return secret(
+                Metadata.with(desired.kept(names.connection()), desired.spec().appSecretMetadata()),
+                access.data(names.host(names.cluster()), desired.tls()));
     }
 
     /** The Secret for a cluster that does not exist yet, so that it begins with this password. */

@@ -7,13 +7,13 @@ import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.api.RoleSpec;
 import io.omnisql.operator.dependent.desired.Names;
 import io.omnisql.operator.dependent.node.QueryExporter;
-import io.omnisql.operator.dependent.secret.ConnectionSecret;
 import io.omnisql.operator.dependent.secret.SuperuserSecret;
 import io.omnisql.operator.plan.status.RolesReport;
 import io.omnisql.operator.reconcile.admin.NodeAdminClient;
 import io.omnisql.operator.reconcile.admin.NodeAdminClient.Access;
 import io.omnisql.operator.reconcile.admin.NodeRefusal;
-import io.omnisql.operator.reconcile.kubernetes.SecretText;
+import io.omnisql.operator.reconcile.kubernetes.PasswordSecret;
+import io.omnisql.operator.reconcile.kubernetes.PasswordSecret.UnusableSecret;
 import io.omnisql.operator.reconcile.observe.Observation;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,23 +27,12 @@ import org.jspecify.annotations.Nullable;
  * changes them. The operator keeps no record of earlier passwords, so a repeated request is harmless.
  */
 public final class DatabaseRoles {
-    private static final String USERNAME = "username";
-
     private final KubernetesClient client;
     private final NodeAdminClient admin;
 
     public DatabaseRoles(KubernetesClient client, NodeAdminClient admin) {
         this.client = client;
         this.admin = admin;
-    }
-
-    /** A Secret that cannot be used. The message names it and contains no value of it. */
-    private static final class UnusableSecret extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private UnusableSecret(String message) {
-            super(message);
-        }
     }
 
     /**
@@ -88,7 +77,7 @@ public final class DatabaseRoles {
         try {
             String secret = Objects.requireNonNullElse(
                     wanted.passwordSecretName(), Names.of(cluster).superuser());
-            String password = password(cluster, SuperuserSecret.ROLE, secret);
+            String password = PasswordSecret.read(client, cluster, SuperuserSecret.ROLE, secret);
             return admin.change(leader, "superuser", () -> new SuperuserRequest(true, password))
                     .map(reason -> "superuser: " + reason);
         } catch (UnusableSecret unusable) {
@@ -100,7 +89,7 @@ public final class DatabaseRoles {
             throws NodeRefusal {
         String name = cluster.getSpec().postgresql().owner();
         try {
-            String password = usable(
+            String password = PasswordSecret.usable(
                     Names.of(cluster).connection(), observation.credentials().ownerPassword());
             return change(leader, name, () -> new RoleRequest(name, null, password, null, null, null, null, null));
         } catch (UnusableSecret unusable) {
@@ -115,7 +104,7 @@ public final class DatabaseRoles {
         }
         try {
             String secret = role.passwordSecretName();
-            String password = secret == null ? null : password(cluster, name, secret);
+            String password = secret == null ? null : PasswordSecret.read(client, cluster, name, secret);
             return change(
                     leader,
                     name,
@@ -140,31 +129,5 @@ public final class DatabaseRoles {
 
     private static String problem(String role, @Nullable String reason) {
         return "role %s: %s".formatted(role, reason);
-    }
-
-    private String password(OmniSqlCluster cluster, String role, String name) throws UnusableSecret {
-        var secret = client.secrets()
-                .inNamespace(cluster.getMetadata().getNamespace())
-                .withName(name)
-                .get();
-        if (secret == null) {
-            throw new UnusableSecret("the Secret %s does not exist".formatted(name));
-        }
-        if (SecretText.of(secret, USERNAME).filter(user -> !user.equals(role)).isPresent()) {
-            throw new UnusableSecret("the Secret %s has another username".formatted(name));
-        }
-        return usable(name, SecretText.of(secret, ConnectionSecret.PASSWORD).orElse(""));
-    }
-
-    /** Most clients cannot send a control character. It is usually a line end at the end of a file. */
-    private static String usable(String secret, String password) throws UnusableSecret {
-        if (password.isEmpty()) {
-            throw new UnusableSecret("the Secret %s has no password".formatted(secret));
-        }
-        if (password.chars().anyMatch(Character::isISOControl)) {
-            throw new UnusableSecret(
-                    "the password in the Secret %s contains a line end or another control character".formatted(secret));
-        }
-        return password;
     }
 }

@@ -13,6 +13,7 @@ import io.omnisql.operator.dependent.secret.ConnectionSecret;
 import io.omnisql.operator.dependent.secret.PeerSecret;
 import io.omnisql.operator.dependent.secret.RouterSecret;
 import io.omnisql.operator.reconcile.kubernetes.Ownership;
+import io.omnisql.operator.reconcile.kubernetes.PasswordSecret;
 import io.omnisql.operator.reconcile.kubernetes.SecretText;
 import java.security.SecureRandom;
 import java.util.Optional;
@@ -32,7 +33,11 @@ public final class CredentialsGenerator {
     Credentials credentialsFor(OmniSqlCluster cluster) {
         var names = Names.of(cluster);
         return new Credentials(
-                existing(cluster, names.connection(), ConnectionSecret.PASSWORD).orElseGet(this::randomText),
+                cluster.getSpec()
+                        .ownerSecretName()
+                        .flatMap(secret -> provided(cluster, secret))
+                        .or(() -> existing(cluster, names.connection(), ConnectionSecret.PASSWORD))
+                        .orElseGet(this::randomText),
                 existing(cluster, names.adminToken(), AdminTokenSecret.TOKEN).orElseGet(this::randomText),
                 existing(cluster, names.peerSecret(), PeerSecret.SECRET).orElseGet(this::randomText));
     }
@@ -51,6 +56,15 @@ public final class CredentialsGenerator {
         return existing(first, Names.of(first).connection(), ConnectionSecret.PASSWORD)
                 .map(password -> new DesiredRouters.Credentials(
                         password, credentialsFor(database).routerSecret()));
+    }
+
+    private Optional<String> provided(OmniSqlCluster cluster, String secret) {
+        try {
+            return Optional.of(PasswordSecret.read(
+                    client, cluster, cluster.getSpec().postgresql().owner(), secret));
+        } catch (PasswordSecret.UnusableSecret _) {
+            return Optional.empty(); // The password stays. DatabaseRoles reports the cause in the condition RolesReady.
+        }
     }
 
     private Optional<String> existing(HasMetadata cluster, String name, String key) {
