@@ -50,6 +50,9 @@ public record Condition(
     /** The spec has no value that is valid but probably a mistake. The condition is present only as long as it is False. */
     public static final String SPEC_PLAUSIBLE = "SpecPlausible";
 
+    /** No machine or zone has a majority of the members. The condition is present only as long as it is False. */
+    public static final String MEMBERS_SPREAD = "MembersSpread";
+
     /** No member reports a warning. The condition is present only as long as it is False. */
     public static final String NO_WARNINGS = "NoWarnings";
 

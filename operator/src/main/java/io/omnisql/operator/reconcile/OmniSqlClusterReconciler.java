@@ -64,7 +64,7 @@ public class OmniSqlClusterReconciler implements Reconciler<OmniSqlCluster> {
         OutdatedDefinition.check(cluster);
         parts.executor.releaseFinalizer(cluster);
         var planned = parts.planner.plan(cluster, parts.executor.handOverRefusedAt(cluster), context);
-        return parts.reporter.report(planned, parts.executor.carryOut(planned, context));
+        return parts.reporter.report(planned, parts.executor.carryOut(planned, context), context);
     }
 
     @Override

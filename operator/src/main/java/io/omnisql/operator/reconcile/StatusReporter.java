@@ -25,6 +25,7 @@ import io.omnisql.operator.reconcile.execute.ImportRunner;
 import io.omnisql.operator.reconcile.kubernetes.FailureReport;
 import io.omnisql.operator.reconcile.kubernetes.StatusChange;
 import io.omnisql.operator.reconcile.observe.ObstacleObserver;
+import io.omnisql.operator.reconcile.observe.PlacementObserver;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +42,14 @@ final class StatusReporter {
     }
 
     /** Returns the new status, and when to reconcile again. */
-    UpdateControl<OmniSqlCluster> report(Reconciliation planned, StepOutcome outcome) {
+    UpdateControl<OmniSqlCluster> report(Reconciliation planned, StepOutcome outcome, Context<OmniSqlCluster> context) {
         var cluster = planned.cluster();
         var stages = new StatusStages(
-                planned, outcome, obstacles.observe(cluster, planned.observation()), statusContext(cluster));
+                planned,
+                outcome,
+                obstacles.observe(cluster, planned.observation()),
+                PlacementObserver.observe(context),
+                statusContext(cluster));
         return update(cluster, stages.complete(followImport(planned, stages)))
                 .rescheduleAfter(stages.isSettled() ? LATER : SOON);
     }

@@ -16,6 +16,7 @@ import io.omnisql.operator.plan.status.MonitoringStatus;
 import io.omnisql.operator.plan.status.NameConflict;
 import io.omnisql.operator.plan.status.ObstacleStatus;
 import io.omnisql.operator.plan.status.Obstacles;
+import io.omnisql.operator.plan.status.Placement;
 import io.omnisql.operator.plan.status.PrimaryStatus;
 import io.omnisql.operator.plan.status.SpecWarnings;
 import io.omnisql.operator.plan.status.StatusPlan;
@@ -27,7 +28,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the status of a cluster. Each stage adds conditions, or overrides those of earlier stages. Pure. */
-record StatusStages(Reconciliation planned, StepOutcome outcome, Obstacles obstacles, StatusContext context) {
+record StatusStages(
+        Reconciliation planned, StepOutcome outcome, Obstacles obstacles, Placement placement, StatusContext context) {
 
     /** The status that decides whether an import may begin. */
     OmniSqlClusterStatus beforeImport() {
@@ -50,6 +52,7 @@ record StatusStages(Reconciliation planned, StepOutcome outcome, Obstacles obsta
         status = imported == null ? status : imported.in(status, context);
         status = backup == null ? status : BackupStatus.in(status, backup, planned.backups(), context);
         status = withWarnings(withResources(status));
+        status = placement.in(status, planned.observation().view(), context);
         var refusal = outcome.refusal();
         status = refusal == null ? status : FailureStatus.in(status, context, refusal.reason(), refusal.message());
         return NameConflict.in(status, outcome.foreign(), context);
