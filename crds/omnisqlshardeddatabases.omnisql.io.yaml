@@ -644,6 +644,204 @@ spec:
                         - message: "only these of PostgreSQL's parameters can be set:\
                             \ those that docs/parameters.md does not list as reserved,\
                             \ in lower case"
+                          messageExpression: "self.map(k, !(k in ['array_nulls', 'autovacuum',\
+                            \ 'autovacuum_analyze_scale_factor', 'autovacuum_analyze_score_weight',\
+                            \ 'autovacuum_analyze_threshold', 'autovacuum_freeze_max_age',\
+                            \ 'autovacuum_freeze_score_weight', 'autovacuum_max_parallel_workers',\
+                            \ 'autovacuum_max_workers', 'autovacuum_multixact_freeze_max_age',\
+                            \ 'autovacuum_multixact_freeze_score_weight', 'autovacuum_naptime',\
+                            \ 'autovacuum_vacuum_cost_delay', 'autovacuum_vacuum_cost_limit',\
+                            \ 'autovacuum_vacuum_insert_scale_factor', 'autovacuum_vacuum_insert_score_weight',\
+                            \ 'autovacuum_vacuum_insert_threshold', 'autovacuum_vacuum_max_threshold',\
+                            \ 'autovacuum_vacuum_scale_factor', 'autovacuum_vacuum_score_weight',\
+                            \ 'autovacuum_vacuum_threshold', 'autovacuum_work_mem',\
+                            \ 'autovacuum_worker_slots', 'backend_flush_after', 'backslash_quote',\
+                            \ 'bgwriter_delay', 'bgwriter_flush_after', 'bgwriter_lru_maxpages',\
+                            \ 'bgwriter_lru_multiplier', 'bytea_output', 'check_function_bodies',\
+                            \ 'checkpoint_completion_target', 'checkpoint_flush_after',\
+                            \ 'checkpoint_timeout', 'checkpoint_warning', 'client_connection_check_interval',\
+                            \ 'client_min_messages', 'cluster_name', 'commit_timestamp_buffers',\
+                            \ 'compute_query_id', 'constraint_exclusion', 'cpu_index_tuple_cost',\
+                            \ 'cpu_operator_cost', 'cpu_tuple_cost', 'createrole_self_grant',\
+                            \ 'cursor_tuple_fraction', 'datestyle', 'deadlock_timeout',\
+                            \ 'default_statistics_target', 'default_table_access_method',\
+                            \ 'default_tablespace', 'default_text_search_config',\
+                            \ 'default_toast_compression', 'default_transaction_deferrable',\
+                            \ 'default_transaction_isolation', 'default_transaction_read_only',\
+                            \ 'effective_cache_size', 'effective_io_concurrency',\
+                            \ 'enable_async_append', 'enable_bitmapscan', 'enable_distinct_reordering',\
+                            \ 'enable_eager_aggregate', 'enable_gathermerge', 'enable_group_by_reordering',\
+                            \ 'enable_hashagg', 'enable_hashjoin', 'enable_incremental_sort',\
+                            \ 'enable_indexonlyscan', 'enable_indexscan', 'enable_material',\
+                            \ 'enable_memoize', 'enable_mergejoin', 'enable_nestloop',\
+                            \ 'enable_parallel_append', 'enable_parallel_hash', 'enable_partition_pruning',\
+                            \ 'enable_partitionwise_aggregate', 'enable_partitionwise_join',\
+                            \ 'enable_presorted_aggregate', 'enable_self_join_elimination',\
+                            \ 'enable_seqscan', 'enable_sort', 'enable_tidscan', 'escape_string_warning',\
+                            \ 'extra_float_digits', 'file_copy_method', 'file_extend_method',\
+                            \ 'from_collapse_limit', 'geqo', 'geqo_effort', 'geqo_generations',\
+                            \ 'geqo_pool_size', 'geqo_seed', 'geqo_selection_bias',\
+                            \ 'geqo_threshold', 'gin_fuzzy_search_limit', 'gin_pending_list_limit',\
+                            \ 'hash_mem_multiplier', 'huge_page_size', 'huge_pages',\
+                            \ 'icu_validation_level', 'idle_in_transaction_session_timeout',\
+                            \ 'idle_session_timeout', 'intervalstyle', 'io_combine_limit',\
+                            \ 'io_max_combine_limit', 'io_max_concurrency', 'io_max_workers',\
+                            \ 'io_method', 'io_min_workers', 'io_worker_idle_timeout',\
+                            \ 'io_worker_launch_interval', 'io_workers', 'jit', 'jit_above_cost',\
+                            \ 'jit_inline_above_cost', 'jit_optimize_above_cost',\
+                            \ 'join_collapse_limit', 'lc_monetary', 'lc_numeric',\
+                            \ 'lc_time', 'lo_compat_privileges', 'lock_timeout', 'log_autoanalyze_min_duration',\
+                            \ 'log_autovacuum_min_duration', 'log_checkpoints', 'log_connections',\
+                            \ 'log_disconnections', 'log_duration', 'log_executor_stats',\
+                            \ 'log_line_prefix', 'log_lock_failures', 'log_lock_waits',\
+                            \ 'log_min_duration_sample', 'log_min_duration_statement',\
+                            \ 'log_parser_stats', 'log_planner_stats', 'log_recovery_conflict_waits',\
+                            \ 'log_replication_commands', 'log_startup_progress_interval',\
+                            \ 'log_statement', 'log_statement_sample_rate', 'log_statement_stats',\
+                            \ 'log_temp_files', 'log_timezone', 'log_transaction_sample_rate',\
+                            \ 'logical_decoding_work_mem', 'maintenance_io_concurrency',\
+                            \ 'maintenance_work_mem', 'max_active_replication_origins',\
+                            \ 'max_connections', 'max_files_per_process', 'max_locks_per_transaction',\
+                            \ 'max_logical_replication_workers', 'max_notify_queue_pages',\
+                            \ 'max_parallel_apply_workers_per_subscription', 'max_parallel_maintenance_workers',\
+                            \ 'max_parallel_workers', 'max_parallel_workers_per_gather',\
+                            \ 'max_pred_locks_per_page', 'max_pred_locks_per_relation',\
+                            \ 'max_pred_locks_per_transaction', 'max_prepared_transactions',\
+                            \ 'max_repack_replication_slots', 'max_replication_slots',\
+                            \ 'max_slot_wal_keep_size', 'max_stack_depth', 'max_standby_streaming_delay',\
+                            \ 'max_sync_workers_per_subscription', 'max_wal_senders',\
+                            \ 'max_wal_size', 'max_worker_processes', 'md5_password_warnings',\
+                            \ 'min_dynamic_shared_memory', 'min_eager_agg_group_size',\
+                            \ 'min_parallel_index_scan_size', 'min_parallel_table_scan_size',\
+                            \ 'min_wal_size', 'multixact_member_buffers', 'multixact_offset_buffers',\
+                            \ 'notify_buffers', 'output_plugin_libraries', 'parallel_leader_participation',\
+                            \ 'parallel_setup_cost', 'parallel_tuple_cost', 'plan_cache_mode',\
+                            \ 'quote_all_identifiers', 'random_page_cost', 'recovery_init_sync_method',\
+                            \ 'recovery_prefetch', 'recursive_worktable_factor', 'restrict_nonsystem_relation_kind',\
+                            \ 'row_security', 'scram_iterations', 'search_path', 'seq_page_cost',\
+                            \ 'serializable_buffers', 'shared_buffers', 'shared_preload_libraries',\
+                            \ 'standard_conforming_strings', 'statement_timeout',\
+                            \ 'stats_fetch_consistency', 'subtransaction_buffers',\
+                            \ 'synchronize_seqscans', 'tcp_keepalives_count', 'tcp_keepalives_idle',\
+                            \ 'tcp_keepalives_interval', 'temp_buffers', 'temp_file_limit',\
+                            \ 'temp_tablespaces', 'timezone', 'timezone_abbreviations',\
+                            \ 'timing_clock_source', 'track_activity_query_size',\
+                            \ 'track_commit_timestamp', 'track_cost_delay_timing',\
+                            \ 'track_functions', 'track_io_timing', 'track_wal_io_timing',\
+                            \ 'transaction_buffers', 'transaction_timeout', 'transform_null_equals',\
+                            \ 'update_process_title', 'vacuum_buffer_usage_limit',\
+                            \ 'vacuum_cost_delay', 'vacuum_cost_limit', 'vacuum_cost_page_dirty',\
+                            \ 'vacuum_cost_page_hit', 'vacuum_cost_page_miss', 'vacuum_failsafe_age',\
+                            \ 'vacuum_freeze_min_age', 'vacuum_freeze_table_age',\
+                            \ 'vacuum_max_eager_freeze_failure_rate', 'vacuum_multixact_failsafe_age',\
+                            \ 'vacuum_multixact_freeze_min_age', 'vacuum_multixact_freeze_table_age',\
+                            \ 'vacuum_truncate', 'wal_buffers', 'wal_compression',\
+                            \ 'wal_decode_buffer_size', 'wal_level', 'wal_log_hints',\
+                            \ 'wal_skip_threshold', 'work_mem', 'xmlbinary', 'xmloption']\
+                            \ || k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$')),\
+                            \ [['array_nulls', 'autovacuum', 'autovacuum_analyze_scale_factor',\
+                            \ 'autovacuum_analyze_score_weight', 'autovacuum_analyze_threshold',\
+                            \ 'autovacuum_freeze_max_age', 'autovacuum_freeze_score_weight',\
+                            \ 'autovacuum_max_parallel_workers', 'autovacuum_max_workers',\
+                            \ 'autovacuum_multixact_freeze_max_age', 'autovacuum_multixact_freeze_score_weight',\
+                            \ 'autovacuum_naptime', 'autovacuum_vacuum_cost_delay',\
+                            \ 'autovacuum_vacuum_cost_limit', 'autovacuum_vacuum_insert_scale_factor',\
+                            \ 'autovacuum_vacuum_insert_score_weight', 'autovacuum_vacuum_insert_threshold',\
+                            \ 'autovacuum_vacuum_max_threshold', 'autovacuum_vacuum_scale_factor',\
+                            \ 'autovacuum_vacuum_score_weight', 'autovacuum_vacuum_threshold',\
+                            \ 'autovacuum_work_mem', 'autovacuum_worker_slots', 'backend_flush_after',\
+                            \ 'backslash_quote', 'bgwriter_delay', 'bgwriter_flush_after',\
+                            \ 'bgwriter_lru_maxpages', 'bgwriter_lru_multiplier',\
+                            \ 'bytea_output', 'check_function_bodies', 'checkpoint_completion_target',\
+                            \ 'checkpoint_flush_after', 'checkpoint_timeout', 'checkpoint_warning',\
+                            \ 'client_connection_check_interval', 'client_min_messages',\
+                            \ 'cluster_name', 'commit_timestamp_buffers', 'compute_query_id',\
+                            \ 'constraint_exclusion', 'cpu_index_tuple_cost', 'cpu_operator_cost',\
+                            \ 'cpu_tuple_cost', 'createrole_self_grant', 'cursor_tuple_fraction',\
+                            \ 'datestyle', 'deadlock_timeout', 'default_statistics_target',\
+                            \ 'default_table_access_method', 'default_tablespace',\
+                            \ 'default_text_search_config', 'default_toast_compression',\
+                            \ 'default_transaction_deferrable', 'default_transaction_isolation',\
+                            \ 'default_transaction_read_only', 'effective_cache_size',\
+                            \ 'effective_io_concurrency', 'enable_async_append', 'enable_bitmapscan',\
+                            \ 'enable_distinct_reordering', 'enable_eager_aggregate',\
+                            \ 'enable_gathermerge', 'enable_group_by_reordering',\
+                            \ 'enable_hashagg', 'enable_hashjoin', 'enable_incremental_sort',\
+                            \ 'enable_indexonlyscan', 'enable_indexscan', 'enable_material',\
+                            \ 'enable_memoize', 'enable_mergejoin', 'enable_nestloop',\
+                            \ 'enable_parallel_append', 'enable_parallel_hash', 'enable_partition_pruning',\
+                            \ 'enable_partitionwise_aggregate', 'enable_partitionwise_join',\
+                            \ 'enable_presorted_aggregate', 'enable_self_join_elimination',\
+                            \ 'enable_seqscan', 'enable_sort', 'enable_tidscan', 'escape_string_warning',\
+                            \ 'extra_float_digits', 'file_copy_method', 'file_extend_method',\
+                            \ 'from_collapse_limit', 'geqo', 'geqo_effort', 'geqo_generations',\
+                            \ 'geqo_pool_size', 'geqo_seed', 'geqo_selection_bias',\
+                            \ 'geqo_threshold', 'gin_fuzzy_search_limit', 'gin_pending_list_limit',\
+                            \ 'hash_mem_multiplier', 'huge_page_size', 'huge_pages',\
+                            \ 'icu_validation_level', 'idle_in_transaction_session_timeout',\
+                            \ 'idle_session_timeout', 'intervalstyle', 'io_combine_limit',\
+                            \ 'io_max_combine_limit', 'io_max_concurrency', 'io_max_workers',\
+                            \ 'io_method', 'io_min_workers', 'io_worker_idle_timeout',\
+                            \ 'io_worker_launch_interval', 'io_workers', 'jit', 'jit_above_cost',\
+                            \ 'jit_inline_above_cost', 'jit_optimize_above_cost',\
+                            \ 'join_collapse_limit', 'lc_monetary', 'lc_numeric',\
+                            \ 'lc_time', 'lo_compat_privileges', 'lock_timeout', 'log_autoanalyze_min_duration',\
+                            \ 'log_autovacuum_min_duration', 'log_checkpoints', 'log_connections',\
+                            \ 'log_disconnections', 'log_duration', 'log_executor_stats',\
+                            \ 'log_line_prefix', 'log_lock_failures', 'log_lock_waits',\
+                            \ 'log_min_duration_sample', 'log_min_duration_statement',\
+                            \ 'log_parser_stats', 'log_planner_stats', 'log_recovery_conflict_waits',\
+                            \ 'log_replication_commands', 'log_startup_progress_interval',\
+                            \ 'log_statement', 'log_statement_sample_rate', 'log_statement_stats',\
+                            \ 'log_temp_files', 'log_timezone', 'log_transaction_sample_rate',\
+                            \ 'logical_decoding_work_mem', 'maintenance_io_concurrency',\
+                            \ 'maintenance_work_mem', 'max_active_replication_origins',\
+                            \ 'max_connections', 'max_files_per_process', 'max_locks_per_transaction',\
+                            \ 'max_logical_replication_workers', 'max_notify_queue_pages',\
+                            \ 'max_parallel_apply_workers_per_subscription', 'max_parallel_maintenance_workers',\
+                            \ 'max_parallel_workers', 'max_parallel_workers_per_gather',\
+                            \ 'max_pred_locks_per_page', 'max_pred_locks_per_relation',\
+                            \ 'max_pred_locks_per_transaction', 'max_prepared_transactions',\
+                            \ 'max_repack_replication_slots', 'max_replication_slots',\
+                            \ 'max_slot_wal_keep_size', 'max_stack_depth', 'max_standby_streaming_delay',\
+                            \ 'max_sync_workers_per_subscription', 'max_wal_senders',\
+                            \ 'max_wal_size', 'max_worker_processes', 'md5_password_warnings',\
+                            \ 'min_dynamic_shared_memory', 'min_eager_agg_group_size',\
+                            \ 'min_parallel_index_scan_size', 'min_parallel_table_scan_size',\
+                            \ 'min_wal_size', 'multixact_member_buffers', 'multixact_offset_buffers',\
+                            \ 'notify_buffers', 'output_plugin_libraries', 'parallel_leader_participation',\
+                            \ 'parallel_setup_cost', 'parallel_tuple_cost', 'plan_cache_mode',\
+                            \ 'quote_all_identifiers', 'random_page_cost', 'recovery_init_sync_method',\
+                            \ 'recovery_prefetch', 'recursive_worktable_factor', 'restrict_nonsystem_relation_kind',\
+                            \ 'row_security', 'scram_iterations', 'search_path', 'seq_page_cost',\
+                            \ 'serializable_buffers', 'shared_buffers', 'shared_preload_libraries',\
+                            \ 'standard_conforming_strings', 'statement_timeout',\
+                            \ 'stats_fetch_consistency', 'subtransaction_buffers',\
+                            \ 'synchronize_seqscans', 'tcp_keepalives_count', 'tcp_keepalives_idle',\
+                            \ 'tcp_keepalives_interval', 'temp_buffers', 'temp_file_limit',\
+                            \ 'temp_tablespaces', 'timezone', 'timezone_abbreviations',\
+                            \ 'timing_clock_source', 'track_activity_query_size',\
+                            \ 'track_commit_timestamp', 'track_cost_delay_timing',\
+                            \ 'track_functions', 'track_io_timing', 'track_wal_io_timing',\
+                            \ 'transaction_buffers', 'transaction_timeout', 'transform_null_equals',\
+                            \ 'update_process_title', 'vacuum_buffer_usage_limit',\
+                            \ 'vacuum_cost_delay', 'vacuum_cost_limit', 'vacuum_cost_page_dirty',\
+                            \ 'vacuum_cost_page_hit', 'vacuum_cost_page_miss', 'vacuum_failsafe_age',\
+                            \ 'vacuum_freeze_min_age', 'vacuum_freeze_table_age',\
+                            \ 'vacuum_max_eager_freeze_failure_rate', 'vacuum_multixact_failsafe_age',\
+                            \ 'vacuum_multixact_freeze_min_age', 'vacuum_multixact_freeze_table_age',\
+                            \ 'vacuum_truncate', 'wal_buffers', 'wal_compression',\
+                            \ 'wal_decode_buffer_size', 'wal_level', 'wal_log_hints',\
+                            \ 'wal_skip_threshold', 'work_mem', 'xmlbinary', 'xmloption'].filter(n,\
+                            \ n == k.lowerAscii() || (size(n) - size(k) in [-1, 0,\
+                            \ 1] && [0, 1, 2, 3, 4, 5, 6, 7].exists(i, n.startsWith(k.substring(0,\
+                            \ size(k) * i / 8)) && (i == 7 || n.endsWith(k.substring(size(k)\
+                            \ * (i + 1) / 8 + 1))))))].map(similar, size(similar)\
+                            \ == 0 ? \"%s is unknown or reserved; only these of PostgreSQL's\
+                            \ parameters can be set: those that docs/parameters.md\
+                            \ does not list as reserved, in lower case\".format([k])\
+                            \ : \"%s is unknown or reserved: did you mean %s?\".format([k,\
+                            \ similar[0]]))[0])[0]"
                           rule: "self.all(k, k in ['array_nulls', 'autovacuum', 'autovacuum_analyze_scale_factor',\
                             \ 'autovacuum_analyze_score_weight', 'autovacuum_analyze_threshold',\
                             \ 'autovacuum_freeze_max_age', 'autovacuum_freeze_score_weight',\
@@ -1539,12 +1737,16 @@ spec:
                             type: "string"
                         type: "object"
                       size:
+                        anyOf:
+                        - type: "integer"
+                        - type: "string"
                         description: "Size of each volume. It can grow if the storage\
                           \ class allows it."
-                        type: "string"
+                        x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
-                        - message: "size must be a quantity of at least 256Mi"
-                          rule: "isQuantity(self) && quantity(self).isGreaterThan(quantity('255Mi'))"
+                        - message: "size must be a quantity of at least 256Mi with\
+                            \ a unit, such as 10Gi"
+                          rule: "type(self) == string && isQuantity(self) && quantity(self).isGreaterThan(quantity('255Mi'))"
                       storageClassName:
                         description: "Storage class of the volumes. If missing: the\
                           \ default class. It can be changed until the nodes have\

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public record StorageSpec(
         @Required
         @ValidationRule(
-                value = "isQuantity(self) && quantity(self).isGreaterThan(quantity('255Mi'))",
-                message = "size must be a quantity of at least 256Mi")
+                value = "type(self) == string && isQuantity(self) && quantity(self).isGreaterThan(quantity('255Mi'))",
+                message = "size must be a quantity of at least 256Mi with a unit, such as 10Gi")
         @JsonPropertyDescription("Size of each volume. It can grow if the storage class allows it.")
         String size,
 

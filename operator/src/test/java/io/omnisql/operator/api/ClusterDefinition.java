@@ -116,6 +116,7 @@ public final class ClusterDefinition {
                 .getItems()
                 .getSchema()
                 .setPattern("^age1[02-9ac-hj-np-z]{58}$");
+        allowIntegers(at(schema, "spec", "storage", "size")); // Its rule then refuses them, with an example.
         at(schema, "spec", "storage", "storageClassName").setMaxLength(253L);
         completeAdditions(at(schema, "spec", "podAdditions"));
         completeScheduling(at(schema, "spec", "scheduling"));
@@ -129,7 +130,11 @@ public final class ClusterDefinition {
         }
         var sidecar = at(additions, "sidecars").getItems().getSchema();
         keyed(at(sidecar, "ports"), "containerPort");
-        at(sidecar, "resources", "memory").setMaxLength(20L);
+        // The rules for quantities would cost too much in a list.
+        for (var quantity : at(sidecar, "resources").getProperties().values()) {
+            quantity.setXKubernetesValidations(List.of());
+            quantity.setPattern("^[0-9]{1,12}([.][0-9]{1,3})?([mkMG]|[KMG]i)?$");
+        }
         for (var container : List.of(additions, sidecar)) {
             keyed(at(container, "env"), "name");
             keyed(at(container, "volumeMounts"), "mountPath");

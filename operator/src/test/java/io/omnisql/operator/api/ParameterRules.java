@@ -61,6 +61,14 @@ public final class ParameterRules {
     private static final Map<String, String> TIMES =
             Map.of("us", "0.001", "ms", "1.0", "s", "1000.0", "min", "60000.0", "h", "3600000.0", "d", "86400000.0");
 
+    /**
+     * Whether the name n differs from the key k only in case, or only in an eighth of k and the character after it. CEL has no edit distance,
+     * and a comparison at every position would cost too much.
+     */
+    private static final String IS_SIMILAR = """
+            n == k.lowerAscii() || (size(n) - size(k) in [-1, 0, 1] && [0, 1, 2, 3, 4, 5, 6, 7].exists(i, \
+            n.startsWith(k.substring(0, size(k) * i / 8)) && (i == 7 || n.endsWith(k.substring(size(k) * (i + 1) / 8 + 1)))))""";
+
     private ParameterRules() {}
 
     /** The rules, sorted by the parameter's name. */
@@ -73,12 +81,18 @@ public final class ParameterRules {
 
     /** Allows the names that a node allows, and those of the form LIBRARY.NAME. */
     static ValidationRule names() {
+        String names = "['%s']".formatted(String.join("', '", ParameterCatalog.names()));
+        String isAllowed =
+                "k in %s || k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$')".formatted(names);
+        String allowed =
+                "only these of PostgreSQL's parameters can be set: those that docs/parameters.md does not list as reserved, in lower case";
         return new ValidationRuleBuilder()
-                .withRule(
-                        "self.all(k, k in ['%s'] || k.matches('^[a-z][a-z0-9_]{0,62}([.][a-z][a-z0-9_]{0,62}){1,3}$'))"
-                                .formatted(String.join("', '", ParameterCatalog.names())))
-                .withMessage(
-                        "only these of PostgreSQL's parameters can be set: those that docs/parameters.md does not list as reserved, in lower case")
+                .withRule("self.all(k, %s)".formatted(isAllowed))
+                .withMessage(allowed)
+                .withMessageExpression("""
+                        self.map(k, !(%s), [%s.filter(n, %s)].map(similar, size(similar) == 0 \
+                        ? "%%s is unknown or reserved; %s".format([k]) \
+                        : "%%s is unknown or reserved: did you mean %%s?".format([k, similar[0]]))[0])[0]""".formatted(isAllowed, names, IS_SIMILAR, allowed))
                 .build();
     }
 

@@ -140,7 +140,13 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, postgresql: {parameters: {fsync: 'off'}}}                     | only these of PostgreSQL's parameters
             {storage: {size: 1Gi}, postgresql: {parameters: {ssl_ciphers: x}}}                   | only these of PostgreSQL's parameters
             {storage: {size: 1Gi}, postgresql: {parameters: {full_page_writes: 'f'}}}             | only these of PostgreSQL's parameters
-            {storage: {size: 1Gi}, postgresql: {parameters: {statement_timeuot: 1s}}}            | only these of PostgreSQL's parameters
+            {storage: {size: 1Gi}, postgresql: {parameters: {statement_timeuot: 1s}}}            | statement_timeuot is unknown or reserved: did you mean statement_timeout?
+            {storage: {size: 1Gi}, postgresql: {parameters: {jit: 'off', work_memm: 8MB}}}       | work_memm is unknown or reserved: did you mean work_mem?
+            {storage: {size: 1Gi}, postgresql: {parameters: {sharedbuffers: 8MB}}}               | did you mean shared_buffers?
+            {storage: {size: 1Gi}, postgresql: {parameters: {TimeZone: UTC}}}                    | did you mean timezone?
+            {storage: {size: 1Gi}, postgresql: {parameters: {port: 1}}}                          | port is unknown or reserved;
+            {storage: {size: 10}}                                                                | with a unit, such as 10Gi
+            {storage: {size: '10'}}                                                              | with a unit, such as 10Gi
             {storage: {size: 1Gi}, postgresql: {parameters: {'a.b': x}}}                         | only these of PostgreSQL's parameters
             {storage: {size: 1Gi}, postgresql: {parameters: {work_mem: '1${x}'}}}                | should match
             {storage: {size: 1Gi}, postgresql: {parameters: {work_mem: "1\\n2"}}}                | should match
