@@ -40,10 +40,12 @@ class ObjectsTest(unittest.TestCase):
         millicores = sum(int(cpu[:-1]) if cpu.endswith("m") else 1000 * int(cpu) for cpu in requests)
         self.assertLessEqual(millicores, ALLOCATABLE_OF_4_CPUS - 1000)
 
-    def test_dev_has_room_for_five_members(self):
-        scheduling = render("dev")["OmniSqlCluster"]["spec"]["scheduling"]
-        machines = re.search(r'"nodes_per_zone".*max = (\d+)', (ROOT / "terraform/envs/dev/values_override.tf").read_text())[1]
-        self.assertTrue(scheduling["antiAffinity"] == "preferred" or int(machines) >= 5)
+    def test_each_environment_can_place_five_members(self):
+        for environment, zones in (("dev", 1), ("prod", 3)):
+            scheduling = render(environment)["OmniSqlCluster"]["spec"]["scheduling"]
+            machines = re.search(r'"nodes_per_zone".*max = (\d+)', (ROOT / f"terraform/envs/{environment}/values_override.tf").read_text())[1]
+            domains = {"kubernetes.io/hostname": zones * int(machines), "topology.kubernetes.io/zone": zones}
+            self.assertTrue(scheduling["antiAffinity"] == "preferred" or domains[scheduling["topologyKey"]] >= 5, environment)
 
     def test_prod_keeps_the_volume_of_a_zone_that_is_down_for_hours(self):
         self.assertGreaterEqual(render("prod")["OmniSqlCluster"]["spec"]["recovery"]["replaceAfterSeconds"], 6 * 3600)
