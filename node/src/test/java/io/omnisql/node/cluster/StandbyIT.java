@@ -56,7 +56,8 @@ class StandbyIT {
             TestCluster.execute(
                     superuser,
                     "CREATE ROLE postgres SUPERUSER LOGIN PASSWORD 'secret'",
-                    "CREATE ROLE deputy LOGIN PASSWORD 'secret' IN ROLE postgres");
+                    "CREATE ROLE deputy LOGIN PASSWORD 'secret' IN ROLE postgres",
+                    "CREATE ROLE loader LOGIN PASSWORD 'secret' IN ROLE pg_execute_server_program");
         }
         source.execute("CREATE TABLE numbers (n int)", "INSERT INTO numbers VALUES (1)");
         Map<String, String> settings = Map.of("OMNISQL_RESTORE_LOCATION", location.toString(), STANDBY, "true");
@@ -97,7 +98,7 @@ class StandbyIT {
         awaitHealth(node, "diskFreeBytes");
         new BackupClient(node).awaitMetric("omnisql_disk_size_bytes [1-9].*");
         assertThat(source.node(1).order(PROMOTE, "{}").body()).contains("no_standby");
-        for (String role : List.of("postgres", "deputy")) {
+        for (String role : List.of("postgres", "deputy", "loader")) {
             assertRefused("28000", () -> logIn(node, role));
         }
 
