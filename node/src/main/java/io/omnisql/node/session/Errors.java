@@ -68,6 +68,10 @@ final class Errors {
             SqlState.ADMIN_SHUTDOWN,
             "terminating connection: the settings of this session cannot be restored on another server",
             "Connect again.");
+    static final SqlError SESSION_NOT_CHANGED = SqlError.withHint(
+            SqlState.WARNING,
+            "this is the first result of the idempotency key, so changes of the session were not made again",
+            "Change settings in a request of their own.");
     static final SqlError INTERNAL = SqlError.withHint(
             SqlState.INTERNAL_ERROR,
             "terminating connection: internal error of this node",

@@ -29,16 +29,19 @@ import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlState;
+import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,7 +209,7 @@ final class Execution {
     }
 
     private Control.Start start(Route.Run run, Effects sent, Request part) {
-        Set<Trait> reached = state.planAtPrimary(part.executed()).traits();
+        Set<Trait> reached = state.planAtPrimary(part.executed());
         if (reached.contains(Trait.HIDDEN_WRITE)) {
             sent.addHiddenWrite();
             effects.addHiddenWrite();
@@ -214,9 +217,9 @@ final class Execution {
         boolean usesSlots = sent.has(Trait.SLOT) || reached.contains(Trait.SLOT);
         boolean mayCommit = mayWrite(sent) || (sent.readsOutsideBlock() && reached.contains(Trait.COMMIT_MODE));
         boolean commitsAsynchronously = mayCommit && state.commitsWithoutWaiting();
+        boolean usesSequences = sent.has(Trait.SEQUENCE) || reached.contains(Trait.SEQUENCE);
         // The commit of a watched write waits, and covers the WAL of its sequences.
-        boolean needsBarrier =
-                usesSlots || (sent.has(Trait.SEQUENCE) && !recovery.isWatching()) || commitsAsynchronously;
+        boolean needsBarrier = usesSlots || (usesSequences && !recovery.isWatching()) || commitsAsynchronously;
         // The commit of a watched or keyed write has its id, and is decided before the answer leaves.
         boolean showsIds = (sent.has(Trait.TRANSACTION_IDS) || reached.contains(Trait.TRANSACTION_IDS))
                 && (run.delivery() == Delivery.PLAIN || !sent.mayCommit());
@@ -293,11 +296,17 @@ final class Execution {
         Exchange exchange = announced(target);
         String key = Objects.requireNonNull(run.settings().idempotencyKey());
         var write = new KeyedWrite(session.targets(), target, request, key, start(run, exchange.effects(), request));
-        Future<List<Buffer>> answers = write.run(effects.mayCommit(), content, probe);
+        Footprint reached = state.footprintAtPrimary(request.executed());
+        // A notification gets its transaction id only at the commit, too late to tell that the query has written.
+        boolean isWrite = effects.mayCommit() || reached.traits().contains(Trait.MESSAGE);
+        Future<List<Buffer>> answers = write.run(isWrite, content, probe);
         await(new Calling(target), answers, answered -> {
             if (answered.succeeded()) {
                 usesKey = write.hasUsedKey();
-                play(exchange, answered.result(), target.appliedIndex());
+                play(
+                        exchange,
+                        write.isRepetition() ? repeated(answered.result(), reached) : answered.result(),
+                        target.appliedIndex());
                 return;
             }
             recovery.after(write);
@@ -308,6 +317,18 @@ final class Execution {
                 repeat();
             }
         });
+    }
+
+    /** The stored answer, with a warning if the request would have changed this session. */
+    private List<Buffer> repeated(List<Buffer> answers, Footprint reached) {
+        state.skipped(request.executed());
+        boolean lacksChanges = state.isStateLost()
+                || (reached.pin() != null && state.isPinning())
+                || !Collections.disjoint(reached.traits(), Effects.SESSION_CHANGES);
+        return lacksChanges
+                ? Stream.concat(Stream.of(BackendMessage.warning(Errors.SESSION_NOT_CHANGED)), answers.stream())
+                        .toList()
+                : answers;
     }
 
     /** An exchange for a request outside a block whose answer the node will {@link #play}. */

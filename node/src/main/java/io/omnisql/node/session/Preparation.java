@@ -296,6 +296,7 @@ final class Preparation {
     private Future<Boolean> mayWriteUnnoticed(Route.Run run, Target target) {
         Set<Trait> reached = state.footprintAtPrimary(request.executed()).traits();
         return reached.contains(Trait.CATCHES_REFUSAL)
+                        || reached.contains(Trait.MESSAGE)
                         || (reached.contains(Trait.HIDDEN_WRITE) && !recovery.mustBeReadOnly())
                 ? Future.succeededFuture(true)
                 : Routines.mayHaveWritten(target, request.executed(), recovery.mustBeReadOnly(), callLimit(run));

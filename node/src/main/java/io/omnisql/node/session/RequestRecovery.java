@@ -177,6 +177,8 @@ final class RequestRecovery {
         return mayQueryHaveWritten()
                 && !effects.has(Trait.SEQUENCE)
                 && !effects.has(Kind.BEGIN)
+                && !effects.has(Kind.SET)
+                && !effects.has(Kind.SUBTRANSACTION)
                 && !effects.changesSession();
     }
 

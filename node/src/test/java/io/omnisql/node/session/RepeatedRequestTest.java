@@ -56,6 +56,9 @@ class RepeatedRequestTest {
                     CREATE TABLE t (id serial, n int, v text, at timestamptz, amount numeric, tags int[]);
                     CREATE FUNCTION add(int) RETURNS int LANGUAGE sql AS 'INSERT INTO t (n) VALUES ($1) RETURNING id';
                     CREATE VIEW adding AS SELECT add(7);
+                    CREATE FUNCTION replace() RETURNS int LANGUAGE sql AS 'SELECT add(7)';
+                    CREATE FUNCTION announce() RETURNS uuid LANGUAGE plpgsql AS 'BEGIN NOTIFY news; RETURN gen_random_uuid(); END';
+                    CREATE FUNCTION enter() RETURNS text LANGUAGE sql AS $$SELECT set_config('app.tenant', 'a', false)$$;
                     CREATE FUNCTION set_context(text) RETURNS text LANGUAGE sql AS $$SELECT set_config('app.' || 'tenant', $1, false)$$""");
         }
         asSuperuser("CREATE ROLE other; GRANT ALL ON t, t_id_seq TO other; GRANT other TO " + TestCluster.ROLE);
@@ -80,7 +83,7 @@ class RepeatedRequestTest {
     void checkThatOneRowWasWritten() throws IOException {
         try (WireClient _ = first;
                 WireClient _ = second) {
-            assertThat(second.value("SELECT count(*) FROM t")).isEqualTo("1");
+            assertThat(first.value("SELECT count(*) FROM t")).isEqualTo("1");
         }
     }
 
@@ -377,5 +380,56 @@ class RepeatedRequestTest {
         assertThat(first.value("TABLE adding")).isEqualTo("1");
 
         assertThat(second.value("TABLE adding")).isEqualTo("1");
+    }
+
+    @Test
+    void keyCoversAFunctionWithTheNameOfABuiltInOne() {
+        assertThat(first.value("SELECT replace()")).isEqualTo("1");
+
+        assertThat(second.value("SELECT replace()")).isEqualTo("1");
+    }
+
+    @Test
+    void keyCoversAFunctionThatOnlyNotifies() {
+        String result = first.value("SELECT announce()");
+        first.run("SELECT add(7)");
+
+        assertThat(second.value("SELECT announce()")).isEqualTo(result);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET app.tenant = 'a'",
+                "SELECT set_config('app.tenant', 'a', false)",
+                "RESET work_mem",
+                "SET omnisql.read_level = linearizable",
+                "LISTEN news"
+            })
+    void sessionEndsAfterAResultWhoseChangeItLacks(String change) {
+        String request = change + "; INSERT INTO t (n) VALUES (1) RETURNING id";
+        first.run(request);
+
+        second.send(new ClientMessage.Query(request), new ClientMessage.Query("SELECT 1"));
+
+        assertThat(second.answer()).contains(FIRST_RESULT);
+        assertThat(second.answer()).startsWith("E[57P01").endsWith("closed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SET LOCAL app.tenant = 'a'", "SET omnisql.idempotency_key = 'inline'", "DO 'BEGIN END'"})
+    void sessionContinuesAfterAResultWithoutALastingChange(String statement) {
+        String request = statement + "; INSERT INTO t (n) VALUES (1) RETURNING id";
+        first.run(request);
+
+        assertThat(second.query(request)).contains(FIRST_RESULT).doesNotContain("N[");
+        assertThat(second.value("SELECT 1")).isEqualTo("1");
+    }
+
+    @Test
+    void resultOfCodeThatChangesItsSessionHasAWarning() {
+        first.run("SELECT add(7), enter()");
+
+        assertThat(second.query("SELECT add(7), enter()")).startsWith("N[01000").endsWith("C[SELECT 1] Z[I]");
     }
 }

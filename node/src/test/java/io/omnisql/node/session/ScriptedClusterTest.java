@@ -76,6 +76,14 @@ class ScriptedClusterTest {
                 CREATE VIEW trying AS SELECT try_write();
                 CREATE FUNCTION stable_try() RETURNS int STABLE LANGUAGE sql AS 'SELECT try_write()';
                 CREATE FUNCTION stable_write() RETURNS int STABLE LANGUAGE sql AS 'SELECT slow_write()';
+                CREATE FUNCTION write_step(int, int) RETURNS int LANGUAGE sql AS 'SELECT slow_write()';
+                CREATE AGGREGATE write_all(int) (SFUNC = write_step, STYPE = int);
+                CREATE FUNCTION replace() RETURNS int LANGUAGE sql AS 'SELECT slow_write()';
+                CREATE FUNCTION next_id() RETURNS bigint LANGUAGE plpgsql AS $$BEGIN RETURN nextval('s'); END$$;
+                CREATE FUNCTION dynamic_id(OUT id bigint) LANGUAGE plpgsql AS $$BEGIN EXECUTE 'SELECT NextVal(''s'')' INTO id; END$$;
+                CREATE VIEW drawing AS SELECT next_id();
+                CREATE TABLE numbered (id serial, other bigint DEFAULT next_id());
+                CREATE VIEW announcing AS SELECT pg_notify('news', '')::text FROM pg_advisory_xact_lock_shared(1);
                 CREATE VIEW consuming AS SELECT 1 AS one FROM pg_advisory_xact_lock_shared(1)
                     UNION ALL SELECT 2 FROM pg_logical_slot_get_changes('feed', NULL, NULL) WHERE false;
                 CREATE VIEW peeking AS SELECT FROM pg_logical_slot_peek_changes('feed', NULL, NULL) WHERE false;
@@ -224,6 +232,14 @@ class ScriptedClusterTest {
                 strings = {
                     "SELECT 1 -> SELECT nextval('s')",
                     "SELECT 1 -> TABLE peeking",
+                    "SELECT 1 -> SELECT next_id()",
+                    "SELECT 1 -> SELECT dynamic_id()",
+                    "BEGIN -> TABLE drawing",
+                    "SELECT 1 -> DO $$BEGIN RAISE NOTICE '%', nextval('s'); END$$",
+                    "SELECT 1 -> SELECT pg_logical_emit_message(false, 'outbox', '', true)",
+                    "BEGIN; DECLARE c CURSOR FOR SELECT nextval('s') -> FETCH c",
+                    "BEGIN; DECLARE c CURSOR FOR TABLE peeking -> FETCH c",
+                    "BEGIN; DECLARE c CURSOR WITH HOLD FOR TABLE peeking -> COMMIT",
                     "BEGIN -> SELECT pg_catalog.setval('s', 5)",
                     "PREPARE p AS SELECT nextval('s') -> EXECUTE p",
                     "SET synchronous_commit = off -> INSERT INTO t VALUES (1)",
@@ -250,6 +266,12 @@ class ScriptedClusterTest {
             cluster.barrier = new CompletableFuture<>();
 
             client.run("INSERT INTO t VALUES (nextval('s'))", "BEGIN", "DELETE FROM t", "COMMIT", "SELECT 'nextval('");
+            client.run(
+                    "BEGIN",
+                    "INSERT INTO numbered DEFAULT VALUES",
+                    "DECLARE c CURSOR FOR TABLE numbered",
+                    "FETCH c",
+                    "COMMIT");
 
             assertThat(client.value("SELECT count(*) FROM t")).isEqualTo("0");
         }
@@ -537,6 +559,12 @@ class ScriptedClusterTest {
                     "SELECT nextval('s') FROM writing",
                     "SELECT stable_write()",
                     "SELECT nextval('s'), stable_write()",
+                    "SET TRANSACTION READ WRITE; SELECT stable_write()",
+                    "SET LOCAL transaction_read_only = off; SELECT stable_write()",
+                    "SELECT nextval('s'), write_all(1)",
+                    "SELECT nextval('s'), replace()",
+                    "SELECT pg_logical_emit_message(true, 'outbox', ''), pg_advisory_xact_lock_shared(1)",
+                    "TABLE announcing",
                     "SET work_mem = '9MB'; SELECT stable_write()",
                     "SELECT nextval('s'), lo_create(0), pg_advisory_xact_lock_shared(1)"
                 })

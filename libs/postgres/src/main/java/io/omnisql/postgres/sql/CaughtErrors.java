@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the stored code whose exception handler may catch the error with which a standby refuses something. The node then sees no error, so
@@ -47,6 +48,10 @@ final class CaughtErrors {
     private static final int WRITE = Words.code("\0write");
 
     private static final int PRIMARY_STATEMENT = Words.code("\0primary");
+
+    private static final Set<Integer> HARMLESS_CALLS = Classifier.HARMLESS.stream()
+            .map(name -> Words.code(name) | Words.CALLED)
+            .collect(Collectors.toUnmodifiableSet());
 
     /** For each word whose code has such a handler, the words that the handler may enclose. */
     private final Map<Integer, Set<Integer>> enclosed = new HashMap<>();
@@ -131,10 +136,13 @@ final class CaughtErrors {
         return found;
     }
 
-    /** The words by which a query may write without calling a function: those of views, policies, operators and functions of a row. */
+    /**
+     * The words by which a query may write without a call that the {@link Classifier} reports: those of views, policies, operators,
+     * functions of a row, and functions with the name of a harmless one.
+     */
     List<Integer> hiddenWriters(Map<Integer, Set<Integer>> users) {
         return reaching(writing, users).stream()
-                .filter(word -> (word & Words.CALLED) == 0)
+                .filter(word -> (word & Words.CALLED) == 0 || HARMLESS_CALLS.contains(word))
                 .toList();
     }
 
@@ -147,7 +155,7 @@ final class CaughtErrors {
     }
 
     /** It skips the code that only a write runs, such as a trigger. The write itself is refused first, also in a primary's READ ONLY block. */
-    private static Set<Integer> reaching(Set<Integer> refused, Map<Integer, Set<Integer>> users) {
+    static Set<Integer> reaching(Set<Integer> refused, Map<Integer, Set<Integer>> users) {
         Set<Integer> reaching = new HashSet<>();
         Deque<Integer> due = new ArrayDeque<>(refused);
         while (!due.isEmpty()) {

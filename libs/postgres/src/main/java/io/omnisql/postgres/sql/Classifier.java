@@ -37,15 +37,19 @@ public final class Classifier {
     private static final Pattern HINT = Pattern.compile("(?<![^\\s,])(\\w++)=([^\\s,]*+)");
     private static final Pattern DOTTED_NAME = Pattern.compile("(?<![\\w.])[A-Za-z_]\\w{0,62}+\\.[\\w.]{1,127}+");
 
-    /** Words before a parenthesis that call no code of a client. Any other one counts as a function that may write. */
-    private static final Set<String> HARMLESS = Set.of("""
+    /** The built-in functions whose effects a kind or a trait covers. */
+    private static final Set<String> UNDERSTOOD =
+            Set.of("currval", "lastval", "nextval", "pg_notify", "set_config", "setval");
+
+    /** Words before a parenthesis that write nothing, unless {@link StoredCode} has a client's function of that name. */
+    static final Set<String> HARMLESS = Set.of("""
             all and any array as between by case cast conflict copy cube distinct else except exists explain filter from group having in
             intersect is join lateral like limit materialized not offset on only or over returning rollup row select set sets some then
             union using values when where with bit char character decimal numeric time timestamp timestamptz varchar varying abs array_agg
             array_length avg bool_and bool_or ceil clock_timestamp coalesce concat count current_database current_schema current_setting
-            currval date_part date_trunc extract floor format format_type gen_random_uuid generate_series greatest json_agg
-            json_build_object jsonb_agg jsonb_build_object lastval least left length lower max md5 min nextval now nullif pg_backend_pid
-            pg_notify pg_sleep random rank repeat replace round row_number row_to_json set_config setval string_agg substr substring sum
+            date_part date_trunc extract floor format format_type gen_random_uuid generate_series greatest json_agg
+            json_build_object jsonb_agg jsonb_build_object least left length lower max md5 min now nullif pg_backend_pid
+            pg_sleep random rank repeat replace round row_number row_to_json string_agg substr substring sum
             to_char to_json to_jsonb trim unnest upper version""".split("\\s+", -1));
 
     /** The word by which DDL reaches event triggers. */
@@ -339,7 +343,7 @@ public final class Classifier {
             mark(Trait.RELEASES, isUnlock);
             mark(Trait.SESSION_LOCK, isSessionLock);
             mark(Trait.RESOURCES, isSessionLock);
-        } else if (!HARMLESS.contains(function)) {
+        } else if (!HARMLESS.contains(function) && !UNDERSTOOD.contains(function)) {
             mark(Trait.OPAQUE, routines.size() == NAMES_MAX);
             if (routines.size() < NAMES_MAX) {
                 routines.add(function);

@@ -96,8 +96,10 @@ public record Statement(
         ADVISORY_LOCK,
         /** It may take a lock that outlasts its transaction. */
         SESSION_LOCK,
-        /** It names nextval, setval or a function of replication slots. Their results can depend on undecided WAL. */
+        /** Its result can depend on undecided WAL, like that of nextval, setval or a function of replication slots. */
         SEQUENCE,
+        /** It may send a notification or a logical message, which a READ ONLY transaction allows. */
+        MESSAGE,
         /** It may return ids of transactions, which the next primary can assign again unless a decided record has a later one. */
         TRANSACTION_IDS,
         /** It names a function of replication slots, whose effect no rollback undoes. */

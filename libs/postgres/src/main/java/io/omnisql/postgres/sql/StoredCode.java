@@ -55,6 +55,7 @@ public final class StoredCode {
         add(Words.TOO_MANY, Footprint.of(Reason.UNREAD_CODE), changed);
         Map<Integer, Set<Integer>> users = new HashMap<>();
         var caught = new CaughtErrors();
+        var rowless = new RowlessEffects();
         for (Definition definition : definitions) {
             int user = definition.use.code(definition.name);
             Footprint own = Footprint.of(Reason.FOREIGN_CODE);
@@ -62,6 +63,7 @@ public final class StoredCode {
                 var source = new Source(definition.source, Dialect.STANDARD);
                 own = source.footprint().unbound();
                 caught.add(user, source);
+                rowless.add(user, source);
                 for (int word : source.words().codes()) {
                     users.computeIfAbsent(word, _ -> new HashSet<>()).add(user);
                 }
@@ -81,6 +83,8 @@ public final class StoredCode {
             add(word | Words.WRITTEN, behind(word), changed);
             users.getOrDefault(word, Set.of()).forEach(user -> add(user, behind(word), changed));
         }
+        // After the loop, which would pass them on to each table with a serial column.
+        rowless.find(users).forEach((word, footprint) -> byWord.merge(word, footprint, Footprint::with));
     }
 
     private StoredCode(Footprint ofEveryStatement) {

@@ -88,6 +88,7 @@ public final class KeyedWrite {
 
     private boolean mayHaveCommitted;
     private boolean hasUsedKey = true;
+    private boolean isRepetition;
 
     /** The session's settings, and the result that is stored for the key, if any. */
     @SuppressWarnings("ArrayRecordComponent") // It is never compared.
@@ -126,6 +127,11 @@ public final class KeyedWrite {
     /** False if the request was a query that wrote nothing. */
     public boolean hasUsedKey() {
         return hasUsedKey;
+    }
+
+    /** Whether the answer is the stored result, so that the request has not run in this session. */
+    public boolean isRepetition() {
+        return isRepetition;
     }
 
     private Future<Claim> claim(SettingsProbe probe, boolean readsDefaults, int installationsLeft) {
@@ -235,7 +241,10 @@ public final class KeyedWrite {
                 ? call(FrontendMessage.close('S', "").appendBuffer(FrontendMessage.SYNC))
                         .map(List.of())
                 : call(described(false)).map(answer -> checked(answer).messages());
-        return others.compose(messages -> merge(messages, results.iterator())).compose(ignored -> rollBack());
+        return others.compose(messages -> merge(messages, results.iterator())).compose(ignored -> {
+            isRepetition = true;
+            return rollBack();
+        });
     }
 
     private Future<Void> merge(List<Buffer> messages, Iterator<StoredResult> results) {

@@ -14,8 +14,9 @@ public final class Routines {
     private static final String IS_VOLATILE = "provolatile OPERATOR(pg_catalog.=) 'v'";
     private static final String IS_USERS = "oid OPERATOR(pg_catalog.>=) 16384";
 
-    /** The languages internal and C have the ids 12 and 13. */
-    private static final String IS_INTERPRETED = "prolang OPERATOR(pg_catalog.>) 13";
+    /** The languages internal and C have the ids 12 and 13. An aggregate is internal, whatever its functions are. */
+    private static final String IS_INTERPRETED =
+            "(prolang OPERATOR(pg_catalog.>) 13 OR prokind OPERATOR(pg_catalog.=) 'a')";
 
     private static final String FIND_VOLATILE = FIND.formatted(SessionProbe.LIST, IS_USERS + " AND " + IS_VOLATILE);
     private static final String FIND_ANY_WRITER =

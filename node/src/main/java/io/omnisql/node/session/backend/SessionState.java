@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.session.routing.Effects;
 import io.omnisql.node.session.routing.Prepared;
 import io.omnisql.node.session.routing.PreparedStatements;
 import io.omnisql.node.session.routing.RequestRouter;
@@ -19,12 +20,15 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +41,7 @@ public final class SessionState {
             SELECT true FROM pg_catalog.pg_replication_slots WHERE database OPERATOR(pg_catalog.=) pg_catalog.current_database() LIMIT 1""";
     private static final Duration SURVEY_MAX = Duration.ofSeconds(30);
     private static final String KEY = ClientSettings.PREFIX + ClientSettings.IDEMPOTENCY_KEY;
+    private static final Set<Trait> OF_CURSORS = Set.of(Trait.SEQUENCE, Trait.SLOT);
     private static final Set<String> WAITING_COMMIT_MODES = Set.of("on", "remote_write", "remote_apply");
 
     private final PreparedStatements statements;
@@ -137,13 +142,39 @@ public final class SessionState {
         return pending.hasDeferred() ? cache.read(idle) : cache.readAhead(idle, limit);
     }
 
-    /** What the statements will do at the primary, according to its code as it was last read. Their commit mode counts from now on. */
-    public Footprint planAtPrimary(List<Statement> planned) {
-        Footprint footprint = footprint(Site.LEADER, planned);
-        if (footprint.traits().contains(Trait.COMMIT_MODE)) {
-            pending.add(Trait.COMMIT_MODE);
+    /**
+     * What the statements will do at the primary, according to its code as it was last read. Their commit mode counts from now on. The query
+     * of a cursor runs at FETCH, or WITH HOLD at COMMIT, so those may do what the earlier statements of their transaction name.
+     */
+    public Set<Trait> planAtPrimary(List<Statement> planned) {
+        Set<Trait> reached = footprint(Site.LEADER, planned).traits();
+        for (Trait trait : reached) {
+            if (trait == Trait.COMMIT_MODE || OF_CURSORS.contains(trait)) {
+                pending.add(trait);
+            }
         }
-        return footprint;
+        if (planned.stream().noneMatch(this::mayRunCursor)) {
+            return reached;
+        }
+        return Stream.concat(reached.stream(), OF_CURSORS.stream().filter(pending::has))
+                .collect(Collectors.toSet());
+    }
+
+    private boolean mayRunCursor(Statement statement) {
+        return statement.kind() == Statement.Kind.CURSOR
+                || (statement.kind() == Statement.Kind.COMMIT && pending.has(Trait.RESOURCES));
+    }
+
+    /** The client gets the stored result of these statements. If they name a lasting change of the session, it must end afterwards. */
+    public void skipped(List<Statement> statements) {
+        isStateLost |= statements.stream().anyMatch(SessionState::changesSession);
+    }
+
+    /** Each DO has the trait SETTINGS, so only its body counts. */
+    private static boolean changesSession(Statement statement) {
+        Set<Trait> traits =
+                statement.has(Trait.OPAQUE) ? statement.names().footprint().traits() : statement.traits();
+        return !statement.name().equals(KEY) && !Collections.disjoint(traits, Effects.SESSION_CHANGES);
     }
 
     /** What the statements would do at the primary, according to the code as it was last read. */
@@ -256,7 +287,7 @@ public final class SessionState {
         return keepsBlocksOnPrimary;
     }
 
-    /** Whether the session must end, because it has state at a server that it cannot use for all requests any more. */
+    /** Whether the session must end, because its client relies on state that its next server may lack. */
     public boolean isStateLost() {
         return isStateLost;
     }

@@ -3,12 +3,17 @@ package io.omnisql.node.session.routing;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
 /** What a sequence of statements does if none of them fails. Not thread-safe. */
 public final class Effects {
+    /** The traits of a statement that may change its session beyond its transaction. */
+    public static final Set<Trait> SESSION_CHANGES =
+            Set.of(Trait.SETTINGS, Trait.OWN_SETTINGS, Trait.RESETS, Trait.RESOURCES);
+
     private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
 
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
@@ -83,6 +88,6 @@ public final class Effects {
 
     /** Whether a statement may change the session beyond its transaction. */
     public boolean changesSession() {
-        return has(Trait.SETTINGS) || has(Trait.OWN_SETTINGS) || has(Trait.RESETS) || has(Trait.RESOURCES);
+        return !Collections.disjoint(traits, SESSION_CHANGES);
     }
 }

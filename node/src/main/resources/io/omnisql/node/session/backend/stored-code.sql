@@ -54,10 +54,10 @@ definition (name, use, source) AS (
   UNION ALL SELECT relname, 'ANY', NULL
     FROM pg_foreign_table JOIN pg_class c ON c.oid = ftrelid JOIN pg_foreign_server s ON s.oid = ftserver
       JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw JOIN routine ON routine.oid = fdwhandler
-  -- For CaughtErrors, "insert" stands for a write, and "notify" for anything else that a standby refuses.
+  -- For CaughtErrors, "insert" stands for a write, and "lock" for anything else that a standby refuses.
   UNION ALL SELECT proname, 'CALL', 'insert' FROM pg_proc
     WHERE oid < 16384 AND provolatile = 'v' AND proname !~ 'random|uuid|^(clock_timestamp|timeofday|set_config|pg_sleep.*)$'
-  UNION ALL SELECT relname, 'ANY', 'notify' FROM pg_class WHERE oid IN (
+  UNION ALL SELECT relname, 'ANY', 'lock' FROM pg_class WHERE oid IN (
     WITH RECURSIVE unlogged (id) AS (SELECT oid FROM pg_class WHERE relpersistence = 'u' AND relkind IN ('r', 'S')
       UNION SELECT inhparent FROM pg_inherits JOIN unlogged ON id = inhrelid) TABLE unlogged)
   UNION ALL SELECT routine.proname, use, 'insert; exception when others'
