@@ -367,6 +367,28 @@ public final class Installation implements AutoCloseable {
         return new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
     }
 
+    /** Returns the port of the machines that leads to the SQL port of this Service. */
+    public int nodePort(String service) {
+        return client.services()
+                .inNamespace(namespace)
+                .withName(service)
+                .require()
+                .getSpec()
+                .getPorts()
+                .getFirst()
+                .getNodePort();
+    }
+
+    /** Returns the annotations of a Secret. */
+    public Map<String, String> annotationsOf(String secret) {
+        return client.secrets()
+                .inNamespace(namespace)
+                .withName(secret)
+                .require()
+                .getMetadata()
+                .getAnnotations();
+    }
+
     /** Starts a pod with psql. */
     public PsqlPod psql() throws IOException {
         if (psql == null) {

@@ -47,6 +47,16 @@ public final class Machines {
         return this;
     }
 
+    /** A machine that takes any pod. */
+    public String schedulable() {
+        return client.nodes().list().getItems().stream()
+                .filter(node -> node.getSpec().getTaints().isEmpty())
+                .findFirst()
+                .orElseThrow()
+                .getMetadata()
+                .getName();
+    }
+
     /** Returns a machine with a database node but without the API server, the clients and the operator. */
     public String stoppable(Installation cluster) throws IOException {
         cluster.psql();
