@@ -2011,7 +2011,7 @@ spec:
             \ || self.spec.template.storage.storageClassName == oldSelf.spec.template.storage.storageClassName))"
         - message: "storage can only grow, unless the condition Reconciled reports\
             \ a refusal"
-          rule: "!quantity(self.spec.template.storage.size).isLessThan(quantity(oldSelf.spec.template.storage.size))\
+          rule: "type(self.spec.template.storage.size) == int || !quantity(self.spec.template.storage.size).isLessThan(quantity(oldSelf.spec.template.storage.size))\
             \ || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,\
             \ c.type == 'Reconciled' && c.status == 'False'))"
         - message: "the database needs another name than firstGroup: both have a Service\

@@ -1053,11 +1053,19 @@ spec:
                                 minimum: 1.0
                                 type: "integer"
                               name:
+                                maxLength: 15
                                 type: "string"
                             required:
                             - "containerPort"
                             - "name"
                             type: "object"
+                            x-kubernetes-validations:
+                            - message: "the names sql, http, peer, admin, pooler and\
+                                \ queries, and the ports 5432, 7000, 8080 and 9000,\
+                                \ belong to the node"
+                              rule: "!(self.name in ['sql', 'http', 'peer', 'admin',\
+                                \ 'pooler', 'queries']) && !(self.containerPort in\
+                                \ [5432, 7000, 8080, 9000])"
                           maxItems: 8
                           type: "array"
                           x-kubernetes-list-map-keys:
@@ -1071,13 +1079,14 @@ spec:
                               anyOf:
                               - type: "integer"
                               - type: "string"
-                              default: "100m"
-                              pattern: "^[0-9]{1,12}([.][0-9]{1,3})?([mkMG]|[KMG]i)?$"
+                              default: "10m"
+                              pattern: "^[0-9]{1,6}([.][0-9]{1,3}|m)?$"
                               x-kubernetes-int-or-string: true
                             memory:
-                              default: "640Mi"
-                              pattern: "^[0-9]{1,12}([.][0-9]{1,3})?([mkMG]|[KMG]i)?$"
+                              pattern: "^[0-9]{1,6}([.][0-9]{1,3})?[MG]i?$"
                               type: "string"
+                          required:
+                          - "memory"
                           type: "object"
                         volumeMounts:
                           default: []
@@ -1137,9 +1146,9 @@ spec:
                     - "mountPath"
                     x-kubernetes-list-type: "map"
                     x-kubernetes-validations:
-                    - message: "mountPath must be below /mnt, /usr/share or /etc/ssl,\
-                        \ so that it hides no data of the node"
-                      rule: "self.all(m, m.mountPath.matches('^/(mnt|usr/share|etc/ssl)/[^/]')\
+                    - message: "mountPath must be below /mnt, /usr/share, /usr/lib/postgresql/N/share\
+                        \ or /etc/ssl, so that it hides no data of the node"
+                      rule: "self.all(m, m.mountPath.matches('^/(mnt|usr/share|usr/lib/postgresql/[0-9]+/share|etc/ssl)/[^/]')\
                         \ && !m.mountPath.contains('..'))"
                   volumes:
                     default: []
@@ -3171,7 +3180,7 @@ spec:
             \ == 'True'))))"
         - message: "storage can only grow, unless the condition VolumesReady says\
             \ that the volumes did not get their size"
-          rule: "!quantity(self.spec.storage.size).isLessThan(quantity(oldSelf.spec.storage.size))\
+          rule: "type(self.spec.storage.size) == int || !quantity(self.spec.storage.size).isLessThan(quantity(oldSelf.spec.storage.size))\
             \ || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,\
             \ c.type == 'VolumesReady' && c.reason in ['NoVolumes', 'Resizing', 'ExpansionRefused',\
             \ 'ExpansionFailed']))"
@@ -5209,7 +5218,7 @@ spec:
             \ || self.spec.template.storage.storageClassName == oldSelf.spec.template.storage.storageClassName))"
         - message: "storage can only grow, unless the condition Reconciled reports\
             \ a refusal"
-          rule: "!quantity(self.spec.template.storage.size).isLessThan(quantity(oldSelf.spec.template.storage.size))\
+          rule: "type(self.spec.template.storage.size) == int || !quantity(self.spec.template.storage.size).isLessThan(quantity(oldSelf.spec.template.storage.size))\
             \ || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c,\
             \ c.type == 'Reconciled' && c.status == 'False'))"
         - message: "the database needs another name than firstGroup: both have a Service\

@@ -52,7 +52,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
                 "bootstrap can only be removed now, because the cluster has its data: restore or import into a new cluster")
 @ValidationRule(
         value =
-                "!quantity(self.spec.storage.size).isLessThan(quantity(oldSelf.spec.storage.size)) || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'VolumesReady' && c.reason in ['NoVolumes', 'Resizing', 'ExpansionRefused', 'ExpansionFailed']))",
+                "type(self.spec.storage.size) == int || !quantity(self.spec.storage.size).isLessThan(quantity(oldSelf.spec.storage.size)) || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'VolumesReady' && c.reason in ['NoVolumes', 'Resizing', 'ExpansionRefused', 'ExpansionFailed']))",
         message =
                 "storage can only grow, unless the condition VolumesReady says that the volumes did not get their size")
 @ValidationRule(

@@ -44,7 +44,7 @@ import io.fabric8.kubernetes.model.annotation.Version;
         message = "storageClassName cannot be changed any more: the volumes have data")
 @ValidationRule(
         value =
-                "!quantity(self.spec.template.storage.size).isLessThan(quantity(oldSelf.spec.template.storage.size)) || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'Reconciled' && c.status == 'False'))",
+                "type(self.spec.template.storage.size) == int || !quantity(self.spec.template.storage.size).isLessThan(quantity(oldSelf.spec.template.storage.size)) || (has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(c, c.type == 'Reconciled' && c.status == 'False'))",
         message = "storage can only grow, unless the condition Reconciled reports a refusal")
 @ValidationRule(
         value = "!has(self.spec.firstGroup) || self.spec.firstGroup != self.metadata.name",

@@ -9,7 +9,6 @@ import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
 import io.fabric8.generator.annotation.ValidationRule;
-import io.omnisql.operator.api.OmniSqlClusterSpec.Resources;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +29,9 @@ public record PodAdditions(
         @Size(max = 16)
         @ValidationRule(
                 value =
-                        "self.all(m, m.mountPath.matches('^/(mnt|usr/share|etc/ssl)/[^/]') && !m.mountPath.contains('..'))",
-                message = "mountPath must be below /mnt, /usr/share or /etc/ssl, so that it hides no data of the node")
+                        "self.all(m, m.mountPath.matches('^/(mnt|usr/share|usr/lib/postgresql/[0-9]+/share|etc/ssl)/[^/]') && !m.mountPath.contains('..'))",
+                message =
+                        "mountPath must be below /mnt, /usr/share, /usr/lib/postgresql/N/share or /etc/ssl, so that it hides no data of the node")
         @JsonPropertyDescription("Mounts for the containers node and postgres.")
         List<Mount> volumeMounts,
 
@@ -56,11 +56,24 @@ public record PodAdditions(
             @Default("[]") @Size(max = 16) List<Mount> volumeMounts,
 
             @Required @JsonPropertyDescription("Resource requests. The memory limit equals the request.")
-            Resources.Container resources) {}
+            Requests resources) {}
+
+    /** The resources of a sidecar. Rules for quantities would cost too much in a list, so they have patterns. */
+    public record Requests(
+            @Default("10m") @Pattern("^[0-9]{1,6}([.][0-9]{1,3}|m)?$")
+            String cpu,
+
+            @Required @Pattern("^[0-9]{1,6}([.][0-9]{1,3})?[MG]i?$")
+            String memory) {}
 
     /** A TCP port of a sidecar. */
+    @ValidationRule(
+            value =
+                    "!(self.name in ['sql', 'http', 'peer', 'admin', 'pooler', 'queries']) && !(self.containerPort in [5432, 7000, 8080, 9000])",
+            message =
+                    "the names sql, http, peer, admin, pooler and queries, and the ports 5432, 7000, 8080 and 9000, belong to the node")
     public record Port(
-            @Required String name,
+            @Required @Size(max = 15) String name,
             @Required @Min(1) @Max(65535) int containerPort) {}
 
     /** A mount of one of {@link #volumes}. */

@@ -130,11 +130,7 @@ public final class ClusterDefinition {
         }
         var sidecar = at(additions, "sidecars").getItems().getSchema();
         keyed(at(sidecar, "ports"), "containerPort");
-        // The rules for quantities would cost too much in a list.
-        for (var quantity : at(sidecar, "resources").getProperties().values()) {
-            quantity.setXKubernetesValidations(List.of());
-            quantity.setPattern("^[0-9]{1,12}([.][0-9]{1,3})?([mkMG]|[KMG]i)?$");
-        }
+        simplify(at(sidecar, "ports").getItems().getSchema());
         for (var container : List.of(additions, sidecar)) {
             keyed(at(container, "env"), "name");
             keyed(at(container, "volumeMounts"), "mountPath");

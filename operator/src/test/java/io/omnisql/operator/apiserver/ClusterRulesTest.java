@@ -213,6 +213,8 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, podAdditions: {volumes: [{name: a}]}}                         | set one of configMap
             {storage: {size: 1Gi}, podAdditions: {volumeMounts: [{name: a, mountPath: /var/lib/omnisql/data}]}} | must be below /mnt
             {storage: {size: 1Gi}, podAdditions: {volumeMounts: [{name: a, mountPath: /mnt/../run}]}}           | must be below /mnt
+            {storage: {size: 1Gi}, podAdditions: {sidecars: [{name: a, image: a, resources: {memory: 64m}}]}}   | should match
+            {storage: {size: 1Gi}, podAdditions: {sidecars: [{name: a, image: a, resources: {memory: 1G}, ports: [{name: pooler, containerPort: 1}]}]}} | belong to the node
             {storage: {size: 1Gi}, fencedOrdinal: 3}                                             | must be less than replicas
             {storage: {size: 1Gi}, postgresql: {version: '16.1'}}                                | or a minor version such as
             {storage: {size: 1Gi}, postgresql: {version: '17.6'}, images: {postgres: mine}}      | set either

@@ -210,7 +210,9 @@ final class FakeKubelet implements AutoCloseable {
                 pod.getSpec().getContainers().getFirst().getImage());
         nodes.bootstrap(Integer.parseInt(
                 set.getSpec().getTemplate().getMetadata().getAnnotations().get(NodeStatefulSet.INITIAL_MEMBERS)));
-        String ready = nodes.isReady(ordinal) ? "True" : "False";
+        boolean hasFailedContainer =
+                pod.getStatus().getContainerStatuses().stream().anyMatch(container -> !container.getReady());
+        String ready = nodes.isReady(ordinal) && !hasFailedContainer ? "True" : "False";
         boolean unchanged = pod.getStatus().getConditions().stream()
                 .anyMatch(condition -> condition.getType().equals("Ready")
                         && condition.getStatus().equals(ready));

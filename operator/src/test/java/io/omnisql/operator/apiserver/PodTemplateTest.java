@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.omnisql.operator.api.Condition;
 import io.omnisql.operator.dependent.desired.Names;
 import java.io.IOException;
@@ -44,7 +46,7 @@ class PodTemplateTest {
 
         operator.apply(spec("""
                 scheduling: {tolerations: [{key: spot, operator: Exist}]},
-                podAdditions: {sidecars: [{name: node, image: a, resources: {}, volumeMounts: [{name: run, mountPath: /run}]}]}"""));
+                podAdditions: {sidecars: [{name: node, image: a, resources: {memory: 32Mi}, volumeMounts: [{name: run, mountPath: /run}]}]}"""));
 
         assertThat(operator.awaitReason(Condition.RECONCILED, "Invalid").message())
                 .contains(
@@ -107,5 +109,21 @@ class PodTemplateTest {
                             .extracting(VolumeMount::getMountPath)
                             .contains("/mnt/keys");
                 });
+    }
+
+    @Test
+    void sidecarThatFailsInAllPodsCanBeRemoved() {
+        operator.applyUntilReady(
+                "{storage: {size: 1Gi}, podAdditions: {sidecars: [{name: agent, image: a, resources: {memory: 32Mi}}]}}");
+        client.pods()
+                .inNamespace(operator.namespace())
+                .resources()
+                .forEach(pod -> pod.subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE), """
+                {"status": {"containerStatuses": [{"name": "node", "ready": true}, {"name": "agent", "ready": false}]}}"""));
+        operator.awaitStatus(status -> "0/3".equals(status.ready()));
+
+        operator.applyUntilReady("{storage: {size: 1Gi}}");
+
+        assertThat(pod().getSpec().getContainers()).hasSize(1);
     }
 }

@@ -162,5 +162,10 @@ class RolesTest {
         operator.secret("from-vault").delete();
         operator.reconcileUntil(status -> RunningOperator.holds(status, Condition.ROLES_READY, Condition.FALSE));
         assertThat(owner(PASSWORD)).isEqualTo("rotated");
+
+        MergePatch.apply(operator.cluster(), """
+                {"metadata": {"ownerReferences": [{"apiVersion": "omnisql.io/v1alpha1", "kind": "OmniSqlShardedDatabase", "name": "a", "uid": "a"}]}}""");
+        operator.reconcileUntil(status ->
+                status.condition(Condition.ROLES_READY).orElseThrow().message().contains("from its sharded database"));
     }
 }

@@ -61,7 +61,8 @@ final class AddedParts {
                         .map(port -> NodeContainer.port(port.name(), port.containerPort()))
                         .toList())
                 .withVolumeMounts(mounts(wanted.volumeMounts()))
-                .withResources(PostgresContainer.resources(wanted.resources()))
+                .withResources(PostgresContainer.resources(new OmniSqlClusterSpec.Resources.Container(
+                        wanted.resources().cpu(), wanted.resources().memory())))
                 .build();
     }
 

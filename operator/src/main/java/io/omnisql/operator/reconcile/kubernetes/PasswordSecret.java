@@ -1,7 +1,9 @@
 package io.omnisql.operator.reconcile.kubernetes;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.omnisql.operator.api.OmniSqlCluster;
+import io.omnisql.operator.api.OmniSqlShardedDatabase;
 import io.omnisql.operator.dependent.secret.ConnectionSecret;
 
 /** Reads the password of a role from a user's Secret. */
@@ -22,6 +24,10 @@ public final class PasswordSecret {
     /** The password of the role in the Secret with this name. */
     public static String read(KubernetesClient client, OmniSqlCluster cluster, String role, String name)
             throws UnusableSecret {
+        if (role.equals(cluster.getSpec().postgresql().owner()) && isCreatedGroup(cluster)) {
+            throw new UnusableSecret(
+                    "a group takes this password from its sharded database, not from the Secret " + name);
+        }
         var secret = client.secrets()
                 .inNamespace(cluster.getMetadata().getNamespace())
                 .withName(name)
@@ -33,6 +39,11 @@ public final class PasswordSecret {
             throw new UnusableSecret("the Secret %s has another username".formatted(name));
         }
         return usable(name, SecretText.of(secret, ConnectionSecret.PASSWORD).orElse(""));
+    }
+
+    private static boolean isCreatedGroup(OmniSqlCluster cluster) {
+        return cluster.getMetadata().getOwnerReferences().stream()
+                .anyMatch(owner -> owner.getKind().equals(HasMetadata.getKind(OmniSqlShardedDatabase.class)));
     }
 
     /** Returns the password, unless it is empty or has a control character, which most clients cannot send. That is usually a line end. */

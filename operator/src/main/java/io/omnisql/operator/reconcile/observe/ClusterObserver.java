@@ -91,7 +91,7 @@ public final class ClusterObserver {
                 podSet == null ? null : podSet(cluster, podSet),
                 pods.stream()
                         .map(pod ->
-                                pod(names, pod, answers.get(pod.getMetadata().getUid()), readiness))
+                                pod(names, pod, answers.get(pod.getMetadata().getUid()), readiness, podSet))
                         .toList(),
                 claims.stream().flatMap(claim -> claim(names, claim).stream()).toList(),
                 status.wasInitialized(),
@@ -216,10 +216,17 @@ public final class ClusterObserver {
     }
 
     private static PodView pod(
-            Names names, Pod pod, @Nullable MemberAnswer answer, Map<String, NodeReadiness> readiness) {
+            Names names,
+            Pod pod,
+            @Nullable MemberAnswer answer,
+            Map<String, NodeReadiness> readiness,
+            @Nullable StatefulSet set) {
         var metadata = pod.getMetadata();
         boolean lacksLeader =
                 readiness.getOrDefault(metadata.getUid(), NodeReadiness.UNKNOWN).lacksLeader();
+        // A sidecar that fails in all pods must not block the rollout of its correction. In a new pod it stops the
+        // rollout.
+        boolean awaitsCorrection = answer != null && isOutdated(pod, set) && PodDiagnosis.lacksOnlySidecar(pod);
         var ready = pod.getStatus().getConditions().stream()
                 .filter(condition -> condition.getType().equals("Ready"))
                 .findFirst();
@@ -232,6 +239,7 @@ public final class ClusterObserver {
                 metadata.getUid(),
                 revision(pod),
                 lacksLeader
+                        || awaitsCorrection
                         || ready.filter(condition -> condition.getStatus().equals("True"))
                                 .isPresent(),
                 metadata.getDeletionTimestamp() != null,
@@ -239,6 +247,12 @@ public final class ClusterObserver {
                 Instant.parse(since),
                 answer,
                 lacksLeader);
+    }
+
+    private static boolean isOutdated(Pod pod, @Nullable StatefulSet set) {
+        return set != null
+                && isSettled(set)
+                && !revision(pod).equals(set.getStatus().getUpdateRevision());
     }
 
     private static Optional<ClaimView> claim(Names names, PersistentVolumeClaim claim) {

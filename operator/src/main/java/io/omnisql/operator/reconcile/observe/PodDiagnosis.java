@@ -57,6 +57,16 @@ public final class PodDiagnosis {
                 && containers(pod).noneMatch(PodDiagnosis::isRunning);
     }
 
+    /** Whether the node is ready, and only another container keeps the pod from being so. */
+    static boolean lacksOnlySidecar(Pod pod) {
+        return containers(pod).anyMatch(container -> container.getName().equals("node") && isReady(container))
+                && !containers(pod).allMatch(PodDiagnosis::isReady);
+    }
+
+    private static boolean isReady(ContainerStatus container) {
+        return Boolean.TRUE.equals(container.getReady());
+    }
+
     private static boolean isRunning(ContainerStatus container) {
         return container.getState() != null && container.getState().getRunning() != null;
     }
@@ -93,7 +103,7 @@ public final class PodDiagnosis {
         if (IMAGE.contains(reason)) {
             return Optional.of(new Obstacle(
                     Reason.ImageNotPulled,
-                    "%s: the image %s cannot be pulled. Correct its name in spec.images, postgresql.version or the Secret in images.pullSecret, or load the image onto the machines"
+                    "%s: the image %s cannot be pulled. Correct its name in spec.images, postgresql.version, podAdditions or the Secret in images.pullSecret, or load the image onto the machines"
                             .formatted(pod.getMetadata().getName(), container.getImage())));
         }
         if (waiting != null && CONTAINER.contains(reason)) {
@@ -142,7 +152,7 @@ public final class PodDiagnosis {
                 case "pooler" -> "Raise spec.pooler.maxClientConnections, from which the limit is computed";
                 case "queries" -> "Remove some of spec.monitoring.queries";
                 case "node", "postgres" -> "Raise spec.resources.%s.memory".formatted(container.getName());
-                default -> "Kubernetes restarts it";
+                default -> "Kubernetes restarts it. For a sidecar of spec.podAdditions, raise its memory";
             };
             return new Obstacle(
                     Reason.OutOfMemory,
