@@ -164,7 +164,7 @@ class ClusterRulesTest {
             {storage: {size: 1Gi}, roles: [{name: omnisql_system}]}                              | must not be one of OmniSQL's
             {storage: {size: 1Gi}, roles: [{name: pg_monitor}]}                                  | must not be one of OmniSQL's
             {storage: {size: 1Gi}, roles: [{name: Shop}]}                                        | should match
-            {storage: {size: 1Gi}, roles: [{login: true}]}                                       | omits key field "name"
+            {storage: {size: 1Gi}, roles: [{login: true}]}                                       | spec.roles: element 0: associative list with keys has an element that omits
             {storage: {size: 1Gi}, roles: [{name: shop, ensure: maybe}]}                         | Unsupported value
             {storage: {size: 1Gi}, roles: [{name: shop, connectionLimit: -2}]}                   | greater than or equal to -1
             {storage: {size: 1Gi}, consensus: {electionTimeoutMs: 510}}                          | multiple of 50
