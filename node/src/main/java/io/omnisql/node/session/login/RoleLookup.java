@@ -51,13 +51,14 @@ public final class RoleLookup implements AutoCloseable {
                      WHERE oid >= 16384 AND rolpassword IS NOT NULL ORDER BY oid LIMIT 1)
             """;
 
-    /** The roles for the server's files and programs are as powerful. Any membership counts, because SET ROLE and inheritance can combine. */
-    private static final String CAN_BECOME_SUPERUSER = """
-            SELECT EXISTS (SELECT FROM pg_catalog.pg_authid client, pg_catalog.pg_authid super
-                            WHERE client.rolname = ?::pg_catalog.text
-                              AND (super.rolsuper AND pg_catalog.pg_has_role(client.oid, super.oid, 'SET')
-                                OR super.rolname IN ('pg_read_server_files', 'pg_write_server_files', 'pg_execute_server_program')
-                                  AND pg_catalog.pg_has_role(client.oid, super.oid, 'MEMBER')))""";
+    /** The roles for the server's files and programs are as powerful. A client can use them by SET ROLE and then inheritance. */
+    static final String CAN_BECOME_SUPERUSER = """
+            SELECT EXISTS (SELECT FROM pg_catalog.pg_authid client, pg_catalog.pg_authid assumed
+                            WHERE client.rolname = ?::pg_catalog.text AND pg_catalog.pg_has_role(client.oid, assumed.oid, 'SET')
+                              AND (assumed.rolsuper
+                                OR pg_catalog.pg_has_role(assumed.oid, 'pg_read_server_files', 'USAGE')
+                                OR pg_catalog.pg_has_role(assumed.oid, 'pg_write_server_files', 'USAGE')
+                                OR pg_catalog.pg_has_role(assumed.oid, 'pg_execute_server_program', 'USAGE')))""";
 
     private final Replication replication;
     private final PrimaryQuery primary;
