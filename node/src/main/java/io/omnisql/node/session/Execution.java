@@ -297,9 +297,7 @@ final class Execution {
         String key = Objects.requireNonNull(run.settings().idempotencyKey());
         var write = new KeyedWrite(session.targets(), target, request, key, start(run, exchange.effects(), request));
         Footprint reached = state.footprintAtPrimary(request.executed());
-        // A notification gets its transaction id only at the commit, too late to tell that the query has written.
-        boolean isWrite = effects.mayCommit() || reached.traits().contains(Trait.MESSAGE);
-        Future<List<Buffer>> answers = write.run(isWrite, content, probe);
+        Future<List<Buffer>> answers = write.run(effects.mayCommit(), content, probe);
         await(new Calling(target), answers, answered -> {
             if (answered.succeeded()) {
                 usesKey = write.hasUsedKey();
@@ -324,6 +322,7 @@ final class Execution {
         state.skipped(request.executed());
         boolean lacksChanges = state.isStateLost()
                 || (reached.pin() != null && state.isPinning())
+                || (reached.traits().contains(Trait.RELEASES) && state.pin() != null)
                 || !Collections.disjoint(reached.traits(), Effects.SESSION_CHANGES);
         return lacksChanges
                 ? Stream.concat(Stream.of(BackendMessage.warning(Errors.SESSION_NOT_CHANGED)), answers.stream())

@@ -16,6 +16,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Timestamp;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -57,7 +58,7 @@ class RepeatedRequestTest {
                     CREATE FUNCTION add(int) RETURNS int LANGUAGE sql AS 'INSERT INTO t (n) VALUES ($1) RETURNING id';
                     CREATE VIEW adding AS SELECT add(7);
                     CREATE FUNCTION replace() RETURNS int LANGUAGE sql AS 'SELECT add(7)';
-                    CREATE FUNCTION announce() RETURNS uuid LANGUAGE plpgsql AS 'BEGIN NOTIFY news; RETURN gen_random_uuid(); END';
+                    CREATE FUNCTION announce(boolean) RETURNS void LANGUAGE plpgsql AS 'BEGIN IF $1 THEN NOTIFY news; END IF; END';
                     CREATE FUNCTION enter() RETURNS text LANGUAGE sql AS $$SELECT set_config('app.tenant', 'a', false)$$;
                     CREATE FUNCTION set_context(text) RETURNS text LANGUAGE sql AS $$SELECT set_config('app.' || 'tenant', $1, false)$$""");
         }
@@ -390,11 +391,24 @@ class RepeatedRequestTest {
     }
 
     @Test
-    void keyCoversAFunctionThatOnlyNotifies() {
-        String result = first.value("SELECT announce()");
-        first.run("SELECT add(7)");
+    void queryThatMayNotifyLeavesTheKeyForTheWrite() {
+        for (WireClient client : List.of(first, second)) {
+            client.run("SELECT announce(false)");
 
-        assertThat(second.value("SELECT announce()")).isEqualTo(result);
+            assertThat(client.prepared(INSERT, "7", "a")).contains(FIRST_RESULT);
+        }
+    }
+
+    @Test
+    void retryThatCannotBeParsedSaysThatTheWriteWasCommitted() {
+        List<ClientMessage> pipeline = new ArrayList<>();
+        pipeline.addAll(WireClient.extended("CREATE TEMP TABLE work ON COMMIT DROP AS SELECT 8 AS n"));
+        pipeline.addAll(WireClient.extended("INSERT INTO t (n) TABLE work RETURNING id"));
+        pipeline.add(SYNC);
+        ClientMessage[] messages = pipeline.toArray(ClientMessage[]::new);
+        assertThat(first.exchange(messages)).contains(FIRST_RESULT);
+
+        assertThat(second.exchange(messages)).contains("E[40003").endsWith("Z[I]");
     }
 
     @ParameterizedTest
@@ -404,9 +418,27 @@ class RepeatedRequestTest {
                 "SELECT set_config('app.tenant', 'a', false)",
                 "RESET work_mem",
                 "SET omnisql.read_level = linearizable",
-                "LISTEN news"
+                "LISTEN news",
+                "PREPARE p AS SELECT 1",
+                "DEALLOCATE ALL"
             })
     void sessionEndsAfterAResultWhoseChangeItLacks(String change) {
+        assertRetryEndsItsSession(change);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            SELECT pg_advisory_lock(7), SELECT pg_advisory_unlock(7)
+            LISTEN news,                UNLISTEN *
+            CREATE TEMP TABLE work (),  DROP TABLE IF EXISTS work
+            """)
+    void sessionEndsAfterAResultThatReleasesWhatItHolds(String acquisition, String release) {
+        second.run("BEGIN", acquisition, "COMMIT", setKey);
+
+        assertRetryEndsItsSession(release);
+    }
+
+    private void assertRetryEndsItsSession(String change) {
         String request = change + "; INSERT INTO t (n) VALUES (1) RETURNING id";
         first.run(request);
 
@@ -417,7 +449,13 @@ class RepeatedRequestTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SET LOCAL app.tenant = 'a'", "SET omnisql.idempotency_key = 'inline'", "DO 'BEGIN END'"})
+    @ValueSource(
+            strings = {
+                "SET LOCAL app.tenant = 'a'",
+                "SET omnisql.idempotency_key = 'inline'",
+                "DO 'BEGIN END'",
+                "DROP VIEW IF EXISTS absent"
+            })
     void sessionContinuesAfterAResultWithoutALastingChange(String statement) {
         String request = statement + "; INSERT INTO t (n) VALUES (1) RETURNING id";
         first.run(request);

@@ -167,13 +167,26 @@ public final class KeyedWrite {
         }
         if (first.matches(own)) {
             boolean isCertain = first.settings().isComplete() && own.settings().isComplete();
-            return isCertain ? repeat(stored) : repeat(stored, SETTINGS_NOT_COMPARED);
+            return (isCertain ? repeat(stored) : repeat(stored, SETTINGS_NOT_COMPARED))
+                    .recover(KeyedWrite::committedWithoutResult);
         }
         if (isWrite) {
             throw new SqlFailure(StoredResult.MISMATCH);
         }
         // A driver may send a query of its own between the key and the retry.
         return execute(result -> refuseIfWritten().compose(ignored -> commit(result, false)));
+    }
+
+    /** Any other error would tell the client that its write has had no effect. */
+    private static Future<Void> committedWithoutResult(Throwable failure) {
+        if (!(failure instanceof SqlFailure refused)) {
+            return Future.failedFuture(failure);
+        }
+        return Future.failedFuture(new SqlFailure(SqlError.withHint(
+                SqlState.STATEMENT_COMPLETION_UNKNOWN,
+                "the write with this idempotency key was committed, but its result cannot be repeated: "
+                        + refused.error().message(),
+                "Do not repeat the write with another key.")));
     }
 
     private Future<Void> refuseIfWritten() {
@@ -275,8 +288,14 @@ public final class KeyedWrite {
         return rows.compose(this::add).compose(ignored -> add(List.of(result.completion())));
     }
 
+    /** Fails at the first error among the messages. */
     private Future<Void> add(List<Buffer> messages) {
-        answers.addAll(messages);
+        for (Buffer message : messages) {
+            if (message.getByte(0) == 'E') {
+                return Future.failedFuture(new SqlFailure(BackendMessage.toError(message)));
+            }
+            answers.add(message);
+        }
         return Future.succeededFuture();
     }
 

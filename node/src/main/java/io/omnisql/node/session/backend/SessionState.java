@@ -167,14 +167,21 @@ public final class SessionState {
 
     /** The client gets the stored result of these statements. If they name a lasting change of the session, it must end afterwards. */
     public void skipped(List<Statement> statements) {
-        isStateLost |= statements.stream().anyMatch(SessionState::changesSession);
+        isStateLost |= statements.stream().anyMatch(this::changesSession);
     }
 
     /** Each DO has the trait SETTINGS, so only its body counts. */
-    private static boolean changesSession(Statement statement) {
+    private boolean changesSession(Statement statement) {
         Set<Trait> traits =
                 statement.has(Trait.OPAQUE) ? statement.names().footprint().traits() : statement.traits();
-        return !statement.name().equals(KEY) && !Collections.disjoint(traits, Effects.SESSION_CHANGES);
+        if (traits.contains(Trait.RELEASES) && pin() != null) {
+            return true;
+        }
+        return switch (statement.kind()) {
+            case PREPARE -> true;
+            case SESSION -> !statement.name().isEmpty();
+            default -> !statement.name().equals(KEY) && !Collections.disjoint(traits, Effects.SESSION_CHANGES);
+        };
     }
 
     /** What the statements would do at the primary, according to the code as it was last read. */
