@@ -122,7 +122,7 @@ build_provider
 copy_to "$work/copy"
 
 unit_tests() { (cd gcp/check && OMNISQL_CHECK_TERRAFORMRC=$TF_CLI_CONFIG_FILE python3 -B -m unittest "$@"); }
-unit_tests test_environments test_gcloud_sdk test_machines >"$work/scripts.log" 2>&1 &
+unit_tests test_environments test_gcloud_sdk test_machines test_release_images >"$work/scripts.log" 2>&1 &
 script_tests=$!
 
 step "validation and tests"

@@ -24,7 +24,7 @@ PART
   archives  the archive with all programs; needs JDK 25 and Maven
   sbom      the bill of materials, in CycloneDX format; needs JDK 25, Maven and Python
   images    the images node, postgres and operator, in Docker and as one file; needs JDK 25, Maven and Docker.
-            postgres is also built for version 18, from conda-forge if micromamba is installed
+            postgres is also built with PostGIS, and for version 18, from conda-forge if micromamba is installed
 
 OPTIONS
   --prefix PREFIX  first part of the images' names, also in manifest and chart (default: localhost/omnisql)
@@ -99,10 +99,18 @@ build_sbom() {
 }
 
 build_images() {
+  local names=("$prefix"/{node,postgres,operator}:"$version" "$prefix/postgres:$version"-{pg18,postgis})
+  # First, because the tag of PostgreSQL's version goes to the last image that is built for it.
+  images/build.sh --prefix "$prefix" --tag "$version-postgis" --package postgresql-17-postgis-3 postgres
   images/build.sh --prefix "$prefix" --tag "$version"
   images/build.sh --prefix "$prefix" --tag "$version" --postgres-version 18 postgres
-  docker save "$prefix"/{node,postgres,operator}:"$version" "$prefix/postgres:$version-pg18" |
-    gzip -1 >"$files/omnisql-images-$version-${platform/\//-}.tar.gz"
+  names+=("$prefix/postgres:$(postgresql_version "$prefix/postgres:$version" 17)")
+  names+=("$prefix/postgres:$(postgresql_version "$prefix/postgres:$version-pg18" 18)")
+  docker save "${names[@]}" | gzip -1 >"$files/omnisql-images-$version-${platform/\//-}.tar.gz"
+}
+
+postgresql_version() { # IMAGE MAJOR
+  docker run --rm --network none --entrypoint "/usr/lib/postgresql/$2/bin/postgres" "$1" --version | cut -d ' ' -f 3
 }
 
 prefix=localhost/omnisql

@@ -44,14 +44,15 @@ jobs:
     with:
       turn: all
 
-  publish:
+  build:
     needs: test
-    runs-on: ubuntu-24.04
+    strategy:
+      matrix:
+        include:
+          - {architecture: amd64, runner: ubuntu-24.04, parts: manifest chart archives sbom images}
+          - {architecture: arm64, runner: ubuntu-24.04-arm, parts: archives images}
+    runs-on: ${{ matrix.runner }} # It has Docker, Helm and Maven, and that for amd64 also PyYAML.
     timeout-minutes: 60
-    permissions:
-      contents: write
-      packages: write
-    # This job can publish, so it uses only GitHub's own actions. The runner has conda, Docker, Helm, Maven and PyYAML.
     steps:
       - uses: actions/checkout@v5
         with:
@@ -60,14 +61,47 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
-      - name: Install micromamba, for the image of PostgreSQL 18
-        run: |
-          "$CONDA/bin/conda" create --yes --quiet --prefix "$RUNNER_TEMP/micromamba" --override-channels --channel conda-forge micromamba
-          sudo ln -s "$RUNNER_TEMP/micromamba/bin/micromamba" /usr/local/bin/
-      - name: Name the images
-        run: printf '%s\n' "PREFIX=$REGISTRY/${GITHUB_REPOSITORY,,}" "VERSION=${GITHUB_REF_NAME#v}" >>"$GITHUB_ENV"
+      - uses: mamba-org/setup-micromamba@v2 # For the image of PostgreSQL 18.
+        with:
+          init-shell: none
       - name: Build
-        run: scripts/release.sh --prefix "$PREFIX"
+        env:
+          PARTS: ${{ matrix.parts }}
+        run: |
+          read -ra parts <<<"$PARTS"
+          scripts/release.sh --prefix "$REGISTRY/${GITHUB_REPOSITORY,,}" "${parts[@]}"
+      - uses: actions/upload-artifact@v6
+        with:
+          name: release-${{ matrix.architecture }}
+          path: target/release
+          compression-level: 0
+          overwrite: true
+          retention-days: 7
+
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: write
+      packages: write
+    # This job can publish, so it uses only GitHub's own actions.
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v6
+        with:
+          pattern: release-*
+          path: target/built
+      - name: Join the files of both architectures
+        run: |
+          mkdir target/release
+          sort -k 2 target/built/*/SHA256SUMS >target/release/SHA256SUMS
+          rm target/built/*/SHA256SUMS
+          mv target/built/*/* target/release/
+          (cd target/release && sha256sum --check SHA256SUMS)
+          printf '%s\n' "PREFIX=$REGISTRY/${GITHUB_REPOSITORY,,}" "VERSION=${GITHUB_REF_NAME#v}" >>"$GITHUB_ENV"
       - name: Log in to the registry
         env:
           TOKEN: ${{ github.token }}
@@ -76,12 +110,7 @@ jobs:
           helm registry login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
       - name: Push the images and the chart
         run: |
-          for image in node postgres operator; do docker push "$PREFIX/$image:$VERSION"; done
-          docker push "$PREFIX/postgres:$VERSION-pg18"
-          # Clusters with spec.postgresql.version use these tags, so a later release must not replace them.
-          for minor in $(docker images "$PREFIX/postgres" --format '{{.Tag}}' | grep -vFx -e "$VERSION" -e "$VERSION-pg18"); do
-            docker manifest inspect "$PREFIX/postgres:$minor" >/dev/null || docker push "$PREFIX/postgres:$minor"
-          done
+          scripts/push-release-images.sh target/release/omnisql-images-*.tar.gz
           helm push "target/release/omnisql-operator-$VERSION.tgz" "oci://$PREFIX/charts"
       - name: Create the release
         env:
