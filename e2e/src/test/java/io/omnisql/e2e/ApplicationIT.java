@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Schemas, connection pooling and metrics from queries, on one cluster of {@code manifests/samples/application.yaml}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class ApplicationIT {
     private static final String POOLER = "PGPORT=6432";
     private static final String POD = "orders-1";
@@ -199,7 +200,6 @@ class ApplicationIT {
 
     /** One test covers both, because Kubernetes needs about a minute to update the files of a pod. */
     @Test
-    @Tag("long")
     void newCertificateAndQueriesNeedNoRestartAndQueriesAreLimited() throws IOException {
         var pods = cluster.nodes().uids();
         String serialNumber = cluster.poolerSerialNumber(POD);

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -117,12 +116,7 @@ class BackupIT {
         Load load = psql.load(1);
         load.awaitProgress(20);
         List<String> archived = psql.query(ROWS).lines().toList();
-        String written = psql.query("SELECT pg_current_wal_flush_lsn()");
-        Awaitility.await("the archive reaches " + written)
-                .atMost(Duration.ofMinutes(2))
-                .ignoreExceptions()
-                .until(() -> psql.query("SELECT '%s'::pg_lsn >= '%s'".formatted(origin.archivedLsn(), written))
-                        .equals("t"));
+        origin.awaitArchived();
         store.kill();
         String lostAt = psql.query("SELECT clock_timestamp()");
 

@@ -6,11 +6,13 @@ import io.omnisql.e2e.support.Installation;
 import io.omnisql.e2e.support.KubectlPlugin;
 import io.omnisql.e2e.support.OnKubernetes;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kubectl omnisql} shows and administers a cluster with nothing but the user's kubeconfig. */
+@Tag("long")
 class CommandLineIT {
     @RegisterExtension
     static final OnKubernetes KUBERNETES = new OnKubernetes();

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * An invalid spec is reported in the status, and its correction repairs the cluster. A cluster can be deleted without
  * the operator.
  */
+@Tag("long")
 class EdgeCasesIT {
     private static final String POD = "notes-0";
 
@@ -19,7 +20,6 @@ class EdgeCasesIT {
     static final OnKubernetes KUBERNETES = new OnKubernetes();
 
     @Test
-    @Tag("long")
     void singleNodeRecoversFromAnInvalidSpec() throws Exception {
         try (Installation cluster = KUBERNETES.installOneNode()) {
             // given
@@ -39,7 +39,6 @@ class EdgeCasesIT {
     }
 
     @Test
-    @Tag("long")
     void missingStorageClassIsReportedAndCanBeCorrected() throws Exception {
         try (Installation cluster = KUBERNETES.installOneNode("missing-class")) {
             cluster.resource().awaitCondition("Ready", "reason", "VolumeNotProvisioned");
@@ -67,7 +66,6 @@ class EdgeCasesIT {
     }
 
     @Test
-    @Tag("long")
     void clusterAndVolumesCanBeDeletedWithoutTheOperator() throws Exception {
         try (Installation cluster = KUBERNETES.installOneNode()) {
             cluster.resource().change("storage: {retention: {whenDeleted: Delete}}");

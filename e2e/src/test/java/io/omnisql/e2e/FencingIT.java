@@ -7,10 +7,12 @@ import io.omnisql.e2e.support.Installation;
 import io.omnisql.e2e.support.OnKubernetes;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The files of a fenced member can be read and do not change, while the other members serve clients. */
+@Tag("long")
 class FencingIT {
     @RegisterExtension
     static final OnKubernetes KUBERNETES = new OnKubernetes();

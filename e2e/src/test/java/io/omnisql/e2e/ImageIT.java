@@ -10,29 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/**
- * A new image is rolled out while clients write. A broken image stops only one pod, and the former image repairs it.
- */
+/** A broken image stops only one pod, and the former image repairs it. */
+@Tag("long")
 class ImageIT {
     @RegisterExtension
     static final OnKubernetes KUBERNETES = new OnKubernetes();
-
-    @Test
-    @Tag("long")
-    void newImageIsRolledOutUnderLoad() throws Exception {
-        Installation cluster = KUBERNETES.shared();
-        String image = KUBERNETES.nextNode();
-
-        UnderLoad.run(cluster, "rolling upgrade of the image", load -> {
-            long start = System.nanoTime();
-            cluster.resource().change("images: {node: '" + image + "'}");
-            return load.readySince(start);
-        });
-
-        assertThat(cluster.pods())
-                .hasSize(3)
-                .allSatisfy(pod -> assertThat(cluster.nodes().image(pod)).isEqualTo(image));
-    }
 
     @Test
     void brokenImageStopsOnlyOnePodUntilItIsCorrected() throws Exception {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An applied sample starts, and clients can use the database through every node. */
-@Order(1) // The other classes go on with its cluster.
+@Order(1) // LifeCycleIT goes on with its cluster.
 class InstallIT {
     @RegisterExtension
     static final OnKubernetes KUBERNETES = new OnKubernetes();

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.e2e.support.Installation;
 import io.omnisql.e2e.support.OnKubernetes;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A node that lost its disk is replaced by a new member while clients write. */
+@Tag("long")
 class LostVolumeIT {
     @RegisterExtension
     static final OnKubernetes KUBERNETES = new OnKubernetes();

@@ -12,10 +12,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Read replicas return all writes and refuse new ones. Scaling them does not affect writing clients. */
+@Tag("long")
 class ReadReplicasIT {
     private static final String AT_READERS = "PGHOST=orders-ro";
     private static final String LINEARIZABLE = "PGOPTIONS=-c omnisql.read_level=linearizable";

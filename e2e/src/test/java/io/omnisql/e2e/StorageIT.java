@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.e2e.support.Installation;
 import io.omnisql.e2e.support.OnKubernetes;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Volumes of members and read replicas grow while they are in use. */
+@Tag("long")
 class StorageIT {
     @RegisterExtension
     static final OnKubernetes KUBERNETES = new OnKubernetes();

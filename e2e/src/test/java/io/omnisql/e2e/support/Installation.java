@@ -224,8 +224,17 @@ public final class Installation implements AutoCloseable {
         });
     }
 
-    /** Returns the position up to which the leader has archived the WAL. */
-    public String archivedLsn() throws IOException, InterruptedException {
+    /** Waits until the archive has all WAL that exists now. */
+    public void awaitArchived() throws IOException {
+        String written = psql().query("SELECT pg_current_wal_flush_lsn()");
+        Awaitility.await("the archive reaches " + written)
+                .atMost(Duration.ofMinutes(2))
+                .ignoreExceptions()
+                .until(() -> psql().query("SELECT '%s'::pg_lsn >= '%s'".formatted(archivedLsn(), written))
+                        .equals("t"));
+    }
+
+    private String archivedLsn() throws IOException, InterruptedException {
         String token = secret(cluster + "-admin-token", "token");
         return at(leader(), ADMIN_PORT, node -> node.adminField("/admin/v1/backups/summary", token, "archivedLsn"));
     }

@@ -144,6 +144,11 @@ public final class OnKubernetes implements BeforeAllCallback, AfterTestExecution
 
     private void prepareAnotherOperator() {
         kubernetes().operator().assumeOurs();
+        closeShared();
+    }
+
+    /** Deletes the shared installation, if there is one. The next test gets a new one. */
+    public void closeShared() {
         var shared = store().remove(Shared.class, Shared.class);
         if (shared != null) {
             shared.close();
