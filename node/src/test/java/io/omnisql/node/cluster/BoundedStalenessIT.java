@@ -138,9 +138,12 @@ class BoundedStalenessIT {
         }
     }
 
+    /** On a busy machine the request's own deadline may come before the session's error. That gives 504. */
     private static void refusesOverHttp(int node) {
         String read = "{\"sql\": \"" + READ + "\", \"read_level\": \"local\", \"timeout\": \"1s\", \"max_staleness\": ";
-        HttpResponse<String> tight = cluster.node(node).sql(read + "\"500ms\"}");
+        HttpResponse<String> tight = Awaitility.await()
+                .atMost(TIMEOUT)
+                .until(() -> cluster.node(node).sql(read + "\"500ms\"}"), answer -> answer.statusCode() != 504);
         HttpResponse<String> loose = cluster.node(node).sql(read + "\"60m\"}");
         assertThat(tight.statusCode()).as(tight.body()).isEqualTo(503);
         assertThat(tight.body()).contains("57P03").contains("omnisql.max_staleness");

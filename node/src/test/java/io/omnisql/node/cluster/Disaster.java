@@ -57,6 +57,7 @@ final class Disaster {
                 var _ = cluster.awaitLeaderOtherThan(leader.id());
                 awaitMoreRows();
                 cluster.execute("CREATE TABLE ballast AS SELECT n, repeat('x', 1000) FROM generate_series(1, 20000) n");
+                awaitRestorable(cluster);
             });
             deleteByMistake(survivor);
             underLoad(survivor, () -> {
@@ -69,7 +70,12 @@ final class Disaster {
 
     private static void prepare(TestCluster cluster) throws SQLException {
         cluster.execute("CREATE TABLE numbers (n int PRIMARY KEY)");
-        await("the first backup")
+        awaitRestorable(cluster);
+    }
+
+    /** Until a new leader has read the archive, it refuses restore points. */
+    private static void awaitRestorable(TestCluster cluster) {
+        await("the leader knows a backup")
                 .atMost(TIMEOUT)
                 .until(() -> backups(cluster.leader()).has("restorable"));
     }
