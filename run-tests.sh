@@ -53,8 +53,7 @@ OPTIONS
   -Dregression=FOLDER
                    soak: also run the regression scripts in this folder of PostgreSQL's sources
   --no-lint        all: leave out lint, because it has run already
-  --all            e2e: also run the tests that take long
-  --turn N         e2e: run InstallIT, FailoverIT and a few of the other classes. Consecutive numbers select all classes in turn
+  --all            e2e: also run the tests with the tag long. --turn N does the same
 
 Some tests need a complete PostgreSQL 17 with pg_rewind, and are skipped without one. This script finds Debian's postgresql-17. For another
 installation set OMNISQL_TEST_POSTGRES_PROGRAMS to its bin folder; all users must be able to enter that.
@@ -92,16 +91,10 @@ if [[ $what =~ ^(simulate|fuzz|soak|random-sql)$ ]] && [ "${1:-}" = --hours ]; t
   set -- "-Dhours=$2" "${@:3}"
 fi
 
-if [ "$what" = e2e ] && [ "${1:-}" = --all ]; then
-  shift
-  set -- -De2e.excluded=none "$@"
-fi
-
-if [ "$what" = e2e ] && [ "${1:-}" = --turn ]; then
-  classes=$("$root/scripts/e2e-turn.sh" "${2:-}")
-  echo "Turn $2 runs these classes: $classes"
-  set -- -De2e.excluded=none "-Dit.test=$classes" "${@:3}"
-fi
+case "$what ${1:-}" in
+  "e2e --all") set -- -De2e.excluded=none "${@:2}" ;;
+  "e2e --turn") set -- -De2e.excluded=none "${@:3}" ;;
+esac
 
 case "$what" in
   terraform) exec "$root/scripts/check-terraform.sh" ;;

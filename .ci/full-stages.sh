@@ -27,6 +27,16 @@ stage_operator_soak() {
   ./run-tests.sh java -DskipUnitTests=true -Dit.test=OperatorSoakIT -Dsoak.minutes=30
 }
 
+# As on a machine that has only Docker: Testcontainers starts the Kubernetes.
+in_container() {
+  # Of Testcontainers' own two images neither can be pulled: one is done without, the other may be any that has a shell.
+  env -u KUBECONFIG TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE=debian:trixie-slim \
+    OMNISQL_E2E_K3S_IMAGE=kubelab-node:latest \
+    OMNISQL_E2E_NODE_IMAGE=localhost/omnisql/node:dev OMNISQL_E2E_POSTGRES_IMAGE=localhost/omnisql/postgres:dev \
+    OMNISQL_E2E_OPERATOR_IMAGE=localhost/omnisql/operator:dev \
+    timeout 900 ./run-tests.sh e2e -Dit.test=InstallIT
+}
+
 stage_testcontainers() {
   if [ -x "$lab" ]; then
     timeout 1800 "$lab" image

@@ -57,7 +57,7 @@ def report_folders() -> list[Path]:
 
 def execute(step: Step, left_out: list[str], log: Path) -> int | None:
     """Returns the exit code, or None after an interruption."""
-    settings = {"CI": "true", "OMNISQL_CI_TURN": "all", "OMNISQL_CI_POSTGRES": str(step.postgresql), "OMNISQL_CI_PASSED": ",".join(left_out)}
+    settings = {"CI": "true", "OMNISQL_CI_FULL": "true", "OMNISQL_CI_POSTGRES": str(step.postgresql), "OMNISQL_CI_PASSED": ",".join(left_out)}
     with log.open("w") as output:
         command = [str(ROOT / ".ci/run"), step.stage]
         process = subprocess.Popen(command, env=os.environ | settings, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)

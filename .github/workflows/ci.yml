@@ -5,25 +5,25 @@ on:
   push:
     branches: [main]
   pull_request:
-  schedule: # With all slow classes.
+  schedule: # With the slow tests.
     - cron: "17 2 * * *"
   workflow_dispatch:
     inputs:
-      turn:
-        description: The number of a turn of the slow test classes, or all
-        type: string
-        default: all
+      full:
+        description: Also run the slow tests
+        type: boolean
+        default: true
   workflow_call:
     inputs:
-      turn:
-        description: The number of a turn of the slow test classes, or all
-        type: string
+      full:
+        description: Also run the slow tests
+        type: boolean
         required: true
 
 permissions:
   contents: read
 
-# A new commit cancels the run of its pull request. Every push to main is tested, because its changes select the slow classes.
+# A new commit cancels the run of its pull request. Every push to main is tested.
 concurrency:
   group: ci-${{ github.event.pull_request.number || github.run_id }}
   cancel-in-progress: true
@@ -32,7 +32,7 @@ jobs:
   stage:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (inputs.turn == 'all' || github.event_name == 'schedule') && 360 || 90 }}
+    timeout-minutes: ${{ (inputs.full || github.event_name == 'schedule') && 360 || 90 }}
     strategy:
       fail-fast: false
       matrix:
@@ -57,13 +57,9 @@ jobs:
       - name: Run the stage
         env:
           STAGE: ${{ matrix.stage }}
-          TURN: ${{ github.event_name == 'schedule' && 'all' || inputs.turn }}
-          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+          FULL: ${{ inputs.full || github.event_name == 'schedule' }}
         run: |
-          settings=(CI=true LANG=C.UTF-8 "PATH=$PATH" "JAVA_HOME=$JAVA_HOME")
-          if [ -n "$TURN" ]; then settings+=("OMNISQL_CI_TURN=$TURN"); fi
-          # After a first or forced push, the history does not have the previous commit.
-          if git cat-file -e "$BASE^{commit}" 2>/dev/null; then settings+=("OMNISQL_CI_BASE=$BASE"); fi
+          settings=(CI=true LANG=C.UTF-8 "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "OMNISQL_CI_FULL=$FULL")
           # PostgreSQL runs as another user, which must reach the checkout.
           chmod o+x "$HOME"
           sudo --set-home env "${settings[@]}" .ci/run "$STAGE"

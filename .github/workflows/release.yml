@@ -42,7 +42,7 @@ jobs:
     needs: check
     uses: ./.github/workflows/ci.yml
     with:
-      turn: all
+      full: true
 
   build:
     needs: test
