@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.replication.Term;
+import io.omnisql.node.replication.damage.Question.Availability;
 import io.omnisql.node.replication.damage.Question.Condition;
 import io.omnisql.node.replication.decided.LogPoint;
 import io.omnisql.node.replication.decided.WalCursor;
@@ -15,14 +16,19 @@ import io.omnisql.postgres.client.PostgresSession;
 import io.omnisql.postgres.server.TestPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A follower with a real PostgreSQL lacks a page of a table. The other members only answer its questions. */
 class VerdictsTest {
@@ -40,10 +46,11 @@ class VerdictsTest {
     @TempDir
     Path folder;
 
-    private record Member(boolean hasPage, Condition condition) {
+    private record Member(boolean hasPage, Condition condition, Availability availability) {
         Object answer(Question question) throws IOException {
             return switch (question) {
                 case Question.GetCondition() -> condition;
+                case Question.GetAvailability() -> availability;
                 case Question.GetSizes _ -> new Question.Sizes(hasPage ? Map.of(table, 8192L) : Map.of());
                 case Question.FindPages asked -> new Question.Filled(hasPage ? asked.gaps() : List.of());
                 case Question.Checkpoint _ -> new Question.Written(true, 0);
@@ -94,15 +101,21 @@ class VerdictsTest {
     }
 
     private static Member having(Condition condition) {
-        return new Member(true, condition);
+        return new Member(true, condition, Availability.OFFERED);
     }
 
     private static Member lacking() {
-        return new Member(false, Condition.INTACT);
+        return new Member(false, Condition.INTACT, Availability.OFFERED);
+    }
+
+    private DamageMark afterCheck(List<NodeId> others, Map<NodeId, Member> running) throws IOException {
+        var mark = new DamageMark(folder.resolve("damage.json"));
+        var _ = verdicts(others, running, mark).check(RUN, Check.Depth.CHECKPOINT, List.of());
+        return mark;
     }
 
     /** Members without an entry in {@code running} are down. */
-    private DamageMark afterCheck(List<NodeId> others, Map<NodeId, Member> running) throws IOException {
+    private static Verdicts verdicts(List<NodeId> others, Map<NodeId, Member> running, DamageMark mark) {
         PeerCalls.Handler down = (_, _, _) -> CompletableFuture.failedFuture(new IOException("No link"));
         PeerCalls peers = (peer, kind, payload, _) -> {
             Member member = running.get(peer);
@@ -112,10 +125,7 @@ class VerdictsTest {
         };
         var point = new LogPoint(0, 1, new Term(LEADER, 1), List.of(), 0, 0);
         var node = new Follower(others, new WalProgress(TestPostgres.VERSION, point, WalProgress.Events.NONE));
-        var mark = new DamageMark(folder.resolve("damage.json"));
-        var _ = new Verdicts(new Witness(node, postgres.server(), mark), new DamageCalls(peers))
-                .check(RUN, Check.Depth.CHECKPOINT, List.of());
-        return mark;
+        return new Verdicts(new Witness(node, postgres.server(), mark), new DamageCalls(peers));
     }
 
     @Test
@@ -145,5 +155,70 @@ class VerdictsTest {
                 afterCheck(List.of(LEADER, THIRD, FOURTH), Map.of(LEADER, lacking(), THIRD, waiting, FOURTH, waiting));
 
         assertThat(mark.findings()).extracting(Finding::kind).containsExactly(Finding.Kind.LOST_PAGES);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            '',                                LOST_PAGES,              true
+            INTACT INTACT,                     INVALID_PAGE,            false
+            UNUSABLE INTACT,                   INVALID_PAGE,            false
+            UNUSABLE UNUSABLE,                 LOST_PAGES,              true
+            UNUSABLE WITHHELD,                 LOST_PAGES,              true
+            DOWN DOWN,                         INVALID_PAGE,            false
+            UNKNOWN UNKNOWN,                   INVALID_PAGE,            false
+            UNUSABLE DOWN,                     INVALID_PAGE,            true
+            UNUSABLE UNKNOWN,                  UNREADABLE,              true
+            UNUSABLE DOWN,                     LOST_PAGES,              false
+            UNUSABLE UNKNOWN,                  MISSING_FILE,            false
+            UNUSABLE DOWN,                     INVALID_PAGE LOST_PAGES, false
+            UNUSABLE DOWN DOWN,                INVALID_PAGE,            false
+            UNUSABLE UNUSABLE DOWN DOWN,       INVALID_PAGE,            true
+            UNUSABLE UNUSABLE UNUSABLE INTACT, INVALID_PAGE,            false
+            """)
+    void damagedCopyIsKeptIfNoneCanBeBetterOrAMajorityHasOnlyDamageThatCausesErrors(
+            String members, String kinds, boolean isKept) {
+        List<NodeId> others = new ArrayList<>();
+        Map<NodeId, Member> running = new HashMap<>();
+        for (String state : words(members)) {
+            others.add(new NodeId(others.size() + 2));
+            switch (state) {
+                case "DOWN" -> {}
+                case "WITHHELD" ->
+                    running.put(others.getLast(), new Member(true, Condition.UNKNOWN, Availability.WITHHELD));
+                default -> running.put(others.getLast(), having(Condition.valueOf(state)));
+            }
+        }
+        var mark = new DamageMark(folder.resolve("damage.json"));
+
+        verdicts(others, running, mark).found(findings(kinds));
+
+        assertThat(mark.isSet()).isTrue();
+        assertThat(mark.needsReplacement()).isEqualTo(!isKept);
+    }
+
+    @Test
+    void lastCopyOutlastsTheFailureOfUnusableMembersButNotTheirRepair() {
+        var running = new HashMap<>(Map.of(LEADER, having(Condition.UNUSABLE), THIRD, having(Condition.UNUSABLE)));
+        var mark = new DamageMark(folder.resolve("damage.json"));
+        Verdicts verdicts = verdicts(List.of(LEADER, THIRD), running, mark);
+        verdicts.found(findings("LOST_PAGES"));
+
+        running.clear();
+        verdicts.review();
+        assertThat(mark.needsReplacement()).isFalse();
+
+        running.put(THIRD, having(Condition.INTACT));
+        verdicts.review();
+        assertThat(mark.needsReplacement()).isTrue();
+    }
+
+    private static List<Finding> findings(String kinds) {
+        return words(kinds).stream()
+                .map(kind -> new Finding(Finding.Kind.valueOf(kind), table, "detail"))
+                .toList();
+    }
+
+    private static List<String> words(String text) {
+        return Stream.of(text.split(" ", -1)).filter(word -> !word.isEmpty()).toList();
     }
 }
