@@ -11,18 +11,24 @@ import java.util.List;
 import java.util.UUID;
 
 /** Builds a log whose first epoch and timeline have begun. */
-final class LogBuilder {
+public final class LogBuilder {
     static final long START = Lsn.SEGMENT_BYTES + 64L;
     static final NodeId LEADER = new NodeId(1);
 
     /** The WAL of the first primary. */
-    final WalWriter wal = new WalWriter(START, 0);
+    public final WalWriter wal;
 
-    final List<Entry> entries = new ArrayList<>();
+    public final List<Entry> entries = new ArrayList<>();
 
     LogBuilder() {
+        this(START);
+    }
+
+    /** The first timeline begins at this position. */
+    public LogBuilder(long start) {
+        wal = new WalWriter(start, 0);
         add(new LogEntry.Epoch(1, LEADER));
-        timeline(1, 1, START);
+        timeline(1, 1, start);
     }
 
     void add(LogEntry entry) {
@@ -34,25 +40,25 @@ final class LogBuilder {
     }
 
     /** Appends the bytes [from, until) of a primary's WAL. */
-    void stream(long epoch, WalWriter primary, long from, long until) {
+    public void stream(long epoch, WalWriter primary, long from, long until) {
         add(new LogEntry.Wal(epoch, from, 0, slice(primary, from, until)));
     }
 
     /** Lets the first primary commit, and appends the record. Returns its end. */
-    long commit(int transaction) {
+    public long commit(int transaction) {
         long from = wal.end();
         wal.commit(transaction);
         stream(1, wal, from, wal.end());
         return wal.end();
     }
 
-    static ByteBuffer slice(WalWriter primary, long from, long until) {
+    public static ByteBuffer slice(WalWriter primary, long from, long until) {
         byte[] bytes = primary.bytes();
         return ByteBuffer.wrap(bytes, (int) (from - primary.end() + bytes.length), (int) (until - from));
     }
 
     /** A progress for which all entries are decided and durable. */
-    WalProgress durable() {
+    public WalProgress durable() {
         var progress = new WalProgress(PostgresVersion.DEFAULT, LogPoint.ORIGIN, WalProgress.Events.NONE);
         progress.add(0, entries);
         progress.durableUntil(entries.size());
