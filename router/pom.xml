@@ -60,6 +60,13 @@
         </dependency>
         <dependency>
           <groupId>io.omnisql</groupId>
+          <artifactId>omnisql-postgres</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.omnisql</groupId>
           <artifactId>omnisql-certificates</artifactId>
           <scope>test</scope>
         </dependency>
