@@ -414,13 +414,21 @@ class SessionStateIT {
 
     @Test
     void settingOfATriggerLeavesTheIdempotencyKeyToItsWrite() throws SQLException {
+        String key = "SET omnisql.idempotency_key = 'once'";
+        String write = "INSERT INTO event VALUES (160, '160')";
         try (Connection connection = router.connect()) {
-            for (int i = 0; i < 2; i++) {
-                TestCluster.execute(
-                        connection, "SET omnisql.idempotency_key = 'once'", "INSERT INTO event VALUES (160, '160')");
-            }
+            TestCluster.execute(connection, key, write);
             assertThat(TestCluster.query(connection, "SELECT tenant() FROM event WHERE key = 160"))
                     .containsExactly("160");
+
+            TestCluster.execute(connection, key);
+            assertThat(TestDatabase.stateOf(connection, write))
+                    .as("with the setting that the trigger has left")
+                    .isEqualTo("22023");
+            TestCluster.execute(connection, "RESET app.tenant", key, write);
+
+            assertThat(TestCluster.query(connection, "SELECT count(*) FROM event WHERE key = 160"))
+                    .containsExactly("1");
         }
     }
 
