@@ -5,18 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.testkit.TestCluster;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,27 +74,13 @@ class HiddenCodeIT {
             INSERT INTO item VALUES (1, 1, 'sad', 'Ann', 'a=>1'), (150, 2, 'glad', 'ANN', 'a=>2');
             CALL omnisql.shard_table('item', 'key', '{100}')""";
 
-    @TempDir
-    static Path folder;
-
-    @SuppressWarnings("NullAway.Init")
-    private static TestDatabase database;
-
     @SuppressWarnings("NullAway.Init")
     private static TestRouter router;
 
     @BeforeAll
     static void start() throws Exception {
-        database = new TestDatabase(folder);
-        database.addGroup(1, Map.of());
-        database.addGroup(1, Map.of());
-        router = database.addRouter(Map.of());
+        router = SharedDatabase.empty().router();
         router.execute(SCHEMA);
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        database.close();
     }
 
     /** The groups may still be rolling back the previous test. */

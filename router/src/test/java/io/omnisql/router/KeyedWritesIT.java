@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.testkit.TestCluster;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -16,16 +14,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write with an idempotency key runs once, in whichever group its retry arrives. */
 @Tag("long")
 class KeyedWritesIT {
-    @TempDir
-    static Path folder;
-
     @SuppressWarnings("NullAway.Init")
     private static TestDatabase database;
 
@@ -34,10 +28,9 @@ class KeyedWritesIT {
 
     @BeforeAll
     static void start() throws Exception {
-        database = new TestDatabase(folder);
-        database.addGroup(1, Map.of());
-        database.addGroup(1, Map.of());
-        router = database.addRouter(Map.of());
+        SharedDatabase shared = SharedDatabase.empty();
+        database = shared.database();
+        router = shared.router();
         router.execute("SELECT lo_create(0)", /* From here on the groups assign different object ids. */ """
                 CREATE ROLE till LOGIN PASSWORD 'till';
                 ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO till;
@@ -49,8 +42,8 @@ class KeyedWritesIT {
     }
 
     @AfterAll
-    static void stop() throws IOException {
-        database.close();
+    static void revokeDefaultPrivileges() throws SQLException {
+        router.execute("ALTER DEFAULT PRIVILEGES REVOKE ALL ON TABLES FROM till");
     }
 
     /** The statement's text is also its key. */

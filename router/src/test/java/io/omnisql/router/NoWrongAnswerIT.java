@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.testkit.TestCluster;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -17,11 +15,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,9 +30,6 @@ class NoWrongAnswerIT {
     private static final String STAMPS =
             "CREATE TRIGGER stamp BEFORE INSERT ON item FOR EACH ROW EXECUTE FUNCTION stamp()";
 
-    @TempDir
-    static Path folder;
-
     @SuppressWarnings("NullAway.Init")
     private static TestDatabase database;
 
@@ -45,10 +38,9 @@ class NoWrongAnswerIT {
 
     @BeforeAll
     static void start() throws Exception {
-        database = new TestDatabase(folder);
-        database.addGroup(1, Map.of());
-        database.addGroup(1, Map.of());
-        router = database.addRouter(Map.of());
+        SharedDatabase shared = SharedDatabase.empty();
+        database = shared.database();
+        router = shared.router();
         router.execute("""
                 CREATE TABLE item (key int, n int, tags text[]);
                 CREATE TABLE chain (key int PRIMARY KEY, n int);
@@ -90,11 +82,6 @@ class NoWrongAnswerIT {
                 CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.tags := ARRAY[stamp.TG_TABLE_NAME]; RETURN NEW; END'""",
                 "INSERT INTO parent VALUES (1), (150), (250)",
                 "INSERT INTO child VALUES (1, -1), (150, -1), (250, -1)");
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        database.close();
     }
 
     /** The groups may still be rolling back the previous test, and the router's own lock timeout is five seconds. */

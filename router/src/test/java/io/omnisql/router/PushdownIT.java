@@ -85,13 +85,12 @@ class PushdownIT {
 
     @BeforeAll
     static void start() throws Exception {
-        database = new TestDatabase(folder);
-        database.addGroup(1, Map.of());
-        database.addGroup(1, Map.of());
+        SharedDatabase shared = SharedDatabase.empty();
+        database = shared.database();
+        router = shared.router();
         plain = new PlainPostgres();
         one = plain.connect();
         TestCluster.execute(one, SCHEMA);
-        router = database.addRouter(Map.of());
         router.execute(SCHEMA, """
                 CALL omnisql.shard_table('shop', 'id', '{100,200,300}');
                 CALL omnisql.shard_table('sale', 'shop', together_with => 'shop');
@@ -104,8 +103,7 @@ class PushdownIT {
 
     @AfterAll
     static void stop() throws Exception {
-        try (TestDatabase _ = database;
-                PlainPostgres _ = plain;
+        try (PlainPostgres _ = plain;
                 Connection _ = one) {
             sharded.close();
         }

@@ -9,7 +9,6 @@ import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.Program;
 import io.omnisql.testkit.TestCluster;
-import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -21,7 +20,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,16 +43,10 @@ class ReferenceTablesIT {
 
     @BeforeAll
     static void start() throws Exception {
-        database = new TestDatabase(folder);
-        database.addGroup(1, Map.of());
-        database.addGroup(1, Map.of());
-        router = database.addRouter(Map.of());
+        SharedDatabase shared = SharedDatabase.empty();
+        database = shared.database();
+        router = shared.router();
         router.execute("CREATE ROLE clerk LOGIN PASSWORD 'clerk'");
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        database.close();
     }
 
     @BeforeEach

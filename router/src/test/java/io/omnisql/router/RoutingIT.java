@@ -33,7 +33,6 @@ import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,20 +58,14 @@ class RoutingIT {
 
     @BeforeAll
     static void start() throws Exception {
-        database = new TestDatabase(folder);
-        database.addGroup(1, Map.of());
-        database.addGroup(1, Map.of());
-        router = database.addRouter(Map.of());
+        SharedDatabase shared = SharedDatabase.empty();
+        database = shared.database();
+        router = shared.router();
         router.execute(
                 "CREATE TABLE fixed (key int PRIMARY KEY, value text)",
                 "INSERT INTO fixed SELECT i, i FROM generate_series(1, 300) i",
                 "CALL omnisql.shard_table('fixed', 'key', '{101,201}')",
                 "CREATE TABLE single (n int)");
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        database.close();
     }
 
     /** Keys 101 to 200 are in group 2, the others in group 1. */
@@ -734,10 +727,13 @@ class RoutingIT {
     @Test
     void sessionDoesNotBecomeAnotherRoleWithTheSameName() throws SQLException {
         create("inherited", "");
-        router.execute("INSERT INTO inherited VALUES (1, 'a'), (150, 'b')", "CREATE ROLE heir LOGIN PASSWORD 'first'");
-        try (Connection former = router.connect(Map.of("user", "heir", "password", "first"))) {
+        router.execute(
+                "INSERT INTO inherited VALUES (1, 'a'), (150, 'b')", "CREATE ROLE reborn LOGIN PASSWORD 'first'");
+        try (Connection former = router.connect(Map.of("user", "reborn", "password", "first"))) {
             router.execute(
-                    "DROP ROLE heir", "CREATE ROLE heir LOGIN PASSWORD 'second'", "GRANT SELECT ON inherited TO heir");
+                    "DROP ROLE reborn",
+                    "CREATE ROLE reborn LOGIN PASSWORD 'second'",
+                    "GRANT SELECT ON inherited TO reborn");
 
             for (int key : List.of(1, 150)) {
                 assertThatThrownBy(() -> TestCluster.query(former, "SELECT * FROM inherited WHERE key = " + key))

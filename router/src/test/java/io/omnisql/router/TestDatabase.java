@@ -86,6 +86,10 @@ final class TestDatabase implements AutoCloseable {
         release = chosen;
     }
 
+    List<TestCluster> groups() {
+        return List.copyOf(groups);
+    }
+
     TestCluster group(int number) {
         return groups.get(number - 1);
     }

@@ -72,6 +72,12 @@ final class Wire implements AutoCloseable {
         healed.complete(true);
     }
 
+    /** Also removes the trap. */
+    void reset() {
+        trap = null;
+        heal();
+    }
+
     private boolean serve(Socket near) throws IOException {
         try (near;
                 var far = new Socket(InetAddress.getLoopbackAddress(), nodePort)) {
