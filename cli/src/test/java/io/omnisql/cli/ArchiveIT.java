@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of the unpacked archive, against the three nodes of {@code omnisql demo}. Each test leaves them healthy. */
 @Tag("long")
+@Tag("full")
 class ArchiveIT {
     private static final String DEMO = ".local/share/omnisql/demo";
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An ordinary user installs the archive on three machines, which are network namespaces with a home folder each. */
 @Tag("long")
+@Tag("full")
 class MachinesIT {
     private static final String FOLDER = "~/.local/share/omnisql/member";
     /** A busy machine must cause no elections. */

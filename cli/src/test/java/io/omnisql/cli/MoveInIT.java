@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The page "Move from CloudNativePG or Patroni", step by step, from a plain PostgreSQL to one node. Then imports that must fail. */
 @Tag("long")
+@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MoveInIT {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

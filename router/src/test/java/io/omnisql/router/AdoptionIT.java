@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster with data becomes group 1, and then gets a second group. */
 @Tag("long")
+@Tag("full")
 class AdoptionIT {
     private static final String SCHEMA = """
             CREATE ROLE "O'wn er"; GRANT "O'wn er" TO app;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Transfers across two groups of three nodes, while routers and leaders are killed in each phase of a commit and of a move. */
 @Tag("long")
+@Tag("full")
 class AtomicCommitIT {
     private static final String DECIDE = "omnisql.decision (id, token)";
     private static final String SWITCH = "omnisql.arrange(";

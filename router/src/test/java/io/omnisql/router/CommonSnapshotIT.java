@@ -30,6 +30,7 @@ import org.postgresql.PGConnection;
 
 /** A reader sees a transaction in all groups or in none. Another router commits at chosen moments of the reader's work. */
 @Tag("long")
+@Tag("full")
 class CommonSnapshotIT {
     private static final String TOTAL = "SELECT sum(cents) FROM purse";
     private static final String REPEATABLE = "BEGIN ISOLATION LEVEL REPEATABLE READ";

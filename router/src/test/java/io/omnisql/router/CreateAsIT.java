@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables and materialized views from queries, beside one PostgreSQL. Keys from 100 on are in group 2. */
 @Tag("long")
+@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CreateAsIT {
     private static final String SCHEMA = """

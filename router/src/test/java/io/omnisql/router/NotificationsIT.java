@@ -32,6 +32,7 @@ import org.postgresql.PGConnection;
 
 /** LISTEN and NOTIFY through a router. Keys from 100 on are in group 2. The tests that change the groups come last, and build on each other. */
 @Tag("long")
+@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NotificationsIT {
     private static final String SCHEMA = """

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Moves, splits and changes of the groups, with groups of one node. */
 @Tag("long")
+@Tag("full")
 class RangesIT {
     @TempDir
     Path folder;

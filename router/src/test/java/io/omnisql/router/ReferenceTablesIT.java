@@ -31,6 +31,7 @@ import org.postgresql.util.PSQLException;
 
 /** Reference tables in two groups. Keys from 100 on are in group 2. */
 @Tag("long")
+@Tag("full")
 class ReferenceTablesIT {
     @TempDir
     static Path folder;

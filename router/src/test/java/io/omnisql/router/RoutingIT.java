@@ -46,6 +46,7 @@ import org.postgresql.jdbc.PreferQueryMode;
 
 /** What a client sees through a router in front of two groups. */
 @Tag("long")
+@Tag("full")
 class RoutingIT {
     @TempDir
     static Path folder;

@@ -27,6 +27,7 @@ import org.postgresql.PGConnection;
 
 /** The steps of migration tools, on sharded tables with rows. Keys from 100 on are in group 2. */
 @Tag("long")
+@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SchemaChangesIT {
     private static final String AUDIT = """

@@ -31,6 +31,7 @@ import org.postgresql.PGConnection;
 
 /** What statements leave in a session is the same as with one PostgreSQL. In scripts, @1 and @2 stand for a row of that group. */
 @Tag("long")
+@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SessionStateIT {
     private static final String SCHEMA = """

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The store fails while clients write. One node is enough, and it copies its primary. */
 @Tag("long")
+@Tag("full")
 class BackupStoreIT {
     private static final String TABLE = "CREATE TABLE filler (content text)";
     private static final String MEGABYTES =

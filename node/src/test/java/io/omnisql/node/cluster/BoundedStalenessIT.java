@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Local reads with {@code omnisql.max_staleness} respect this limit during all failures. */
 @Tag("long")
+@Tag("full")
 class BoundedStalenessIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String READ = "SELECT n FROM clock";

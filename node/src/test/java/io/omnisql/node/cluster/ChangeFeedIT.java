@@ -46,6 +46,7 @@ import org.postgresql.replication.PGReplicationStream;
 
 /** Three consumers follow one table through changes of the leader: a subscription, a stream, and a slot that never advances. */
 @Tag("long")
+@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ChangeFeedIT {

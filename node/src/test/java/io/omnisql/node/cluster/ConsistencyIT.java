@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dseed=N} repeats the order of the faults and the choices of the clients.
  */
 @Tag("long")
+@Tag("full")
 class ConsistencyIT {
     private static final long SEED =
             Long.getLong("seed", System.getProperty("seed.base", "1").hashCode());

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * millisecond after the node has logged the step. {@code -Dcrashes=all} combines every step with every kind of crash.
  */
 @Tag("long")
+@Tag("full")
 class CrashPointsIT {
     @TempDir
     static Path folder;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node finds damage in its files, passes it to no other node, and replaces its copy unless it is the last one. */
 @Tag("long")
+@Tag("full")
 class DamageIT {
     private static final String COUNT = "SELECT count(*) FROM item";
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** New clusters, and a plain PostgreSQL, restore the encrypted archive that a {@link Disaster} has left on an S3 server. */
 @Tag("long")
+@Tag("full")
 class DisasterIT {
     private static final String RESTORE = "OMNISQL_RESTORE_";
     private static final String PREFIX = "origin";

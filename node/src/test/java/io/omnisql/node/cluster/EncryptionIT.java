@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with certificates for clients and peers, which are renewed in the same files. */
 @Tag("long")
+@Tag("full")
 class EncryptionIT {
     @TempDir
     static Path folder;

@@ -37,6 +37,7 @@ import org.postgresql.replication.PGReplicationStream;
 
 /** Data move in and out by logical replication, and nodes cope with libraries and parameters that differ. */
 @Tag("long")
+@Tag("full")
 class LogicalReplicationIT {
     private static final String PARAMETER = "OMNISQL_POSTGRES_PARAMETERS_";
     private static final String LIBRARIES = PARAMETER + "SHARED_PRELOAD_LIBRARIES";

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three members with backups and a read replica go from PostgreSQL 17 to 18, after attempts that fail. The tests depend on their order. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
+@Tag("full")
 @NeedsPostgres17
 class MajorUpgradeIT {
     private static final List<Integer> MEMBERS = List.of(1, 2, 3);

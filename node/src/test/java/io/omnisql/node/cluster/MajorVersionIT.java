@@ -25,6 +25,7 @@ import org.postgresql.PGConnection;
 
 /** What differs between the major versions of PostgreSQL, on the one that the tests run. */
 @Tag("long")
+@Tag("full")
 class MajorVersionIT {
     @TempDir
     static Path folder;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * lost or repeated, and all databases must be equal in the end.
  */
 @Tag("long")
+@Tag("full")
 class MembershipIT {
     private static final Duration NOTIFICATION_MAX = Duration.ofSeconds(20); // Shorter than the timeout of a write.
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The upgrade from the last release whose log carried SQL text. {@link UpgradeIT} has the other cases. */
 @Tag("long")
+@Tag("full")
 @NeedsPostgres17
 class MigrationIT {
     @TempDir

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A leader resigns when it cannot serve although its PostgreSQL runs, and only then. */
 @Tag("long")
+@Tag("full")
 class PartialFailureIT {
     @TempDir
     static Path folder;

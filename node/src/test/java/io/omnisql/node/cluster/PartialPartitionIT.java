@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * may be lost, and all databases must be equal after the partition.
  */
 @Tag("long")
+@Tag("full")
 class PartialPartitionIT {
     /** Five election timeouts. */
     private static final Duration STABLE = Duration.ofMillis(7_500);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A company's store: MinIO with a private certificate authority and Object Lock, behind a proxy that delays, throttles and fails. */
 @Tag("long")
+@Tag("full")
 class PrivateStoreIT {
     private static final String FIRST_PIECE = "base.tar.zst.000000";
     private static final String DIGEST = "SELECT count(*) || ' ' || sum(uuid_hash(id)) FROM noise";

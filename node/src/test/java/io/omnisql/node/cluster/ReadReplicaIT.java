@@ -38,6 +38,7 @@ import org.postgresql.copy.CopyOut;
 /** Three members and a read replica, node 4, during several failures. The tests depend on their order. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
+@Tag("full")
 class ReadReplicaIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int READER = 4;

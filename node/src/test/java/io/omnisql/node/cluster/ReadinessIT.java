@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A ready member allows Kubernetes to evict the next one, so it must count for the quorum. */
 @Tag("long")
+@Tag("full")
 class ReadinessIT {
     /** After this time a member no longer waits for its peers. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(40);

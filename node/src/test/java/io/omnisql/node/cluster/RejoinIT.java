@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose PostgreSQL has crashed, hangs, is lost or has undecided WAL gets back a correct copy. */
 @Tag("long")
+@Tag("full")
 class RejoinIT {
     @TempDir
     static Path folder;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The life cycle and the data folder of a node that is a cluster by itself. */
 @Tag("long")
+@Tag("full")
 class SingleNodeIT {
     private static final Set<PosixFilePermission> OPEN = PosixFilePermissions.fromString("---rw-rwx");
     private static final int CONNECTIONS_MAX = 30;

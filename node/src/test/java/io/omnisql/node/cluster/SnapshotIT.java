@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose logs are trimmed or damaged. */
 @Tag("long")
+@Tag("full")
 class SnapshotIT {
     /** Must hold what the load writes while a snapshot sends its WAL and is installed, or the member needs one snapshot after the other. */
     private static final int LOG_RETAINED_BYTES = 6 << 20;

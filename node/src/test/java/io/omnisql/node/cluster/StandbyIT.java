@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Standby clusters follow an archive in a folder. The tests are the steps of one history, and share its nodes. */
 @Tag("long")
+@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("NullAway.Init") // JUnit calls start first.

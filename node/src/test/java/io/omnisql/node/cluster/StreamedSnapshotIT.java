@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots that are larger than the sender's buffer. The only member is the source, and a read replica the receiver. */
 @Tag("long")
+@Tag("full")
 @NeedsPostgres17
 class StreamedSnapshotIT {
     private static final int PAGES = 8_000;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus reads a node whose S3 server fails. */
 @Tag("long")
+@Tag("full")
 class BackupAlertsIT {
     private static final String SCHEDULE = "OMNISQL_BACKUP_SCHEDULE";
     private static final String VERIFICATION_SCHEDULE = "OMNISQL_BACKUP_VERIFICATION_SCHEDULE";

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real Prometheus reads three nodes. Each test provokes the cause of alerts, and all alerts must end after the repair. */
 @Tag("long")
+@Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MonitoringIT {

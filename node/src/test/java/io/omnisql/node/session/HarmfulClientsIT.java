@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One client crashes PostgreSQL, fills the disk, stops reading or takes all connections. The others go on. */
 @Tag("long")
+@Tag("full")
 class HarmfulClientsIT {
     private static final int CLIENTS_MAX = 10;
     private static final SmallDisks DISKS = new SmallDisks();

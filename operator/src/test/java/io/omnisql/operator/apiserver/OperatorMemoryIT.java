@@ -26,11 +26,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged operator with the JVM options of its image and ten clusters of fake nodes. */
 @WithApiServer
+@Tag("full")
 class OperatorMemoryIT {
     private static final int CLUSTERS = 10;
     private static final int NODES = 3;

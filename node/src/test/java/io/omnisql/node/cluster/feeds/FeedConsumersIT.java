@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * acknowledged row, and no row that the table lacks. They connect through a load balancer, whose node the tests choose.
  */
 @Tag("long")
+@Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FeedConsumersIT {
     private static final Pattern DEBEZIUM_ROW = Pattern.compile("after=Struct\\{id=([-0-9a-f]{36})");
