@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UpgradeFileTest {
-    /** Written by the release aec149ce. Members also send the state to each other, and refuse unknown fields. */
+    /** Written by release 0.1.0. Members also send the state to each other, and refuse unknown fields. */
     private static final String RELEASED = """
             {"installation":{"version":"V18","folder":"/usr/lib/postgresql/18/bin"},\
             "state":{"attempt":{"id":"00000000-0000-0001-0000-000000000001","number":2,\

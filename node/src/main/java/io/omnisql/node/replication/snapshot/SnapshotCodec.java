@@ -15,7 +15,7 @@ final class SnapshotCodec {
     private static final byte NOT_YET = 1;
     private static final byte END = 2;
 
-    /** The last field of an {@link OpenRequest} and of {@link Opened}. Release 28eab2e1 ignores it, and sends none. */
+    /** The last field of an {@link OpenRequest} and of {@link Opened}. Release 0.0.3 ignores it, and sends none. */
     private static final byte WITH_CRC = 1;
 
     private SnapshotCodec() {}
@@ -32,7 +32,7 @@ final class SnapshotCodec {
 
     /** Requests the part of a snapshot that starts at {@code offset}, in bytes. */
     record ReadRequest(long id, long offset) {
-        /** Asks the peer to keep its log from this index on. A peer of release aec149ce answers that it has no such snapshot. */
+        /** Asks the peer to keep its log from this index on. A peer of release 0.1.0 answers that it has no such snapshot. */
         static ReadRequest hold(long index) {
             return new ReadRequest(0, index);
         }

@@ -13,7 +13,7 @@ final class StreamChecksum {
     private final Consumer<ByteBuffer> update;
     private final Supplier<String> finish;
 
-    /** SHA-256 can cost more processor time than the rest of a transfer, but release 28eab2e1 knows no other algorithm. */
+    /** SHA-256 can cost more processor time than the rest of a transfer, but release 0.0.3 knows no other algorithm. */
     enum Algorithm {
         SHA_256,
         CRC_32C
