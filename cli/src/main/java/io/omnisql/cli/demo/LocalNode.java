@@ -34,7 +34,7 @@ record LocalNode(int number, DataFolder folder, LocalPorts ports) {
     /** An empty file in the folder of a node that is no initial member, whatever its number. */
     static final String JOINED_LATER = "joined-later";
 
-    static final Duration STOP_MAX = Duration.ofSeconds(30);
+    static final Duration STOP_MAX = Duration.ofSeconds(60);
 
     private static final Pattern PEER_ADDRESS = Pattern.compile(".+:(\\d{1,5})");
 

@@ -18,6 +18,7 @@ import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PostgresParameters;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,7 @@ record ComponentSettings(
     private static final long LOG_RETAINED_BYTES_MIN = 1 << 20;
     private static final long LOG_SLACK_ENTRIES = 10_000;
     private static final int NAME_BYTES_MAX = 63;
+    private static final Duration DRAIN_TIMEOUT_MAX = Duration.ofHours(1);
     private static final List<String> RESERVED_ROLES = List.of("public", "none", "omnisql", Names.SUPERUSER);
 
     /** Throws {@link IllegalArgumentException} with the key's name if a setting is invalid. */
@@ -57,6 +59,11 @@ record ComponentSettings(
                 PostgresVersion.KEY,
                 "a group of a sharded database needs PostgreSQL " + PostgresVersion.OF_ROUTERS);
         NodePostgres.check(config.postgres());
+        Duration drainTimeout = config.node().drainTimeout();
+        require(
+                !drainTimeout.isNegative() && drainTimeout.compareTo(DRAIN_TIMEOUT_MAX) <= 0,
+                "omnisql.node.drain-timeout",
+                drainTimeout + " is not between 0 and one hour");
         config.postgres().socketFolder().ifPresent(ComponentSettings::checkSocketFolder);
         return new ComponentSettings(
                 firstRole(config.bootstrap().role()),

@@ -15,6 +15,7 @@ import io.omnisql.node.restore.ClusterRestore;
 import io.omnisql.node.runtime.recovery.QuorumLossRecovery;
 import io.omnisql.node.runtime.recovery.RecoveryOrder;
 import io.omnisql.node.runtime.settings.ClusterSettings;
+import io.omnisql.node.session.PgServer;
 import io.omnisql.node.upgrade.Installation;
 import io.omnisql.node.upgrade.UpgradeFile;
 import io.omnisql.omnipaxos.InvariantViolation;
@@ -310,27 +311,38 @@ public final class NodeLifecycle implements AutoCloseable {
         }
     }
 
-    private void transferLeadership() {
-        Optional<NodeRuntime.Components> components = components();
+    /**
+     * Moves clients and leadership away. A handover makes all new transactions wait, so it begins only when those that are open now
+     * have ended. The waits for transactions share the drain timeout.
+     */
+    void drain(NodeRuntime.Components running, Duration handOverMax) throws InterruptedException {
+        long deadline = System.nanoTime() + parts.config().node().drainTimeout().toNanos();
+        PgServer server = running.sqlServer();
+        server.drain(true);
+        if (!server.awaitOpenTransactions(Duration.ofNanos(deadline - System.nanoTime()))) {
+            LOG.warn("Transactions are still open after omnisql.node.drain-timeout");
+        }
+        running.handOver().transferLeadership(handOverMax);
+        server.awaitNoSessions(Duration.ofNanos(deadline - System.nanoTime()));
+    }
+
+    private void leave(NodeRuntime.Components running) {
+        running.replicator().leave();
         try {
-            if (components.isPresent()) {
-                components.get().replicator().leave();
-                components.get().handOver().transferLeadership(HAND_OVER_MAX);
-            }
+            drain(running, HAND_OVER_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Transfers the leadership first, so that the cluster does not wait for an election timeout. */
+    /** Drains the node first, so that transactions can end, and the cluster does not wait for an election timeout. */
     @Override
     public void close() {
         closing.countDown();
         periodic.close();
         upgrade.close();
         parts.view().drain(true);
-
-        transferLeadership();
+        components().ifPresent(this::leave);
         stop();
     }
 }

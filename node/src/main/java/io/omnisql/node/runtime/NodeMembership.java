@@ -19,7 +19,6 @@ import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.membership.SurvivorCheck;
 import io.omnisql.node.restore.StandbyState;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Executes the requests of the admin API about members and the leader. */
 record NodeMembership(AdministeredNode node) implements MembershipAdmin {
-    private static final Duration DRAIN_MAX = Duration.ofSeconds(20);
-
     @Override
     public MembershipView view() {
         return node.view();
@@ -142,11 +139,9 @@ record NodeMembership(AdministeredNode node) implements MembershipAdmin {
         return node.withComponents(running -> {
             if (drain) {
                 node.lifecycle().awaitStopDelay();
-            }
-            running.sqlServer().drain(drain);
-            if (drain) {
-                running.handOver().transferLeadership(HandOver.TIMEOUT);
-                running.sqlServer().awaitNoSessions(DRAIN_MAX);
+                node.lifecycle().drain(running, HandOver.TIMEOUT);
+            } else {
+                running.sqlServer().drain(false);
             }
             return new Reply.Done(new DrainState(drain, running.sqlServer().sessions()));
         });

@@ -39,6 +39,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
@@ -196,6 +198,16 @@ public final class PgServer implements ClientSessions {
     /** Number of authenticated clients of the SQL port. */
     public int sessions() {
         return registry.clients();
+    }
+
+    /**
+     * Blocks until the transactions that are open at this node's primary now have ended, also those of other nodes' clients. New ones
+     * begin as usual. Returns false if the time is over first.
+     */
+    public boolean awaitOpenTransactions(Duration timeout) throws InterruptedException {
+        var ended = new CountDownLatch(1);
+        var _ = primary.openTransactionsEnded().thenRun(ended::countDown);
+        return ended.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Blocks until no client is connected or the time is over. */

@@ -17,6 +17,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -256,12 +257,29 @@ class FailoverIT {
             assertThat(ofFirst.names()).containsSubsequence("handover-stopped", "rejoined-directly");
             assertThat(load.failures()).as("errors of clients").isEmpty();
 
-            cluster.leader().stop();
+            stopDuringTransactions(cluster.leader(), cluster.followers().getFirst());
 
             load.awaitProgress("after the shutdown");
             cluster.recover();
             load.stopAndCheck();
         }
         assertThat(steps).flatMap(ReplicationSteps::names).doesNotContain("snapshot-fetched", "rewind-recorded");
+    }
+
+    /** The transactions last longer than a handover waits. */
+    private static void stopDuringTransactions(TestNode leader, TestNode follower) throws SQLException {
+        try (Connection own = leader.connect("leader");
+                Connection relayed = follower.connect("leader")) {
+            execute(own, "BEGIN", "INSERT INTO item VALUES (1)");
+            execute(relayed, "BEGIN", "INSERT INTO item VALUES (2)");
+
+            CompletableFuture<Void> stop = CompletableFuture.runAsync(leader::stop, Thread::startVirtualThread);
+
+            await().atMost(TIMEOUT).until(() -> !leader.isReady());
+            execute(own, "INSERT INTO item VALUES (3)", "COMMIT");
+            execute(relayed, "SELECT pg_sleep(5)", "COMMIT");
+            assertThat(stop).succeedsWithin(TIMEOUT);
+            assertThat(query(relayed, "SELECT id FROM item ORDER BY id")).containsExactly("1", "2", "3");
+        }
     }
 }

@@ -423,6 +423,23 @@ class ScriptedClusterTest {
     @Nested
     class Handover {
         @Test
+        void drainWaitsOnlyForTheTransactionsThatAreOpenAndHoldsNone() throws Exception {
+            WireClient open = open(FOLLOWER);
+            WireClient later = open(FOLLOWER);
+            open.run("BEGIN", "INSERT INTO t VALUES (1)");
+            assertThat(cluster.server(LEADER).awaitOpenTransactions(MOMENT)).isFalse();
+
+            var ended = new FutureTask<>(() -> cluster.server(LEADER).awaitOpenTransactions(TestCluster.TIMEOUT));
+            Thread waiter = Thread.ofPlatform().start(ended);
+            await().atMost(TestCluster.TIMEOUT).until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+            later.run("BEGIN", "INSERT INTO t VALUES (2)");
+
+            assertThat(ended).isNotDone();
+            open.run("COMMIT", "BEGIN");
+            assertThat(ended.get()).isTrue();
+        }
+
+        @Test
         void waitsForOpenTransactionsAndHoldsNewOnes() throws IOException {
             WireClient open = open(FOLLOWER);
             WireClient later = open(LEADER);

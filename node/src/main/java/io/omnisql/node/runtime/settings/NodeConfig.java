@@ -97,6 +97,10 @@ public interface NodeConfig {
         /** How long the node keeps running, unready, after a termination signal, so that load balancers stop sending clients to it. */
         @WithDefault("0s")
         Duration stopDelay();
+
+        /** How long a stop or a drain waits for open transactions. */
+        @WithDefault("20s")
+        Duration drainTimeout();
     }
 
     /** The cluster. */

@@ -20,6 +20,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +67,10 @@ final class PrimaryLink implements Link {
     private int processId;
 
     private State state = State.OPEN;
-    private boolean isInTransaction;
+
+    /** Completes at the end of the open transaction; null between transactions. */
+    private volatile @Nullable CompletableFuture<Void> transaction;
+
     private boolean isPaused;
     private boolean isWithinAnswer;
 
@@ -145,7 +149,7 @@ final class PrimaryLink implements Link {
                 running.commitsAsynchronously = false;
                 tenure.commits().abandon(processId, tenure::isCurrent);
             }
-            leaveTransaction();
+            leave(takeTransaction());
             tenure.links().remove(this);
         }
     }
@@ -153,6 +157,11 @@ final class PrimaryLink implements Link {
     /** The term has ended. Any thread. */
     void termEnded() {
         loop.runOnContext(ignored -> lose(false));
+    }
+
+    /** Completes when the transaction that is open now, if any, has ended. Any thread. */
+    CompletableFuture<Void> transactionEnded() {
+        return Objects.requireNonNullElseGet(transaction, () -> CompletableFuture.completedFuture(null));
     }
 
     private void forward() {
@@ -190,14 +199,15 @@ final class PrimaryLink implements Link {
 
     /** A request outside a transaction waits during a handover. The node's own short queries have no Start, and pass. */
     private boolean mayTakeNext() {
-        if (isInTransaction || requests.nextSize() == 0 || requests.nextType() != Control.TYPE) {
+        if (transaction != null || requests.nextSize() == 0 || requests.nextType() != Control.TYPE) {
             return true;
         }
-        isInTransaction = tenure.handover().enter();
-        if (!isInTransaction) {
+        if (tenure.handover().enter()) {
+            transaction = new CompletableFuture<>();
+        } else {
             admission = Promise.promise().future(); // The end of the term closes the link.
         }
-        return isInTransaction;
+        return transaction != null;
     }
 
     private void start(Control.Start start) {
@@ -355,21 +365,24 @@ final class PrimaryLink implements Link {
             stall.stop();
         }
         isWithinAnswer = isCut;
-        boolean endsTransaction = status == 'I' && isInTransaction;
-        isInTransaction &= !endsTransaction;
+        CompletableFuture<Void> ended = status == 'I' ? takeTransaction() : null;
         if (listener != null) {
-            listener.received(out.take());
+            listener.received(out.take()); // May begin the next transaction.
         }
-        if (endsTransaction) {
-            tenure.handover().leave();
-        }
+        leave(ended);
         release();
     }
 
-    private void leaveTransaction() {
-        if (isInTransaction) {
-            isInTransaction = false;
+    private @Nullable CompletableFuture<Void> takeTransaction() {
+        CompletableFuture<Void> open = transaction;
+        transaction = null;
+        return open;
+    }
+
+    private void leave(@Nullable CompletableFuture<Void> ended) {
+        if (ended != null) {
             tenure.handover().leave();
+            ended.complete(null);
         }
     }
 

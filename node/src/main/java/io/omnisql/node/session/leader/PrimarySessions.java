@@ -146,6 +146,12 @@ public final class PrimarySessions implements ClientSessions {
         }
     }
 
+    /** Completes when the transactions that are open now have ended. */
+    public synchronized CompletionStage<Void> openTransactionsEnded() {
+        Set<PrimaryLink> links = tenure == null ? Set.of() : tenure.links();
+        return CompletableFuture.allOf(links.stream().map(PrimaryLink::transactionEnded).toArray(CompletableFuture[]::new));
+    }
+
     @Override
     public CompletionStage<Void> hold(Primary primary) {
         Tenure current = tenure(primary.term().id());
