@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells the outcome of a write whose answer was lost with the primary. The write's own top-level transaction must call {@code
- * pg_logical_emit_message(true, PREFIX, content)}, where the content starts with the ASCII bytes of {@link #id}. Thread-safe.
+ * Tells the outcome of a write whose answer was lost with the primary. The write's own transaction must call {@code
+ * pg_logical_emit_message(true, PREFIX, content)}. The content has the ASCII bytes of {@link #id}, and then a result, or {@link
+ * #TOP_LEVEL}, which a subtransaction must use. Thread-safe.
  */
 public interface WatchedWrite extends AutoCloseable {
     /** The prefix of the node's messages in the WAL. */
@@ -13,6 +14,9 @@ public interface WatchedWrite extends AutoCloseable {
 
     /** The length of an id. */
     int ID_CHARS = 32;
+
+    /** Precedes the decimal id of the top-level transaction, which the commit record has. No result begins with it. */
+    String TOP_LEVEL = "#";
 
     /** Maximum size of a message's content; the node ignores larger messages. */
     int CONTENT_BYTES_MAX = 64 << 10;

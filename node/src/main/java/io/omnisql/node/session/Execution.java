@@ -14,7 +14,10 @@ import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
 import io.omnisql.node.session.leader.BackendErrors;
 import io.omnisql.node.session.leader.Control;
+import io.omnisql.node.session.leader.Control.Watch;
+import io.omnisql.node.session.routing.BlockEnd;
 import io.omnisql.node.session.routing.Effects;
+import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.RequestRouter;
 import io.omnisql.node.session.routing.Route;
@@ -87,7 +90,7 @@ final class Execution {
         this.request = request;
         this.transaction = transaction;
         this.effects = new Effects(isInBlock(), request.executed());
-        this.recovery = new RequestRecovery(session, effects);
+        this.recovery = new RequestRecovery(session, request, effects);
         this.preparation = new Preparation(session, request, recovery);
     }
 
@@ -114,6 +117,10 @@ final class Execution {
                     isReadyDue());
         } else if (!state.statements().hasRoom() && request.definesStatement()) {
             refuse(Errors.TOO_MANY_STATEMENTS);
+        } else if (transaction instanceof Transaction.Lost
+                && (BlockEnd.is(request, Kind.ROLLBACK) || BlockEnd.is(request, Kind.COMMIT))
+                && preparation.route(request, null) instanceof Route.Wait) {
+            endLostBlockWithoutServer();
         } else {
             Target block = transaction instanceof Transaction.Block open ? open.target() : null;
             var _ = preparation.start(block).onSuccess(this::prepared);
@@ -125,6 +132,18 @@ final class Execution {
         return firstKind() == Kind.ROLLBACK
                 || (isReported
                         && (firstKind() == Kind.COMMIT || request.mentioned().isEmpty()));
+    }
+
+    private void endLostBlockWithoutServer() {
+        for (Message message : request.messages()) {
+            String statement = message.type() == 'Q' ? "" : message.name();
+            if (statement != null && message.type() != 'E') {
+                state.preparedWithoutTarget(statement, message.prepared());
+            }
+        }
+        output.add(BlockEnd.answer(request, Kind.ROLLBACK));
+        output.revertReports();
+        end(Transaction.NONE, true, false);
     }
 
     private void prepared(Preparation.Result result) {
@@ -171,12 +190,26 @@ final class Execution {
     // ---- while it runs
 
     private void send(Route.Run run, Target target) {
-        if (run.delivery() == Delivery.WATCHED && target.server() instanceof Server.OfTerm primary) {
-            recovery.watch(primary.term(), run.settings().timeout());
+        Watch.Kind watch = watchFor(run, target);
+        if (watch != null && target.server() instanceof Server.OfTerm primary) {
+            recovery.watch(primary.term(), watch, run.settings().timeout());
         }
         boolean isHere = !(target.server() instanceof Server.OfTerm primary) || primary.isHere();
         reportRead(run.settings(), isHere ? ReadPlace.HERE : ReadPlace.LEADER);
         send(begin(run, target), run, request);
+    }
+
+    private Watch.@Nullable Kind watchFor(Route.Run run, Target target) {
+        if (run.delivery() == Delivery.WATCHED) {
+            return Watch.Kind.WRITE;
+        }
+        if (transaction.status() == 'T'
+                && target.marksCommits()
+                && BlockEnd.is(request, Kind.COMMIT)
+                && state.isCommitTraceable()) {
+            return state.mayHaveNotified() ? Watch.Kind.NOTIFYING_COMMIT : Watch.Kind.COMMIT;
+        }
+        return null;
     }
 
     /** Continues a request that the thin path has sent, and of whose answer nothing has been taken. */
@@ -188,8 +221,8 @@ final class Execution {
     }
 
     private Exchange begin(Route.Run run, Target target) {
-        boolean mayBeRepeated = recovery.isWatching() || !effects.mayCommit() || run.site() == Site.STANDBY;
-        output.begin(mayBeRepeated && request.isComplete() && !isInBlock());
+        boolean mayBeRepeated = !isInBlock() && (!effects.mayCommit() || run.site() == Site.STANDBY);
+        output.begin((mayBeRepeated || recovery.isWatching()) && request.isComplete());
         var exchange = new Exchange(target, state, output, isInBlock());
         step = new Running(exchange, run, Future.succeededFuture());
         return exchange;
@@ -234,7 +267,7 @@ final class Execution {
                 showsIds,
                 commitsAsynchronously,
                 run.settings().timeout(),
-                recovery.watchId());
+                recovery.watch());
     }
 
     private boolean mayWrite(Effects sent) {
@@ -330,9 +363,9 @@ final class Execution {
                 : answers;
     }
 
-    /** An exchange for a request outside a block whose answer the node will {@link #play}. */
+    /** An exchange for a request that ends outside a block, and whose answer the node will {@link #play}. */
     private Exchange announced(Target target) {
-        var exchange = new Exchange(target, state, output, false);
+        var exchange = new Exchange(target, state, output, isInBlock());
         exchange.announce(request);
         return exchange;
     }
@@ -379,7 +412,7 @@ final class Execution {
         if (!RequestRouter.seesNoData(exchange.effects()) || exchange.effects().mayCommit()) {
             state.saw(appliedIndex, target.site() == Site.LEADER && mayWrite(exchange.effects()));
         }
-        boolean isIdle = exchange.status() == 'I' && target.loss() == null;
+        boolean isIdle = exchange.status() == 'I';
         if (cancelling.isComplete()) {
             survey(exchange, isIdle);
         } else { // A request to cancel must not hit a later statement.
@@ -451,7 +484,9 @@ final class Execution {
                     repeat();
                 }
                 case RequestRecovery.Replay(Buffer answer, long index) -> {
-                    discard();
+                    output.discard();
+                    state.forgetAnswers(); // What the transaction has changed in the session is committed too.
+                    recovery.stopWatching();
                     play(announced(exchange.target()), List.of(answer), index);
                 }
                 case RequestRecovery.Suspect() -> session.end(BackendErrors.SUSPECTED);

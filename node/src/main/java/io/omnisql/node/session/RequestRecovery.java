@@ -6,7 +6,10 @@ import io.omnisql.node.replication.WatchedWrite.Outcome;
 import io.omnisql.node.session.backend.KeyedWrite;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Target.Loss;
+import io.omnisql.node.session.leader.Control.Watch;
+import io.omnisql.node.session.routing.BlockEnd;
 import io.omnisql.node.session.routing.Effects;
+import io.omnisql.node.session.routing.Request;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.protocol.SqlError;
@@ -55,8 +58,10 @@ final class RequestRecovery {
     }
 
     private final Session session;
+    private final Request request;
     private final Effects effects;
     private @Nullable WatchedWrite watch;
+    private Watch.Kind watchKind = Watch.Kind.WRITE;
     private Duration watchTimeout = Duration.ZERO;
     private Doubt doubt = Doubt.NONE;
     private boolean mayHaveRun;
@@ -64,8 +69,9 @@ final class RequestRecovery {
     private int longLosses;
     private long attemptNanos;
 
-    RequestRecovery(Session session, Effects effects) {
+    RequestRecovery(Session session, Request request, Effects effects) {
         this.session = session;
+        this.request = request;
         this.effects = effects;
     }
 
@@ -75,8 +81,9 @@ final class RequestRecovery {
     }
 
     /** Watches the log for the outcome of the next attempt. After a loss, the request waits for it at most for the timeout. */
-    void watch(Term term, Duration timeout) {
+    void watch(Term term, Watch.Kind kind, Duration timeout) {
         watch = session.shared().replication().watch(term);
+        watchKind = kind;
         watchTimeout = timeout;
     }
 
@@ -84,9 +91,10 @@ final class RequestRecovery {
         return watch != null;
     }
 
-    /** The id that the attempt must log; empty if it is not watched. */
-    String watchId() {
-        return watch == null ? "" : watch.id();
+    /** What the attempt must log; null if it is not watched. */
+    @Nullable
+    Watch watch() {
+        return watch == null ? null : new Watch(watchKind, watch.id());
     }
 
     void stopWatching() {
@@ -147,7 +155,8 @@ final class RequestRecovery {
         if (mayHaveWritten && sent.callsRoutines()) {
             return fail(Errors.UNKNOWN_OUTCOME);
         }
-        return fail(loss.isStalled() && !sent.endsInBlock() ? Errors.NO_LEADER : Errors.ROLLED_BACK);
+        boolean losesBlock = sent.beginsInBlock() || sent.endsInBlock();
+        return fail(loss.isStalled() && !losesBlock ? Errors.NO_LEADER : Errors.ROLLED_BACK);
     }
 
     /** The target of a keyed write is lost. */
@@ -193,13 +202,18 @@ final class RequestRecovery {
         return Stages.within(session.loop(), watchTimeout, logged, new Outcome.Unknown())
                 .map(outcome -> switch (outcome) {
                     case Outcome.Committed(ByteBuffer result, long index) ->
-                        committed(
-                                lost,
-                                result.hasRemaining() ? Buffer.buffer().setBytes(0, result.slice()) : loss.answer(),
-                                index);
+                        committed(lost, answer(result, loss), index);
+                    case Outcome.RolledBack() when session.state().mayHaveWrittenElsewhere() -> new Fail(Errors.UNKNOWN_OUTCOME);
                     case Outcome.RolledBack() -> lost.canBeRepeated() ? new Repeat() : new Fail(Errors.ROLLED_BACK);
                     case Outcome.Unknown() -> new Fail(Errors.UNKNOWN_OUTCOME);
                 });
+    }
+
+    private @Nullable Buffer answer(ByteBuffer logged, Loss loss) {
+        if (watchKind != Watch.Kind.WRITE) {
+            return BlockEnd.answer(request, Kind.COMMIT);
+        }
+        return logged.hasRemaining() ? Buffer.buffer().setBytes(0, logged.slice()) : loss.answer();
     }
 
     private Verdict committed(Exchange lost, @Nullable Buffer answer, long index) {

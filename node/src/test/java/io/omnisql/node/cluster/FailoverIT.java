@@ -70,6 +70,10 @@ class FailoverIT {
                     .filteredOn(failure -> failure.node() != leader.id() && !failure.isInBlock())
                     .as("errors of single writes at the other nodes")
                     .isEmpty();
+            assertThat(load.failures())
+                    .filteredOn(failure -> failure.node() != leader.id())
+                    .as("errors of transaction blocks at the other nodes")
+                    .allMatch(failure -> failure.sqlState().equals("40001"));
         }
     }
 

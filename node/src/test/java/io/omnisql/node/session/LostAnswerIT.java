@@ -42,6 +42,9 @@ class LostAnswerIT {
                     WireClient large = open(follower);
                     WireClient keyed = open(follower);
                     WireClient undecided = open(follower);
+                    WireClient block = open(follower);
+                    WireClient savepoint = open(follower);
+                    WireClient undecidedBlock = open(follower);
                     WireClient locks = open(leader)) {
                 keyed.run("SET omnisql.idempotency_key = 'k'");
                 locks.run("SELECT pg_advisory_lock(1), pg_advisory_lock(2)");
@@ -51,7 +54,10 @@ class LostAnswerIT {
                 large.start("INSERT INTO t (v, lock) VALUES ('large', 1) RETURNING repeat('x', 70000)");
                 keyed.start("INSERT INTO t (v, lock) VALUES ('keyed', 1) RETURNING v");
                 undecided.start("INSERT INTO t (v, lock) VALUES ('undecided', 2) RETURNING v");
-                leader.awaitInPostgres("count(*) = 5 FROM pg_locks WHERE NOT granted");
+                startCommit(block, "INSERT INTO t (v, lock) VALUES ('block', 1)");
+                startCommit(savepoint, "SAVEPOINT s; INSERT INTO t (v, lock) VALUES ('savepoint', 1)");
+                startCommit(undecidedBlock, "INSERT INTO t (v, lock) VALUES ('undecided block', 2)");
+                leader.awaitInPostgres("count(*) = 8 FROM pg_locks WHERE NOT granted");
 
                 decideWithoutAnswers(cluster, leader, locks);
                 leader.kill();
@@ -67,10 +73,17 @@ class LostAnswerIT {
                 assertThat(large.answer()).contains("E[40003 the write was committed");
                 assertThat(keyed.answer()).isEqualTo("T D[keyed] C[INSERT 0 1] Z[I]");
                 assertThat(undecided.answer()).isEqualTo("T D[undecided] C[INSERT 0 1] Z[I]");
+                assertThat(List.of(block.answer(), savepoint.answer())).containsOnly("C[COMMIT] Z[I]");
+                assertThat(undecidedBlock.answer()).startsWith("E[40001").endsWith("Z[I]");
                 assertThat(simple.value("SELECT string_agg(v, ' ' ORDER BY v) FROM t"))
-                        .isEqualTo("keyed large one simple three two undecided");
+                        .isEqualTo("block keyed large one savepoint simple three two undecided");
             }
         }
+    }
+
+    private static void startCommit(WireClient client, String sql) {
+        client.run("BEGIN", sql);
+        client.start("COMMIT");
     }
 
     /** Lets the writes that wait for lock 1 commit, and stops their backends before they can learn that they are decided. */
@@ -78,11 +91,11 @@ class LostAnswerIT {
         String waiting = "wait_event = 'SyncRep' AND usename = 'app'";
         try (var _ = leader.pauseSessions("backend_type = 'walsender'")) {
             locks.run("SELECT pg_advisory_unlock(1)");
-            leader.awaitInPostgres("count(*) = 4 FROM pg_stat_activity WHERE " + waiting);
+            leader.awaitInPostgres("count(*) = 6 FROM pg_stat_activity WHERE " + waiting);
             AutoCloseable _ = leader.pauseSessions(waiting);
         }
         for (TestNode follower : cluster.followers()) {
-            follower.awaitInPostgres("count(*) = 5 FROM t");
+            follower.awaitInPostgres("count(*) = 7 FROM t");
         }
     }
 }

@@ -354,13 +354,14 @@ public final class Classifier {
     private Kind kind() {
         return switch (head(0)) {
             case "select", "values", "table", "with", "(" -> query();
-            case "insert", "update", "delete", "merge", "truncate", "notify" -> Kind.WRITE;
+            case "insert", "update", "delete", "merge", "truncate" -> Kind.WRITE;
+            case "notify" -> with(Kind.WRITE, Trait.MESSAGE);
             case "explain" -> clauses.contains(Clause.ANALYZE) && !isExplainedRead() ? Kind.OTHER : Kind.READ;
             case "copy" -> clauses.contains(Clause.FROM) ? Kind.COPY_IN : query() == Kind.READ ? Kind.READ : Kind.OTHER;
             case "declare" -> clauses.contains(Clause.HOLD) ? with(Kind.READ, Trait.RESOURCES) : Kind.READ;
             case "begin", "start" -> Kind.BEGIN;
             case "commit", "end" -> head(1).equals("prepared") ? Kind.OTHER : Kind.COMMIT;
-            case "prepare" -> head(1).equals("transaction") ? Kind.COMMIT : Kind.OTHER;
+            case "prepare" -> head(1).equals("transaction") ? with(Kind.COMMIT, Trait.TWO_PHASE) : Kind.OTHER;
             case "rollback", "abort" ->
                 head(1).equals("prepared") ? Kind.OTHER : head.contains("to") ? Kind.SUBTRANSACTION : Kind.ROLLBACK;
             case "savepoint", "release" -> Kind.SUBTRANSACTION;

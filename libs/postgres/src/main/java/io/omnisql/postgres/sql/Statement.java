@@ -137,7 +137,11 @@ public record Statement(
         /** It asks for READ WRITE or SERIALIZABLE, or for pg_prepared_xacts, which is empty on a standby. */
         NEEDS_PRIMARY,
         /** AND CHAIN. */
-        CHAIN
+        CHAIN,
+        /** PREPARE TRANSACTION. */
+        TWO_PHASE,
+        /** It may write to a foreign table, whose server commits before this one. */
+        FOREIGN_WRITE
     }
 
     /** A statement without names. */

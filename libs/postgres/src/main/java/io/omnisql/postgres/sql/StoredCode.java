@@ -145,6 +145,7 @@ public final class StoredCode {
         for (String name : List.of("setseed", "isn_weak", "pg_replication_origin_session_setup", "pg_backup_start")) {
             functions.put(name, Footprint.of(Reason.FOREIGN_CODE));
         }
+        functions.put("postgres_fdw_handler", Footprint.of(Trait.FOREIGN_WRITE));
         functions.put("set_limit", Footprint.of(Trait.SETTINGS));
         return Map.copyOf(functions);
     }

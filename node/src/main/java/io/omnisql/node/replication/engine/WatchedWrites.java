@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * because every later primary has replayed the message. Thread-safe.
  */
 final class WatchedWrites {
+    /** The number has the epoch, which records leave out. */
+    private static final Pattern TOP_LEVEL = Pattern.compile(WatchedWrite.TOP_LEVEL + "([0-9]{1,18})");
+
+    private static final int TOP_LEVEL_BYTES_MAX = 19;
+
     private final SecureRandom random = new SecureRandom();
 
     // Guarded by this.
@@ -53,9 +60,12 @@ final class WatchedWrites {
                 .toString());
         if (watch != null) {
             byTransaction.remove(watch.transaction, watch);
-            watch.transaction = transaction;
-            watch.result = content.slice(WatchedWrite.ID_CHARS, content.remaining() - WatchedWrite.ID_CHARS);
-            byTransaction.put(transaction, watch);
+            ByteBuffer rest = content.slice(WatchedWrite.ID_CHARS, content.remaining() - WatchedWrite.ID_CHARS);
+            Matcher topLevel = TOP_LEVEL.matcher(rest.remaining() <= TOP_LEVEL_BYTES_MAX ? StandardCharsets.ISO_8859_1.decode(rest.slice()) : "");
+            boolean isNamed = topLevel.matches();
+            watch.transaction = isNamed ? (int) Long.parseLong(topLevel.group(1)) : transaction;
+            watch.result = isNamed ? ByteBuffer.allocate(0) : rest;
+            byTransaction.put(watch.transaction, watch);
         }
     }
 

@@ -42,6 +42,7 @@ public final class SessionState {
     private static final Duration SURVEY_MAX = Duration.ofSeconds(30);
     private static final String KEY = ClientSettings.PREFIX + ClientSettings.IDEMPOTENCY_KEY;
     private static final Set<Trait> OF_CURSORS = Set.of(Trait.SEQUENCE, Trait.SLOT);
+    private static final Set<Trait> OF_COMMITS = Set.of(Trait.COMMIT_MODE, Trait.MESSAGE, Trait.FOREIGN_WRITE);
     private static final Set<String> WAITING_COMMIT_MODES = Set.of("on", "remote_write", "remote_apply");
 
     private final PreparedStatements statements;
@@ -143,13 +144,13 @@ public final class SessionState {
     }
 
     /**
-     * What the statements will do at the primary, according to its code as it was last read. Their commit mode counts from now on. The query
-     * of a cursor runs at FETCH, or WITH HOLD at COMMIT, so those may do what the earlier statements of their transaction name.
+     * What the statements will do at the primary, according to its code as it was last read. What affects their commit counts from
+     * now on. The query of a cursor runs at FETCH, or WITH HOLD at COMMIT, so those may do what the earlier statements of their transaction name.
      */
     public Set<Trait> planAtPrimary(List<Statement> planned) {
         Set<Trait> reached = footprint(Site.LEADER, planned).traits();
         for (Trait trait : reached) {
-            if (trait == Trait.COMMIT_MODE || OF_CURSORS.contains(trait)) {
+            if (OF_COMMITS.contains(trait) || OF_CURSORS.contains(trait)) {
                 pending.add(trait);
             }
         }
@@ -304,6 +305,26 @@ public final class SessionState {
         return pending.has(Trait.SESSION_LOCK);
     }
 
+    /**
+     * Whether the log shows all that the open block's commit does. A cursor WITH HOLD runs its query within the commit, unknown code may
+     * write to other servers, and a pinned session ends with its server anyway.
+     */
+    public boolean isCommitTraceable() {
+        return pin() == null
+                && pending.pin() == null
+                && !pending.has(Trait.RESOURCES);
+    }
+
+    /** Whether the open transaction may have written to a foreign table, whose server commits first. */
+    public boolean mayHaveWrittenElsewhere() {
+        return pending.has(Trait.FOREIGN_WRITE);
+    }
+
+    /** Whether the open transaction may have sent a notification. */
+    public boolean mayHaveNotified() {
+        return pending.has(Trait.MESSAGE);
+    }
+
     /** Whether a commit may return before it is decided. */
     public boolean commitsWithoutWaiting() {
         return !isCommitSynchronous
@@ -421,6 +442,12 @@ public final class SessionState {
                 : target.statements().put(name, definition);
     }
 
+    /** Like {@link #prepared}, for a message that the node has answered itself. The next target gets the statement. */
+    public void preparedWithoutTarget(String name, @Nullable Prepared definition) {
+        statements.set(name, definition);
+        hasLastAllStatements = false;
+    }
+
     /** PostgreSQL has dropped all named statements at this target. */
     public void deallocatedAll(Target target) {
         statements.removeNamed();
@@ -435,12 +462,17 @@ public final class SessionState {
 
     /** The client will not get the answers since the last {@link #confirm}, and their transaction is gone. */
     public void rollBack() {
+        forgetAnswers();
+        pending.clear();
+        inTransaction = settings;
+    }
+
+    /** The client will not get the answers since the last {@link #confirm}. */
+    public void forgetAnswers() {
         statements.rollBack();
         reported.putAll(unconfirmedReports);
         dialect = Dialect.of(reported);
         hasLastAllStatements = false;
-        pending.clear();
-        inTransaction = settings;
     }
 
     /** Returns the reported settings that a block has changed, with their values before it, and goes back to these values. */

@@ -84,6 +84,7 @@ public final class Target {
     private @Nullable Predicate<Buffer> answerTaker;
     private @Nullable Loss loss;
     private boolean isOpen;
+    private boolean marksCommits;
     private long appliedIndex;
     private OptionalLong catalogVersion = OptionalLong.empty();
 
@@ -138,6 +139,11 @@ public final class Target {
     /** The leader's applied index after the last request; 0 for a standby. */
     public long appliedIndex() {
         return appliedIndex;
+    }
+
+    /** Whether a COMMIT can be watched here. That needs a leader of a release which knows how. */
+    public boolean marksCommits() {
+        return marksCommits;
     }
 
     /**
@@ -335,8 +341,9 @@ public final class Target {
     }
 
     private void control(Control message) {
-        if (message instanceof Control.Applied(long index, OptionalLong version)) {
+        if (message instanceof Control.Applied(long index, OptionalLong version, boolean marks)) {
             catalogVersion = version;
+            marksCommits = marks;
             appliedIndex = index;
         } else if (message instanceof Control.Lost(boolean hadNoEffect, boolean isStalled, Buffer answer)) {
             lose(new Loss(hadNoEffect, isStalled, null, answer.length() == 0 ? null : answer));

@@ -7,6 +7,7 @@ import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that the client's node and the leader's node add to PostgreSQL's protocol. Their type is one that PostgreSQL never sends
@@ -37,7 +38,7 @@ public sealed interface Control {
      * @param commitsAsynchronously whether other sessions may see its commit before that is decided; requires {@code needsBarrier}.
      *     Earlier releases ignore its bit
      * @param timeout how long the request may wait for a majority
-     * @param watchId the id that the request's transaction logs with its result; empty for none
+     * @param watch what the request's transaction logs; null for nothing
      */
     record Start(
             boolean needsConfirmation,
@@ -47,11 +48,24 @@ public sealed interface Control {
             boolean showsIds,
             boolean commitsAsynchronously,
             Duration timeout,
-            String watchId)
+            @Nullable Watch watch)
             implements Control {
         /** For a request that needs neither a wait before it nor a barrier after it. */
         public static Start plain(boolean needsMajority, Duration timeout) {
-            return new Start(false, false, needsMajority, false, false, false, timeout, "");
+            return new Start(false, false, needsMajority, false, false, false, timeout, null);
+        }
+    }
+
+    /** The id that a transaction logs, so that the client's node finds its outcome. */
+    record Watch(Kind kind, String id) {
+        /** What the request is. Only a leader that {@link Applied#marksCommits} may get a commit. */
+        public enum Kind {
+            /** A write in autocommit mode, which logs its result too. */
+            WRITE,
+            /** The COMMIT of a block, which logs nothing if it has no transaction id. */
+            COMMIT,
+            /** The COMMIT of a block that may have notifications. They get their transaction id only within the commit. */
+            NOTIFYING_COMMIT
         }
     }
 
@@ -60,8 +74,9 @@ public sealed interface Control {
      *
      * @param index an applied index that covers all that the request has written or read
      * @param catalogVersion that of the primary after the request. Earlier releases neither send nor read it
+     * @param marksCommits false if an earlier release has sent it; requires a {@code catalogVersion}
      */
-    record Applied(long index, OptionalLong catalogVersion) implements Control {}
+    record Applied(long index, OptionalLong catalogVersion, boolean marksCommits) implements Control {}
 
     /**
      * Leader's node to client's node, last message: the session is lost.
@@ -82,20 +97,10 @@ public sealed interface Control {
                     case CancelBackend(long term, CancelKey key) ->
                         key.appendTo(out.appendByte((byte) 'b').appendLong(term));
                     case CancelSession(CancelKey key) -> key.appendTo(out.appendByte((byte) 'c'));
-                    case Start start ->
-                        out.appendByte((byte) 's')
-                                .appendByte(bits(
-                                        start.needsConfirmation,
-                                        start.needsBarrier,
-                                        start.needsMajority,
-                                        !start.usesSlots,
-                                        start.showsIds,
-                                        start.commitsAsynchronously))
-                                .appendLong(start.timeout.toMillis())
-                                .appendString(start.watchId);
-                    case Applied(long index, OptionalLong version) -> {
+                    case Start start -> append(out.appendByte((byte) 's'), start);
+                    case Applied(long index, OptionalLong version, boolean marksCommits) -> {
                         out.appendByte((byte) 'a').appendLong(index);
-                        yield version.isPresent() ? out.appendLong(version.getAsLong()) : out;
+                        yield version.isPresent() ? out.appendLong(version.getAsLong()).appendByte(bits(marksCommits)) : out;
                     }
                     case Lost(boolean hadNoEffect, boolean isStalled, Buffer answer) ->
                         out.appendByte((byte) 'l')
@@ -124,16 +129,37 @@ public sealed interface Control {
                         bit(in, 4),
                         bit(in, 5),
                         Duration.ofMillis(in.getLong(at + 1)),
-                        Messages.text(in, at + 1 + Long.BYTES));
+                        watch(in, Messages.text(in, at + 1 + Long.BYTES)));
             case 'a' ->
                 new Applied(
                         in.getLong(at),
                         in.length() > at + Long.BYTES
                                 ? OptionalLong.of(in.getLong(at + Long.BYTES))
-                                : OptionalLong.empty());
+                                : OptionalLong.empty(),
+                        in.length() > at + 2 * Long.BYTES && in.getByte(at + 2 * Long.BYTES) != 0);
             case 'l' -> new Lost(bit(in, 0), bit(in, 1), in.getBuffer(at + 1, in.length()));
             default -> throw new ProtocolViolation("unknown control message from the other node");
         };
+    }
+
+    private static Buffer append(Buffer out, Start start) {
+        Watch watch = start.watch;
+        return out.appendByte(bits(
+                        start.needsConfirmation,
+                        start.needsBarrier,
+                        start.needsMajority,
+                        !start.usesSlots,
+                        start.showsIds,
+                        start.commitsAsynchronously,
+                        watch != null && watch.kind == Watch.Kind.COMMIT,
+                        watch != null && watch.kind == Watch.Kind.NOTIFYING_COMMIT))
+                .appendLong(start.timeout.toMillis())
+                .appendString(watch == null ? "" : watch.id);
+    }
+
+    private static @Nullable Watch watch(Buffer start, String id) {
+        Watch.Kind kind = bit(start, 6) ? Watch.Kind.COMMIT : bit(start, 7) ? Watch.Kind.NOTIFYING_COMMIT : Watch.Kind.WRITE;
+        return id.isEmpty() ? null : new Watch(kind, id);
     }
 
     private static byte bits(boolean... lowestFirst) {

@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * and lets an answer leave only when it depends on no undecided WAL. Event loop only.
  */
 final class PrimaryLink implements Link {
+    private static final Logger LOG = Logger.getLogger(PrimaryLink.class);
     private static final SqlError BACKEND_ENDED = SqlError.withHint(
             SqlState.ADMIN_SHUTDOWN,
             "terminating connection: PostgreSQL has ended the backend of this session",
@@ -55,6 +57,7 @@ final class PrimaryLink implements Link {
     private final Frames answers = new Frames();
     private final Outbox toPostgres = new Outbox();
     private final Outbox toClient = new Outbox();
+    private final CommitMark mark = new CommitMark(toPostgres);
     private @Nullable Listener listener;
 
     /** The client's request from its start until its ReadyForQuery has left. */
@@ -166,7 +169,7 @@ final class PrimaryLink implements Link {
 
     private void forward() {
         boolean hasCopyData = false;
-        while (state != State.CLOSED && admission.isComplete() && mayTakeNext() && requests.next()) {
+        while (state != State.CLOSED && admission.isComplete() && !mark.isAsking() && mayTakeNext() && requests.next()) {
             if (requests.type() == Control.TYPE) {
                 start((Control.Start) Control.decode(requests));
                 continue;
@@ -223,8 +226,11 @@ final class PrimaryLink implements Link {
             running.commitsAsynchronously = true;
             tenure.commits().begin();
         }
-        if (!start.watchId().isEmpty()) {
-            running.watched = new WatchedCommit(start.watchId(), primary.version(), isRelayed, toPostgres, toClient);
+        Control.Watch watch = start.watch();
+        if (watch != null && watch.kind() == Control.Watch.Kind.WRITE) {
+            running.watched = new WatchedCommit(watch.id(), primary.version(), isRelayed, toPostgres, toClient);
+        } else if (watch != null) {
+            mark.begin(watch);
         }
         if (start.needsMajority()) {
             stall.start(start.timeout());
@@ -269,6 +275,9 @@ final class PrimaryLink implements Link {
 
     private void takeAnswer(Frames frame) {
         backendEnd.answer(frame);
+        if (mark.take(frame)) {
+            return;
+        }
         if (frame.type() == 'K') {
             processId = frame.bytes().getInt(Frames.HEADER_BYTES);
             visit.entered(processId);
@@ -355,7 +364,7 @@ final class PrimaryLink implements Link {
     private void deliver(Outbox out, char status, boolean isCut) {
         if (status != 0) {
             var version = OptionalLong.of(tenure.replication().catalogVersion());
-            out.add(new Control.Applied(tenure.replication().appliedIndex(), version).encode());
+            out.add(new Control.Applied(tenure.replication().appliedIndex(), version, true).encode());
             out.add(BackendMessage.ready(status));
             if (Objects.requireNonNull(running).commitsAsynchronously) {
                 tenure.commits().end();
@@ -398,7 +407,7 @@ final class PrimaryLink implements Link {
             return;
         }
         boolean hadNoEffect =
-                running == null || !running.hasReachedPostgres || (watched != null && !watched.mayHaveCommitted());
+                running == null || !running.hasReachedPostgres || mark.failure() != null || (watched != null && !watched.mayHaveCommitted());
         Buffer answer = watched == null ? Buffer.buffer(0) : watched.unloggedAnswer();
         end(
                 isSuspected
@@ -430,12 +439,21 @@ final class PrimaryLink implements Link {
     private final class FromPostgres implements Listener {
         @Override
         public void received(Buffer bytes) {
+            boolean wasAsking = mark.isAsking();
             answers.add(bytes);
             while (answers.next()) {
                 takeAnswer(BackendErrors.explained(answers, processId, causes));
             }
             if (backendEnd.hasWarned() && mayHaveCrashedServer()) {
                 lose(false); // The warning would make the client's node repeat the request.
+            }
+            SqlError failure = mark.failure();
+            if (failure != null) {
+                // PostgreSQL would answer the COMMIT with ROLLBACK, which a client that has seen no error takes for success.
+                LOG.warnf("A transaction is rolled back, because it could not log its id: sqlstate=%s", failure.sqlState());
+                lose(false);
+            } else if (wasAsking) {
+                forward();
             }
             toPostgres.flush(postgres::write);
             release();

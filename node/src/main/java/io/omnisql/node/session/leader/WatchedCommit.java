@@ -237,9 +237,14 @@ final class WatchedCommit {
     }
 
     private void log(Buffer logged) {
+        toPostgres.add(message(id, logged));
+    }
+
+    /** The FunctionCall that logs an id and these bytes. */
+    static Buffer message(String id, Buffer logged) {
         byte[] content = Arrays.copyOf(id.getBytes(StandardCharsets.US_ASCII), id.length() + logged.length());
         logged.getBytes(content, id.length());
-        toPostgres.add(FrontendMessage.functionCall(EMIT_MESSAGE, TRANSACTIONAL, PREFIX, content, NO_FLUSH));
+        return FrontendMessage.functionCall(EMIT_MESSAGE, TRANSACTIONAL, PREFIX, content, NO_FLUSH);
     }
 
     private void keep(Frames frame) {

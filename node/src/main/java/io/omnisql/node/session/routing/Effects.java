@@ -17,6 +17,7 @@ public final class Effects {
     private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
 
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+    private final boolean beginsInBlock;
     private boolean isInBlock;
     private boolean commits;
     private boolean readsOutsideBlock;
@@ -24,6 +25,7 @@ public final class Effects {
 
     /** @param isInBlock whether a transaction block is open before the first statement */
     public Effects(boolean isInBlock, List<Statement> statements) {
+        this.beginsInBlock = isInBlock;
         this.isInBlock = isInBlock;
         add(statements);
     }
@@ -64,6 +66,11 @@ public final class Effects {
     /** Whether all statements have one of these kinds. */
     public boolean hasOnly(Set<Kind> allowed) {
         return allowed.containsAll(kinds);
+    }
+
+    /** Whether a transaction block is open before. */
+    public boolean beginsInBlock() {
+        return beginsInBlock;
     }
 
     /** Whether a transaction block is open afterwards. */

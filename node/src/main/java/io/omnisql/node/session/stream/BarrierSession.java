@@ -82,7 +82,7 @@ final class BarrierSession implements Link.Listener {
         }
         ready = Promise.promise();
         readiesDue = 1;
-        link.write(new Control.Start(false, true, true, usesSlots, false, false, timeout, "")
+        link.write(new Control.Start(false, true, true, usesSlots, false, false, timeout, null)
                 .encode()
                 .appendBuffer(FrontendMessage.SYNC));
         return ready.future();

@@ -54,6 +54,9 @@ definition (name, use, source) AS (
   UNION ALL SELECT relname, 'ANY', NULL
     FROM pg_foreign_table JOIN pg_class c ON c.oid = ftrelid JOIN pg_foreign_server s ON s.oid = ftserver
       JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw JOIN routine ON routine.oid = fdwhandler
+  UNION ALL SELECT relname, 'WRITE', format('%I(', proname)
+    FROM pg_foreign_table JOIN pg_class c ON c.oid = ftrelid JOIN pg_foreign_server s ON s.oid = ftserver
+      JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw JOIN pg_proc p ON p.oid = fdwhandler
   -- For CaughtErrors, "insert" stands for a write, and "lock" for anything else that a standby refuses.
   UNION ALL SELECT proname, 'CALL', 'insert' FROM pg_proc
     WHERE oid < 16384 AND provolatile = 'v' AND proname !~ 'random|uuid|^(clock_timestamp|timeofday|set_config|pg_sleep.*)$'

@@ -40,6 +40,16 @@ class WatchedWritesTest {
     }
 
     @Test
+    void messageOfASubtransactionNamesItsTopLevelTransactionWithTheEpoch() {
+        WatchedWrite write = writes.watch(FIRST);
+
+        writes.message(-7, bytes(write.id() + WatchedWrite.TOP_LEVEL + ((4L << 32) - 8)));
+        writes.committed(-8, 2);
+
+        assertThat(outcome(write)).isCompletedWithValue(new Outcome.Committed(bytes(""), 2));
+    }
+
+    @Test
     void writeIsRolledBackOnlyWhenALaterTermOpensWithoutItsCommit() {
         WatchedWrite write = writes.watch(FIRST);
         writes.message(8, bytes(write.id()));

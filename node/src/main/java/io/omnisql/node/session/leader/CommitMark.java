@@ -1,0 +1,110 @@
+package io.omnisql.node.session.leader;
+
+import io.omnisql.node.replication.WatchedWrite;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.Outbox;
+import io.omnisql.postgres.protocol.SqlError;
+import io.vertx.core.buffer.Buffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a session's transaction block log the id of a {@link WatchedWrite} just before the client's COMMIT. Event loop only.
+ *
+ * <p>A block that has only read must log nothing, and the message of one with a savepoint must name its top-level transaction. So the
+ * COMMIT waits while PostgreSQL is asked for the transaction's id, unless the earlier answers show a changed row and no savepoint.
+ */
+final class CommitMark {
+    /** The fixed object ids of pg_current_xact_id() and pg_current_xact_id_if_assigned(). */
+    private static final Buffer ASSIGN_ID = FrontendMessage.functionCall(5059);
+
+    private static final Buffer FIND_ID = FrontendMessage.functionCall(5060);
+
+    private enum Phase {
+        IDLE,
+        ASKING,
+        LOGGING
+    }
+
+    private final Outbox toPostgres;
+    private boolean hasChangedRows;
+    private boolean hasSavepoint;
+    private Phase phase = Phase.IDLE;
+    private String id = "";
+    private @Nullable String transaction;
+    private @Nullable SqlError failure;
+
+    CommitMark(Outbox toPostgres) {
+        this.toPostgres = toPostgres;
+    }
+
+    /** The next request is the COMMIT. */
+    void begin(Control.Watch watch) {
+        id = watch.id();
+        transaction = null;
+        if (hasChangedRows && !hasSavepoint) {
+            log(Buffer.buffer(0));
+        } else {
+            toPostgres.add(watch.kind() == Control.Watch.Kind.NOTIFYING_COMMIT ? ASSIGN_ID : FIND_ID);
+            phase = Phase.ASKING;
+        }
+    }
+
+    /** Whether the COMMIT must wait. */
+    boolean isAsking() {
+        return phase == Phase.ASKING;
+    }
+
+    /** The error of one of the node's calls, which has aborted the block; usually null. */
+    @Nullable
+    SqlError failure() {
+        return failure;
+    }
+
+    /** Sees each frame of the session's answers. Returns true for those that are not the client's. */
+    boolean take(Frames frame) {
+        if (phase == Phase.IDLE) {
+            observe(frame);
+            return false;
+        }
+        if (frame.type() == 'V') {
+            transaction = isAsking() ? transactionIn(frame.bytes()) : null;
+        } else if (frame.type() == 'E' && frame.isFirst() && !BackendMessage.isFatal(frame)) {
+            failure = BackendMessage.toError(frame.bytes());
+        } else if (frame.type() != 'Z') {
+            return false;
+        } else if (transaction != null) {
+            log(Buffer.buffer(WatchedWrite.TOP_LEVEL + transaction));
+            transaction = null;
+        } else {
+            phase = Phase.IDLE;
+        }
+        return true;
+    }
+
+    /** A stale flag costs only a message or a question, so it lasts until the session is idle. */
+    private void observe(Frames frame) {
+        if (frame.type() == 'Z' && frame.firstByte() == 'I') {
+            hasChangedRows = false;
+            hasSavepoint = false;
+        } else if (frame.type() == 'C' && frame.isFirst()) {
+            String tag = frame.bytes().getString(Frames.HEADER_BYTES, frame.size() - 1);
+            hasSavepoint |= tag.equals("SAVEPOINT");
+            hasChangedRows |= !tag.endsWith(" 0")
+                    && (tag.startsWith("INSERT ") || tag.startsWith("UPDATE ") || tag.startsWith("DELETE "));
+        }
+    }
+
+    private void log(Buffer content) {
+        toPostgres.add(WatchedCommit.message(id, content));
+        phase = Phase.LOGGING;
+    }
+
+    /** The result has a length, which is negative for NULL, and then an xid8. */
+    private static @Nullable String transactionIn(Buffer result) {
+        return result.getInt(Frames.HEADER_BYTES) < 0
+                ? null
+                : Long.toString(result.getLong(Frames.HEADER_BYTES + Integer.BYTES));
+    }
+}
