@@ -95,8 +95,10 @@ final class Exchange {
         return error != null;
     }
 
-    boolean hasFailedWith(String sqlState) {
-        return error != null && BackendMessage.sqlState(error).equals(sqlState);
+    /** The SQLSTATE of its error; null if it has none. */
+    @Nullable
+    String failure() {
+        return error == null ? null : BackendMessage.sqlState(error);
     }
 
     /** Whether the leader might succeed. A client must learn that the columns of its statement have changed. */

@@ -143,7 +143,7 @@ final class Execution {
         }
         output.add(BlockEnd.answer(request, Kind.ROLLBACK));
         output.revertReports();
-        end(Transaction.NONE, true, false);
+        end(Transaction.NONE, true, null);
     }
 
     private void prepared(Preparation.Result result) {
@@ -403,7 +403,7 @@ final class Execution {
             return;
         }
         if (recovery.mustBeReadOnly()
-                && exchange.hasFailedWith(SqlState.READ_ONLY_SQL_TRANSACTION)
+                && SqlState.READ_ONLY_SQL_TRANSACTION.equals(exchange.failure())
                 && exchange.canBeRepeated()) {
             discard();
             refuse(Errors.UNKNOWN_OUTCOME);
@@ -464,7 +464,7 @@ final class Execution {
         end(
                 status == 'I' ? Transaction.NONE : new Transaction.Block(exchange.target(), status),
                 true,
-                exchange.hasFailed());
+                exchange.failure());
     }
 
     // ---- failures
@@ -544,7 +544,7 @@ final class Execution {
                 end(
                         failed.succeeded() ? new Transaction.Block(target, 'E') : new Transaction.Lost(true),
                         isReadyDue(),
-                        true);
+                        error.sqlState());
             });
         } else {
             usesKey |= effects.mayCommit() && !isInBlock();
@@ -561,15 +561,18 @@ final class Execution {
         }
         output.add(BackendMessage.error(error));
         output.revertReports();
-        end(isBlockOpen ? new Transaction.Lost(true) : Transaction.NONE, isReadyDue, true);
+        end(isBlockOpen ? new Transaction.Lost(true) : Transaction.NONE, isReadyDue, error.sqlState());
     }
 
-    private void end(Transaction next, boolean isReadyDue, boolean hasFailed) {
+    private void end(Transaction next, boolean isReadyDue, @Nullable String failure) {
         close();
+        if (failure != null) {
+            session.shared().listener().get().failed(failure);
+        }
         if (usesKey) {
             state.clearKey();
         }
-        session.requestEnded(next, isReadyDue, hasFailed);
+        session.requestEnded(next, isReadyDue, failure != null);
     }
 
     // ---- events of the session

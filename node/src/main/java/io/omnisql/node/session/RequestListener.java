@@ -27,6 +27,9 @@ public interface RequestListener {
     /** A write ended {@code taken} after its arrival. */
     default void writeEnded(WriteOutcome outcome, Duration taken) {}
 
+    /** A client has got an error that ends its request or session. A client can raise any SQLSTATE. */
+    default void failed(String sqlState) {}
+
     /** A session has become pinned. It runs the result when that ends. */
     default Runnable pinned(Pin.Reason reason) {
         return () -> {};

@@ -460,6 +460,7 @@ final class Session implements Link.Listener, Target.Owner {
 
     private void end(Buffer fatal) {
         if (!(current instanceof Closed) && !output.isWithinMessage()) {
+            shared.listener().get().failed(BackendMessage.sqlState(fatal));
             output.add(fatal);
             output.release();
         }

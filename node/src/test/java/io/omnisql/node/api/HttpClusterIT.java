@@ -1,6 +1,7 @@
 package io.omnisql.node.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -14,6 +15,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -243,6 +246,31 @@ class HttpClusterIT {
                 .forEach((name, labels) ->
                         assertThat(value(after, name, labels)).as(name).isEqualTo(value(before, name, labels) + 1));
         assertThat(after).contains("omnisql_write_latency_seconds_bucket");
+    }
+
+    @Test
+    void countsTheErrorsOfItsClientsByClass() throws SQLException {
+        TestNode node = CLUSTER.follower();
+        String before = node.get("/q/metrics");
+
+        try (Connection client = CLUSTER.connect(node, "local")) {
+            for (String sql : List.of(
+                    "SELECT 1 / 0",
+                    "DO $$BEGIN RAISE deadlock_detected; END$$",
+                    "BEGIN; DO $$BEGIN RAISE SQLSTATE 'ZZ001'; END$$",
+                    "SELECT 1")) {
+                assertThatThrownBy(() -> TestCluster.execute(client, sql)).isInstanceOf(SQLException.class);
+            }
+        }
+
+        String after = node.get("/q/metrics");
+        for (String errorClass : List.of("22", "40", "other", "25")) {
+            String label = "class=\"" + errorClass + "\"";
+            assertThat(value(after, "omnisql_errors_total", label))
+                    .as(label)
+                    .isEqualTo(value(before, "omnisql_errors_total", label) + 1);
+        }
+        assertThat(value(after, "omnisql_deadlocks_total")).isEqualTo(value(before, "omnisql_deadlocks_total") + 1);
     }
 
     private static double value(String metrics, String name, String... labels) {

@@ -6,9 +6,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.omnisql.node.session.RequestListener;
 import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.sql.Pin;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
@@ -18,6 +20,14 @@ final class RequestMetrics implements RequestListener {
     private static final Duration SHORTEST = Duration.ofNanos(100_000);
     private static final Duration LONGEST = Duration.ofSeconds(30);
 
+    /** The classes of PostgreSQL's errors. A client can raise any other, so those share one label. */
+    private static final String ERROR_CLASSES =
+            "03 08 09 0A 0B 0F 0L 0P 0Z 10 20 21 22 23 24 25 26 27 28 2B 2D 2F 34 38 39 3B 3D 3F 40 42 44 53 54 55 57 58 F0 HV P0 XX";
+
+    private static final String OTHER_CLASS = "other";
+
+    private final Map<String, Counter> errors = new HashMap<>();
+    private final Counter deadlocks;
     private final Map<WriteOutcome, Counter> writes = new EnumMap<>(WriteOutcome.class);
     private final Map<ReadLevel, ReadMeters> reads = new EnumMap<>(ReadLevel.class);
     private final Map<Pin.Reason, LongAdder> pinned = new EnumMap<>(Pin.Reason.class);
@@ -34,6 +44,16 @@ final class RequestMetrics implements RequestListener {
                     .register(registry);
             writes.put(outcome, counter);
         }
+        for (String errorClass : (ERROR_CLASSES + " " + OTHER_CLASS).split(" ", 0)) {
+            Counter counter = Counter.builder("omnisql.errors")
+                    .description("Errors that this node's clients have got, by the first two characters of the SQLSTATE")
+                    .tag("class", errorClass)
+                    .register(registry);
+            errors.put(errorClass, counter);
+        }
+        deadlocks = Counter.builder("omnisql.deadlocks")
+                .description("Statements of this node's clients that have failed because of a deadlock")
+                .register(registry);
         writeLatency = histogram("omnisql.write.latency", "From a write's arrival until its client gets the result")
                 .register(registry);
         thinRequests = Counter.builder("omnisql.thin.requests")
@@ -77,6 +97,15 @@ final class RequestMetrics implements RequestListener {
     public void writeEnded(WriteOutcome outcome, Duration taken) {
         Objects.requireNonNull(writes.get(outcome)).increment();
         writeLatency.record(taken);
+    }
+
+    @Override
+    public void failed(String sqlState) {
+        Counter ofClass = errors.get(sqlState.substring(0, Math.min(2, sqlState.length())));
+        Objects.requireNonNullElse(ofClass, errors.get(OTHER_CLASS)).increment();
+        if (sqlState.equals(SqlState.DEADLOCK_DETECTED)) {
+            deadlocks.increment();
+        }
     }
 
     @Override

@@ -137,12 +137,13 @@ final class LoadHistory {
         for (Counter counter : registry.find("omnisql.writes").counters()) {
             boolean isDone = "done".equals(counter.getId().getTag("outcome"));
             writes += isDone ? counter.count() : 0;
-            errors += isDone ? 0 : counter.count();
         }
         for (Counter counter : registry.find("omnisql.reads").counters()) {
             boolean isRefused = "refused".equals(counter.getId().getTag("place"));
             reads += isRefused ? 0 : counter.count();
-            errors += isRefused ? counter.count() : 0;
+        }
+        for (Counter counter : registry.find("omnisql.errors").counters()) {
+            errors += counter.count();
         }
         return new Totals(
                 epochMillis, writes, reads, errors, histogram("omnisql.write.latency"), histogram("omnisql.read.wait"));
