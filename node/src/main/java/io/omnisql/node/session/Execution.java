@@ -4,6 +4,7 @@ import io.omnisql.node.replication.Replication;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.session.RequestListener.ReadPlace;
 import io.omnisql.node.session.RequestListener.WriteOutcome;
+import io.omnisql.node.session.backend.BlockJournal;
 import io.omnisql.node.session.backend.KeyedWrite;
 import io.omnisql.node.session.backend.RequestContent;
 import io.omnisql.node.session.backend.Script;
@@ -60,6 +61,9 @@ final class Execution {
     /** The node runs statements of its own, or the client's within a keyed write at this target. */
     private record Calling(@Nullable Target keyed) implements Step {}
 
+    /** The node runs the earlier requests of the block again. */
+    private record Replaying(BlockReplay replay) implements Step {}
+
     /** The request runs. It takes its next part when {@code admission} has completed. */
     private record Running(Exchange exchange, Route.Run route, Future<?> admission) implements Step {}
 
@@ -70,6 +74,7 @@ final class Execution {
     private final Session session;
     private final SessionState state;
     private final ClientOutput output;
+    private final BlockJournal journal;
     private final Replication replication;
     private final Request request;
     private final Effects effects;
@@ -86,6 +91,7 @@ final class Execution {
         this.session = session;
         this.state = session.state();
         this.output = session.output();
+        this.journal = session.journal();
         this.replication = session.shared().replication();
         this.request = request;
         this.transaction = transaction;
@@ -106,6 +112,11 @@ final class Execution {
         if (transaction instanceof Transaction.Block block && block.target().loss() != null) {
             transaction = new Transaction.Lost(false);
             state.rollBack();
+            ClientSettings inBlock = journal.settings();
+            if (inBlock != null && block.status() == 'T' && firstKind() != Kind.ROLLBACK && !isCancelled) {
+                replay(inBlock);
+                return;
+            }
         }
         if (isCancelled) {
             giveUp(Errors.CANCELED);
@@ -127,6 +138,20 @@ final class Execution {
         }
     }
 
+    private void replay(ClientSettings inBlock) {
+        var replay = new BlockReplay(session, inBlock, recovery.mayHaveRun() ? request.executed() : List.of());
+        await(new Replaying(replay), replay.run(), replayed -> {
+            session.shared().listener().get().replayed(replayed.result() instanceof BlockReplay.Continued);
+            switch (replayed.result()) {
+                case BlockReplay.Continued(Target target) -> transaction = new Transaction.Block(target, 'T');
+                case BlockReplay.Abandoned() -> journal.clear();
+                case BlockReplay.Fatal(SqlError error) -> session.end(error);
+            }
+            preparation.restartTimeout();
+            dispatch();
+        });
+    }
+
     /** PostgreSQL answers the COMMIT of a failed block with ROLLBACK, which a client that has seen no error takes for success. */
     private boolean endsLostBlock(boolean isReported) {
         return firstKind() == Kind.ROLLBACK
@@ -136,8 +161,8 @@ final class Execution {
 
     private void endLostBlockWithoutServer() {
         for (Message message : request.messages()) {
-            String statement = message.type() == 'Q' ? "" : message.name();
-            if (statement != null && message.type() != 'E') {
+            String statement = message.changedStatement();
+            if (statement != null) {
                 state.preparedWithoutTarget(statement, message.prepared());
             }
         }
@@ -165,6 +190,7 @@ final class Execution {
             dispatch();
         } else if (transaction instanceof Transaction.Lost) {
             // A failed block takes the place of the lost one, so that PostgreSQL gives its usual answers.
+            journal.clear();
             call(target.call(new Script().add("BEGIN").fail().end(), 1, Preparation.callLimit(run)), failed -> {
                 output.revertReports();
                 transaction = failed.succeeded() ? new Transaction.Block(target, 'E') : transaction;
@@ -196,6 +222,12 @@ final class Execution {
         }
         boolean isHere = !(target.server() instanceof Server.OfTerm primary) || primary.isHere();
         reportRead(run.settings(), isHere ? ReadPlace.HERE : ReadPlace.LEADER);
+        journal.begin(
+                isInBlock(),
+                run.site() == Site.LEADER
+                        && effects.endsInBlock()
+                        && run.settings().replays()
+                        && session.shared().defaults().replays());
         send(begin(run, target), run, request);
     }
 
@@ -237,7 +269,9 @@ final class Execution {
         }
         exchange.pass(part, toTarget);
         if (toTarget.size() > 0) {
-            exchange.target().write(toTarget.take());
+            Buffer bytes = toTarget.take();
+            journal.sent(part, bytes);
+            exchange.target().write(bytes);
         }
     }
 
@@ -313,6 +347,7 @@ final class Execution {
         if (!(step instanceof Running running) || !running.exchange.target().equals(target)) {
             return false;
         }
+        journal.received(frame);
         running.exchange.take(
                 target.site() == Site.STANDBY
                         ? BackendErrors.explained(frame, target.processId(), replication.failureCauses())
@@ -458,6 +493,9 @@ final class Execution {
             reportWrite(exchange.hasFailed() ? WriteOutcome.FAILED : WriteOutcome.DONE);
         }
         char status = exchange.status();
+        if (status != 'I') {
+            journal.end(state.view(null).settings());
+        }
         if (status != 'I' && exchange.effects().has(Kind.COMMIT)) {
             state.committedBeforeBlock();
         }
@@ -539,6 +577,7 @@ final class Execution {
     /** Answers with an error although no PostgreSQL has got the request. Like any error, it aborts an open block. */
     private void refuse(SqlError error) {
         if (transaction instanceof Transaction.Block(Target target, char _)) {
+            journal.clear();
             call(target.call(new Script().fail().end(), 1, Preparation.CALL_MIN), failed -> {
                 output.add(BackendMessage.error(error));
                 end(
@@ -566,6 +605,9 @@ final class Execution {
 
     private void end(Transaction next, boolean isReadyDue, @Nullable String failure) {
         close();
+        if (!(next instanceof Transaction.Block)) {
+            journal.clear();
+        }
         if (failure != null) {
             session.shared().listener().get().failed(failure);
         }
@@ -582,9 +624,11 @@ final class Execution {
         Target target = switch (step) {
             case Running running -> running.exchange.target();
             case Calling calling -> calling.keyed;
-            case Preparing _, Ended _ -> null;
+            case Preparing _, Replaying _, Ended _ -> null;
         };
-        if (preparation.waitsForCluster()) {
+        if (step instanceof Replaying(BlockReplay replay)) {
+            replay.stop();
+        } else if (preparation.waitsForCluster()) {
             dispatch();
         } else if (target != null) {
             Future<Boolean> handled = Stages.within(
@@ -632,7 +676,11 @@ final class Execution {
     }
 
     void close() {
+        Step last = step;
         step = new Ended();
+        if (last instanceof Replaying(BlockReplay replay)) {
+            replay.stop();
+        }
         preparation.stop();
         recovery.stopWatching();
     }

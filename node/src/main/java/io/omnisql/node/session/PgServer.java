@@ -92,10 +92,7 @@ public final class PgServer implements ClientSessions {
         var sockets = new Sockets(vertx, log);
         this.primary = new PrimarySessions(replication, sockets);
         this.registry = new SessionRegistry(replication.self(), settings.clientConnectionsMax());
-        this.shared = new Shared(
-                new Servers(replication, primary, sockets),
-                ClientSettings.defaults(settings.defaultReadLevel(), settings.timeout()),
-                registry);
+        this.shared = new Shared(new Servers(replication, primary, sockets), defaults(settings), registry);
         this.guards = new ClientLogin.Guards(
                 ClientLogin.tlsMode(encryption),
                 encryption == null ? null : new ClientTls(vertx, encryption.certificates(), encryption.clients()),
@@ -106,6 +103,12 @@ public final class PgServer implements ClientSessions {
                 settings.routerSecret(),
                 log);
         replication.onChange(this::clusterChanged);
+    }
+
+    /** A router relies on the locks and snapshots of its transactions in one group while it works in others. */
+    private static ClientSettings defaults(Settings settings) {
+        var defaults = ClientSettings.defaults(settings.defaultReadLevel(), settings.timeout());
+        return settings.routerSecret() == null ? defaults : defaults.with(ClientSettings.REPLAY, "off", defaults);
     }
 
     private void clusterChanged() {

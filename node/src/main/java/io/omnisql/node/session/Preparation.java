@@ -189,7 +189,11 @@ final class Preparation {
 
     /** The time that a server gets for the node's own statements. */
     static Duration callLimit(Route.Run run) {
-        Duration timeout = run.settings().timeout();
+        return callLimit(run.settings());
+    }
+
+    static Duration callLimit(ClientSettings settings) {
+        Duration timeout = settings.timeout();
         return timeout.compareTo(CALL_MIN) > 0 ? timeout : CALL_MIN;
     }
 

@@ -30,6 +30,9 @@ public interface RequestListener {
     /** A client has got an error that ends its request or session. A client can raise any SQLSTATE. */
     default void failed(String sqlState) {}
 
+    /** The node has tried to run a transaction block again whose primary was lost. */
+    default void replayed(boolean hasContinued) {}
+
     /** A session has become pinned. It runs the result when that ends. */
     default Runnable pinned(Pin.Reason reason) {
         return () -> {};

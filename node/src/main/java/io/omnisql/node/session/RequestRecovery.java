@@ -203,7 +203,8 @@ final class RequestRecovery {
                 .map(outcome -> switch (outcome) {
                     case Outcome.Committed(ByteBuffer result, long index) ->
                         committed(lost, answer(result, loss), index);
-                    case Outcome.RolledBack() when session.state().mayHaveWrittenElsewhere() -> new Fail(Errors.UNKNOWN_OUTCOME);
+                    case Outcome.RolledBack()
+                    when session.state().mayHaveWrittenElsewhere() -> new Fail(Errors.UNKNOWN_OUTCOME);
                     case Outcome.RolledBack() -> lost.canBeRepeated() ? new Repeat() : new Fail(Errors.ROLLED_BACK);
                     case Outcome.Unknown() -> new Fail(Errors.UNKNOWN_OUTCOME);
                 });

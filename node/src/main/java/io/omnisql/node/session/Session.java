@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.session.backend.BlockJournal;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Targets;
@@ -78,6 +79,7 @@ final class Session implements Link.Listener, Target.Owner {
     private final Startup startup;
     private final boolean isLocal;
     private final SessionState state;
+    private final BlockJournal journal;
     private final RequestReader reader;
     private final ClientOutput output;
     private final Targets targets;
@@ -98,6 +100,7 @@ final class Session implements Link.Listener, Target.Owner {
         this.isLocal = isLocal;
         var statements = new PreparedStatements(shared.statementMemory());
         this.state = new SessionState(statements, shared.defaults(), shared.code());
+        this.journal = new BlockJournal(statements, shared.journalMemory());
         this.reader = new RequestReader(statements, shared.requestMemory(), shared.defaults());
         this.output = new ClientOutput(client, state, shared.replication());
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
@@ -117,6 +120,10 @@ final class Session implements Link.Listener, Target.Owner {
 
     SessionState state() {
         return state;
+    }
+
+    BlockJournal journal() {
+        return journal;
     }
 
     ClientOutput output() {
@@ -482,6 +489,7 @@ final class Session implements Link.Listener, Target.Owner {
         targets.close(!(last instanceof Busy));
         count(null);
         reader.releaseMemory();
+        journal.clear();
         state.statements().close();
         shared.registry().remove(this);
         client.close();

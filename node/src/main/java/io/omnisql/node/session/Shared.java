@@ -15,6 +15,7 @@ record Shared(
         CodeCache.All code,
         MemoryBudget statementMemory,
         MemoryBudget requestMemory,
+        MemoryBudget journalMemory,
         AtomicReference<RequestListener> listener) {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
@@ -27,6 +28,7 @@ record Shared(
                 new CodeCache.All(),
                 new MemoryBudget(HEAP_BYTES / 6),
                 new MemoryBudget(HEAP_BYTES / 10),
+                new MemoryBudget(HEAP_BYTES / 16),
                 new AtomicReference<>(new RequestListener() {}));
     }
 

@@ -12,6 +12,7 @@ import io.omnisql.node.session.routing.Route.Freshness;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.protocol.Frames;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Set;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 record ThinRequest(
         Session session, PlainRequest request, Transaction transaction, Route.Run run, Target target, long sentNanos) {
+    private static final int READY_BYTES = Frames.HEADER_BYTES + 1;
+
     /** Null if the request needs an {@link Execution}. */
     static @Nullable ThinRequest of(Session session, PlainRequest request, Transaction transaction) {
         Target block = transaction instanceof Transaction.Block open ? open.target() : null;
@@ -75,6 +78,10 @@ record ThinRequest(
                     .encode()
                     .appendBuffer(messages);
         }
+        if (transaction instanceof Transaction.Block) {
+            session.journal().begin(true, true);
+            session.journal().sent(request.statement(), messages);
+        }
         target.pass(messages, this::take);
     }
 
@@ -87,6 +94,8 @@ record ThinRequest(
         state.saw(target.appliedIndex(), false);
         if (transaction instanceof Transaction.Block) {
             state.executedHarmless();
+            session.journal().received(answer.slice(0, answer.length() - READY_BYTES));
+            session.journal().end(run.settings());
         }
         session.shared().listener().get().passedThin();
         session.thinRequestEnded(this, answer);

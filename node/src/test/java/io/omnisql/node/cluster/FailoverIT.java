@@ -55,7 +55,7 @@ class FailoverIT {
     }
 
     @Test
-    void killOfTheLeaderUnderLoadLosesNothingAndFailsNoSingleWrite() throws SQLException {
+    void killOfTheLeaderUnderLoadLosesNothingAndFailsNoWriteAtOtherNodes() throws SQLException {
         try (var load = new CheckedLoad(cluster)) {
             load.awaitProgress("at first");
             TestNode leader = cluster.leader();
@@ -67,19 +67,14 @@ class FailoverIT {
             load.awaitProgress("after it has rejoined");
             load.stopAndCheck();
             assertThat(load.failures())
-                    .filteredOn(failure -> failure.node() != leader.id() && !failure.isInBlock())
-                    .as("errors of single writes at the other nodes")
-                    .isEmpty();
-            assertThat(load.failures())
                     .filteredOn(failure -> failure.node() != leader.id())
-                    .as("errors of transaction blocks at the other nodes")
-                    .allMatch(failure -> failure.sqlState().equals("40001"));
+                    .isEmpty();
         }
     }
 
     @Test
     @Tag("long")
-    void sessionsAtFollowersSurviveTheLeaderButItsOpenTransactionsDoNot() throws SQLException {
+    void sessionsAtFollowersSurviveTheLeaderButItsSnapshotsDoNot() throws SQLException {
         TestNode leader = cluster.leader();
         List<TestNode> followers = cluster.followers();
         String started = "SELECT pg_postmaster_start_time()";
@@ -88,7 +83,7 @@ class FailoverIT {
                 Connection inBlock = followers.getFirst().connect("leader");
                 Connection reader = followers.getLast().connect("local")) {
             execute(idle, "INSERT INTO item VALUES (1)");
-            execute(inBlock, "BEGIN", "INSERT INTO item VALUES (-1)");
+            execute(inBlock, "BEGIN ISOLATION LEVEL REPEATABLE READ", "INSERT INTO item VALUES (-1)");
             cluster.execute("CREATE UNLOGGED TABLE scratch AS SELECT 1");
             cluster.execute("BEGIN", "CREATE TABLE prepared ()", "PREPARE TRANSACTION 'kept'");
             leader.sendIncompleteRecord();
@@ -227,7 +222,8 @@ class FailoverIT {
         TestNode leader = cluster.leader();
         try (Connection counting = leader.connect("leader");
                 Connection hasty = leader.connect("leader")) {
-            execute(counting, "BEGIN", "SELECT 1");
+            execute(counting, "SET omnisql.replay = off", "BEGIN", "SELECT 1");
+            execute(hasty, "SET omnisql.replay = off");
             execute(hasty, "SET synchronous_commit = off", "BEGIN", "INSERT INTO item VALUES (1)");
 
             cluster.isolate(leader.id());

@@ -30,7 +30,7 @@ final class PendingStatement {
      */
     static PendingStatement undecidedCommit(TestCluster cluster, TestNode leader, Connection client, String sql)
             throws SQLException {
-        TestCluster.execute(client, "BEGIN", sql);
+        TestCluster.execute(client, "BEGIN", "SET LOCAL omnisql.replay = off", sql);
         cluster.isolate(leader.id());
         var commit = new PendingStatement(client, "COMMIT");
         leader.awaitInPostgres("count(*) > 0 FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND usename = 'app'");

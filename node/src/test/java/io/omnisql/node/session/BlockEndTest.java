@@ -80,7 +80,7 @@ class BlockEndTest {
         cluster.beginTerm();
         direct("DELETE FROM t; SELECT pg_advisory_unlock_all()");
         List<String> _ = loggedMessages();
-        client = cluster.open(FOLLOWER);
+        client = cluster.open(FOLLOWER, "omnisql.replay=off");
     }
 
     private static void direct(String sql) throws SQLException {
@@ -105,7 +105,8 @@ class BlockEndTest {
                 .until(() -> !TestCluster.query(superuser, "SELECT FROM pg_locks WHERE NOT granted")
                         .isEmpty());
         cluster.endTerm();
-        direct("SELECT pg_terminate_backend(pid, 5000) FROM pg_locks WHERE NOT granted; SELECT pg_advisory_unlock_all()");
+        direct(
+                "SELECT pg_terminate_backend(pid, 5000) FROM pg_locks WHERE NOT granted; SELECT pg_advisory_unlock_all()");
         cluster.beginTerm();
     }
 
@@ -216,8 +217,7 @@ class BlockEndTest {
         cluster.outcome = completedFuture(
                 sql[1].equals("COMMIT")
                         ? COMMITTED
-                        : new Outcome.Committed(
-                                ByteBuffer.wrap(new byte[] {'C', 0, 0, 0, 6, 'I', 0}), 1));
+                        : new Outcome.Committed(ByteBuffer.wrap(new byte[] {'C', 0, 0, 0, 6, 'I', 0}), 1));
         client.run(sql[0]);
 
         failOverDuring(() -> client.start(sql[1]));
@@ -247,7 +247,7 @@ class BlockEndTest {
 
     @Test
     void lostBlockEndsWithoutAServer() throws IOException {
-        try (WireClient own = cluster.open(LEADER)) {
+        try (WireClient own = cluster.open(LEADER, "omnisql.replay=off")) {
             own.run("BEGIN", "SET TIME ZONE 'Asia/Tokyo'", "INSERT INTO t VALUES (1)");
 
             cluster.endTerm();

@@ -73,10 +73,10 @@ class LostAnswerIT {
                 assertThat(large.answer()).contains("E[40003 the write was committed");
                 assertThat(keyed.answer()).isEqualTo("T D[keyed] C[INSERT 0 1] Z[I]");
                 assertThat(undecided.answer()).isEqualTo("T D[undecided] C[INSERT 0 1] Z[I]");
-                assertThat(List.of(block.answer(), savepoint.answer())).containsOnly("C[COMMIT] Z[I]");
-                assertThat(undecidedBlock.answer()).startsWith("E[40001").endsWith("Z[I]");
+                assertThat(List.of(block.answer(), savepoint.answer(), undecidedBlock.answer()))
+                        .containsOnly("C[COMMIT] Z[I]");
                 assertThat(simple.value("SELECT string_agg(v, ' ' ORDER BY v) FROM t"))
-                        .isEqualTo("block keyed large one savepoint simple three two undecided");
+                        .isEqualTo("block keyed large one savepoint simple three two undecided undecided block");
             }
         }
     }

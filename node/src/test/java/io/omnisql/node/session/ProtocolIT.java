@@ -277,7 +277,15 @@ class ProtocolIT {
 
     @Test
     void clientCannotSendTheMessagesOfNodes() {
-        client.send(new Control.Start(false, false, false, false, false, false, Duration.ofSeconds(1), new Control.Watch(Control.Watch.Kind.WRITE, "0".repeat(32)))
+        client.send(new Control.Start(
+                        false,
+                        false,
+                        false,
+                        false,
+                        false,
+                        false,
+                        Duration.ofSeconds(1),
+                        new Control.Watch(Control.Watch.Kind.WRITE, "0".repeat(32)))
                 .encode());
 
         assertThat(client.answer()).startsWith("E[08P01").endsWith("closed");

@@ -16,6 +16,7 @@ import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.postgres.login.ReadLevel;
+import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.server.ClientLog;
 import io.omnisql.postgres.server.CrashReport;
@@ -86,6 +87,11 @@ final class ScriptedCluster implements AutoCloseable {
     private volatile @Nullable Standby standby;
 
     ScriptedCluster(PlainPostgres postgres, @Nullable Encryption encryption) throws SQLException {
+        this(postgres, encryption, null);
+    }
+
+    ScriptedCluster(PlainPostgres postgres, @Nullable Encryption encryption, @Nullable RouterSecret secret)
+            throws SQLException {
         try (Connection superuser = postgres.connectAsSuperuser("postgres")) {
             String folder =
                     TestCluster.query(superuser, "SHOW unix_socket_directories").getFirst();
@@ -94,7 +100,7 @@ final class ScriptedCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new SQLException(e);
         }
-        nodes = List.of(new Node(1, encryption), new Node(2, encryption));
+        nodes = List.of(new Node(1, encryption, secret), new Node(2, encryption, secret));
         restartStandby();
         beginTerm();
     }
@@ -240,7 +246,7 @@ final class ScriptedCluster implements AutoCloseable {
         private final int peerPort;
         private final PgServer server;
 
-        Node(int id, @Nullable Encryption encryption) {
+        Node(int id, @Nullable Encryption encryption, @Nullable RouterSecret secret) {
             this.id = id;
             var settings = new PgServer.Settings(
                     "127.0.0.1",
@@ -249,7 +255,7 @@ final class ScriptedCluster implements AutoCloseable {
                     Duration.ofSeconds(20),
                     CLIENTS_MAX,
                     4,
-                    null,
+                    secret,
                     () -> HbaRules.DEFAULT);
             server = new PgServer(vertx, settings, encryption, this, new ClientLog());
             server.start(List.of(vertx.getOrCreateContext()))

@@ -537,7 +537,7 @@ class ScriptedClusterTest {
 
         @Test
         void openBlockFailsUntilItIsRolledBack() throws Exception {
-            WireClient client = open(FOLLOWER);
+            WireClient client = open(FOLLOWER, "omnisql.replay=off");
             client.run("BEGIN", "INSERT INTO t VALUES (1)", "SET work_mem = '9MB'", "SET TIME ZONE 'Asia/Tokyo'");
 
             failOver();
@@ -553,7 +553,7 @@ class ScriptedClusterTest {
 
         @Test
         void commitOfALostBlockFailsAndRollbackSucceeds() throws Exception {
-            WireClient committing = open(FOLLOWER);
+            WireClient committing = open(FOLLOWER, "omnisql.timeout=200ms");
             WireClient rollingBack = open(FOLLOWER);
             committing.run("BEGIN", "INSERT INTO t VALUES (1)");
             rollingBack.run("BEGIN", "INSERT INTO t VALUES (2)");

@@ -136,7 +136,7 @@ class ThinPathTest {
 
     @ParameterizedTest
     @ValueSource(ints = {LEADER, FOLLOWER})
-    void writeIsThinOnlyInABlockWhichEndsWithItsTerm(int node) throws Exception {
+    void writeIsThinOnlyInABlockWhichRunsAgainInTheNextTerm(int node) throws Exception {
         try (WireClient client = open(node, "leader")) {
             client.exchange(new Parse("write", "UPDATE t SET n = n", List.of()), SYNC);
             assertThat(client.exchange(bind("write"), EXECUTE, SYNC)).isEqualTo("2 C[UPDATE 1] Z[I]");
@@ -146,7 +146,7 @@ class ThinPathTest {
 
             cluster.beginTerm();
 
-            assertThat(read(client, "1")).contains("E[40001").endsWith("Z[E]");
+            assertThat(read(client, "1")).contains("D[6]").endsWith("Z[T]");
         }
     }
 

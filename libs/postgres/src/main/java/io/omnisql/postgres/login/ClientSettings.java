@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param idempotencyKey the key of the next write, or null
  * @param timeout maximum time that a read or a write waits for the cluster
  * @param isPinning whether code with unknown effects pins the session to its server
+ * @param replays whether a transaction block whose primary is lost may run again
  */
 public record ClientSettings(
         ReadLevel readLevel,
@@ -30,7 +31,8 @@ public record ClientSettings(
         Duration maxStaleness,
         @Nullable String idempotencyKey,
         Duration timeout,
-        boolean isPinning) {
+        boolean isPinning,
+        boolean replays) {
     public static final String PREFIX = "omnisql.";
     public static final String READ_LEVEL = "read_level";
     public static final String NOT_BEFORE = "not_before";
@@ -38,13 +40,14 @@ public record ClientSettings(
     public static final String IDEMPOTENCY_KEY = "idempotency_key";
     public static final String TIMEOUT = "timeout";
     public static final String PINNING = "pinning";
+    public static final String REPLAY = "replay";
     /** Read-only for clients: SHOW returns why the session cannot move, or {@code no}. */
     public static final String PINNED = "pinned";
     /** Read-only for clients: SHOW returns an applied index that covers everything the session has written or read. */
     public static final String APPLIED_INDEX = "applied_index";
 
     public static final List<String> NAMES =
-            List.of(READ_LEVEL, NOT_BEFORE, MAX_STALENESS, IDEMPOTENCY_KEY, TIMEOUT, PINNING);
+            List.of(READ_LEVEL, NOT_BEFORE, MAX_STALENESS, IDEMPOTENCY_KEY, TIMEOUT, PINNING, REPLAY);
 
     private static final int KEY_CHARACTERS_MAX = 255;
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
@@ -54,7 +57,7 @@ public record ClientSettings(
 
     /** The settings of a session that has changed none. */
     public static ClientSettings defaults(ReadLevel readLevel, Duration timeout) {
-        return new ClientSettings(readLevel, 0, Duration.ZERO, null, timeout, true);
+        return new ClientSettings(readLevel, 0, Duration.ZERO, null, timeout, true, true);
     }
 
     /** A copy with one setting changed, named without the prefix; null or empty resets it. Throws {@link SqlFailure} if invalid. */
@@ -73,7 +76,8 @@ public record ClientSettings(
                 !name.equals(MAX_STALENESS) ? maxStaleness : value == null ? defaults.maxStaleness : staleness(value),
                 !name.equals(IDEMPOTENCY_KEY) ? idempotencyKey : value == null ? null : key(value),
                 !name.equals(TIMEOUT) ? timeout : value == null ? defaults.timeout : timeout(value),
-                !name.equals(PINNING) ? isPinning : value == null ? defaults.isPinning : pinning(value));
+                !name.equals(PINNING) ? isPinning : value == null ? defaults.isPinning : isOn(name, value),
+                !name.equals(REPLAY) ? replays : value == null ? defaults.replays : isOn(name, value));
     }
 
     /** A combination that satisfies both: the stronger value of each setting. */
@@ -84,7 +88,8 @@ public record ClientSettings(
                 tighter(maxStaleness, other.maxStaleness),
                 idempotencyKey == null ? other.idempotencyKey : idempotencyKey,
                 timeout.compareTo(other.timeout) <= 0 ? timeout : other.timeout,
-                isPinning || other.isPinning);
+                isPinning || other.isPinning,
+                replays && other.replays);
     }
 
     private static Duration tighter(Duration one, Duration other) {
@@ -103,6 +108,7 @@ public record ClientSettings(
             case IDEMPOTENCY_KEY -> idempotencyKey == null ? "" : idempotencyKey;
             case TIMEOUT -> timeout.toMillis() + "ms";
             case PINNING -> isPinning ? "on" : "off";
+            case REPLAY -> replays ? "on" : "off";
             default -> throw new IllegalArgumentException("No setting omnisql." + name);
         };
     }
@@ -127,11 +133,11 @@ public record ClientSettings(
                 .orElseThrow(() -> invalid(READ_LEVEL, value, "Available values: local, leader, linearizable."));
     }
 
-    private static boolean pinning(String value) {
+    private static boolean isOn(String name, String value) {
         return switch (value.toLowerCase(Locale.ROOT)) {
             case "on", "true", "yes", "1" -> true;
             case "off", "false", "no", "0" -> false;
-            default -> throw invalid(PINNING, value, "Available values: on, off.");
+            default -> throw invalid(name, value, "Available values: on, off.");
         };
     }
 

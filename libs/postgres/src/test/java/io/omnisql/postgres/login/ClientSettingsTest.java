@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientSettingsTest {
     private static final ClientSettings DEFAULTS =
-            new ClientSettings(ReadLevel.LOCAL, 0, Duration.ZERO, null, Duration.ofSeconds(20), true);
+            new ClientSettings(ReadLevel.LOCAL, 0, Duration.ZERO, null, Duration.ofSeconds(20), true, true);
 
     private static ClientSettings withBound(String value) {
         return DEFAULTS.with("max_staleness", value, DEFAULTS);

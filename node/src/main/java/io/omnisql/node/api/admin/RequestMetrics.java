@@ -28,6 +28,8 @@ final class RequestMetrics implements RequestListener {
 
     private final Map<String, Counter> errors = new HashMap<>();
     private final Counter deadlocks;
+    private final Counter continuedBlocks;
+    private final Counter abandonedBlocks;
     private final Map<WriteOutcome, Counter> writes = new EnumMap<>(WriteOutcome.class);
     private final Map<ReadLevel, ReadMeters> reads = new EnumMap<>(ReadLevel.class);
     private final Map<Pin.Reason, LongAdder> pinned = new EnumMap<>(Pin.Reason.class);
@@ -46,7 +48,8 @@ final class RequestMetrics implements RequestListener {
         }
         for (String errorClass : (ERROR_CLASSES + " " + OTHER_CLASS).split(" ", 0)) {
             Counter counter = Counter.builder("omnisql.errors")
-                    .description("Errors that this node's clients have got, by the first two characters of the SQLSTATE")
+                    .description(
+                            "Errors that this node's clients have got, by the first two characters of the SQLSTATE")
                     .tag("class", errorClass)
                     .register(registry);
             errors.put(errorClass, counter);
@@ -54,6 +57,8 @@ final class RequestMetrics implements RequestListener {
         deadlocks = Counter.builder("omnisql.deadlocks")
                 .description("Statements of this node's clients that have failed because of a deadlock")
                 .register(registry);
+        continuedBlocks = replays(registry, "continued");
+        abandonedBlocks = replays(registry, "abandoned");
         writeLatency = histogram("omnisql.write.latency", "From a write's arrival until its client gets the result")
                 .register(registry);
         thinRequests = Counter.builder("omnisql.thin.requests")
@@ -70,6 +75,14 @@ final class RequestMetrics implements RequestListener {
         for (ReadLevel level : ReadLevel.values()) {
             reads.put(level, readMeters(registry, level));
         }
+    }
+
+    private static Counter replays(MeterRegistry registry, String outcome) {
+        return Counter.builder("omnisql.replays")
+                .description(
+                        "Transaction blocks of this node's clients that it has tried to run again after a failover")
+                .tag("outcome", outcome)
+                .register(registry);
     }
 
     private static ReadMeters readMeters(MeterRegistry registry, ReadLevel level) {
@@ -106,6 +119,11 @@ final class RequestMetrics implements RequestListener {
         if (sqlState.equals(SqlState.DEADLOCK_DETECTED)) {
             deadlocks.increment();
         }
+    }
+
+    @Override
+    public void replayed(boolean hasContinued) {
+        (hasContinued ? continuedBlocks : abandonedBlocks).increment();
     }
 
     @Override

@@ -61,7 +61,8 @@ final class WatchedWrites {
         if (watch != null) {
             byTransaction.remove(watch.transaction, watch);
             ByteBuffer rest = content.slice(WatchedWrite.ID_CHARS, content.remaining() - WatchedWrite.ID_CHARS);
-            Matcher topLevel = TOP_LEVEL.matcher(rest.remaining() <= TOP_LEVEL_BYTES_MAX ? StandardCharsets.ISO_8859_1.decode(rest.slice()) : "");
+            Matcher topLevel = TOP_LEVEL.matcher(
+                    rest.remaining() <= TOP_LEVEL_BYTES_MAX ? StandardCharsets.ISO_8859_1.decode(rest.slice()) : "");
             boolean isNamed = topLevel.matches();
             watch.transaction = isNamed ? (int) Long.parseLong(topLevel.group(1)) : transaction;
             watch.result = isNamed ? ByteBuffer.allocate(0) : rest;

@@ -310,9 +310,7 @@ public final class SessionState {
      * write to other servers, and a pinned session ends with its server anyway.
      */
     public boolean isCommitTraceable() {
-        return pin() == null
-                && pending.pin() == null
-                && !pending.has(Trait.RESOURCES);
+        return pin() == null && pending.pin() == null && !pending.has(Trait.RESOURCES);
     }
 
     /** Whether the open transaction may have written to a foreign table, whose server commits first. */
@@ -515,6 +513,30 @@ public final class SessionState {
                     last = target;
                     hasLastAllStatements = true;
                 });
+    }
+
+    /** Gives a target that has the session's state the prepared statements with which the recorded block has begun. */
+    public Future<Void> prepareReplay(Target target, BlockJournal journal, Duration limit) {
+        Map<String, Prepared> before = new HashMap<>(statements.all());
+        journal.statementsBefore().forEach((name, definition) -> before.compute(name, (_, _) -> definition));
+        return StateCopy.statements(target, before, limit);
+    }
+
+    /** The recorded block has run again at this target, with the same answers. */
+    public void replayed(Target target, BlockJournal journal, ClientSettings inBlock) {
+        for (String name : journal.statementsBefore().keySet()) {
+            Prepared _ =
+                    target.statements().compute(name, (_, _) -> statements.all().get(name));
+        }
+        List<Statement> executed = journal.executed();
+        executing(executed);
+        Set<Trait> _ = planAtPrimary(executed);
+        executed(target);
+        if (!reportedBeforeBlock.isEmpty()) {
+            pending.add(Trait.SETTINGS);
+        }
+        inTransaction = inBlock;
+        saw(target.appliedIndex(), false);
     }
 
     /** Whether a statement or a function since the last survey is known to change the session. */

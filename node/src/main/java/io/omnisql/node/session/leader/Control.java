@@ -100,7 +100,9 @@ public sealed interface Control {
                     case Start start -> append(out.appendByte((byte) 's'), start);
                     case Applied(long index, OptionalLong version, boolean marksCommits) -> {
                         out.appendByte((byte) 'a').appendLong(index);
-                        yield version.isPresent() ? out.appendLong(version.getAsLong()).appendByte(bits(marksCommits)) : out;
+                        yield version.isPresent()
+                                ? out.appendLong(version.getAsLong()).appendByte(bits(marksCommits))
+                                : out;
                     }
                     case Lost(boolean hadNoEffect, boolean isStalled, Buffer answer) ->
                         out.appendByte((byte) 'l')
@@ -158,7 +160,8 @@ public sealed interface Control {
     }
 
     private static @Nullable Watch watch(Buffer start, String id) {
-        Watch.Kind kind = bit(start, 6) ? Watch.Kind.COMMIT : bit(start, 7) ? Watch.Kind.NOTIFYING_COMMIT : Watch.Kind.WRITE;
+        Watch.Kind kind =
+                bit(start, 6) ? Watch.Kind.COMMIT : bit(start, 7) ? Watch.Kind.NOTIFYING_COMMIT : Watch.Kind.WRITE;
         return id.isEmpty() ? null : new Watch(kind, id);
     }
 

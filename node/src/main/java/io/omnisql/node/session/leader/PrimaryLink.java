@@ -169,7 +169,11 @@ final class PrimaryLink implements Link {
 
     private void forward() {
         boolean hasCopyData = false;
-        while (state != State.CLOSED && admission.isComplete() && !mark.isAsking() && mayTakeNext() && requests.next()) {
+        while (state != State.CLOSED
+                && admission.isComplete()
+                && !mark.isAsking()
+                && mayTakeNext()
+                && requests.next()) {
             if (requests.type() == Control.TYPE) {
                 start((Control.Start) Control.decode(requests));
                 continue;
@@ -406,8 +410,10 @@ final class PrimaryLink implements Link {
             postgres.setPaused(false);
             return;
         }
-        boolean hadNoEffect =
-                running == null || !running.hasReachedPostgres || mark.failure() != null || (watched != null && !watched.mayHaveCommitted());
+        boolean hadNoEffect = running == null
+                || !running.hasReachedPostgres
+                || mark.failure() != null
+                || (watched != null && !watched.mayHaveCommitted());
         Buffer answer = watched == null ? Buffer.buffer(0) : watched.unloggedAnswer();
         end(
                 isSuspected
@@ -449,9 +455,12 @@ final class PrimaryLink implements Link {
             }
             SqlError failure = mark.failure();
             if (failure != null) {
-                // PostgreSQL would answer the COMMIT with ROLLBACK, which a client that has seen no error takes for success.
-                LOG.warnf("A transaction is rolled back, because it could not log its id: sqlstate=%s", failure.sqlState());
-                lose(false);
+                // PostgreSQL would answer the COMMIT with ROLLBACK, which a client that has seen no error takes for
+                // success.
+                LOG.warnf(
+                        "A transaction is rolled back, because it could not log its id: sqlstate=%s",
+                        failure.sqlState());
+                lose(true); // As after a stall, the client's node makes no second attempt.
             } else if (wasAsking) {
                 forward();
             }

@@ -149,7 +149,8 @@ public final class PrimarySessions implements ClientSessions {
     /** Completes when the transactions that are open now have ended. */
     public synchronized CompletionStage<Void> openTransactionsEnded() {
         Set<PrimaryLink> links = tenure == null ? Set.of() : tenure.links();
-        return CompletableFuture.allOf(links.stream().map(PrimaryLink::transactionEnded).toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(
+                links.stream().map(PrimaryLink::transactionEnded).toArray(CompletableFuture[]::new));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.omnisql.node.session.routing;
 
-import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
@@ -40,7 +40,8 @@ public final class BlockEnd {
     }
 
     private static boolean describesParameters(Message message) {
-        return message.type() == 'D' && !Messages.text(message.bytes(), Frames.HEADER_BYTES).startsWith("P");
+        return message.type() == 'D'
+                && !Messages.text(message.bytes(), Frames.HEADER_BYTES).startsWith("P");
     }
 
     private static Buffer empty(char type) {

@@ -18,7 +18,7 @@ public final class MemoryBudget {
     }
 
     /** Counts the bytes as used if they fit. */
-    boolean tryReserve(long bytes) {
+    public boolean tryReserve(long bytes) {
         if (used.addAndGet(bytes) <= bytesMax) {
             return true;
         }
@@ -27,7 +27,7 @@ public final class MemoryBudget {
     }
 
     /** Counts bytes that are in use already, or gives bytes back if the number is negative. */
-    void add(long bytes) {
+    public void add(long bytes) {
         if (bytes != 0) {
             used.addAndGet(bytes);
         }

@@ -38,6 +38,11 @@ public record Message(
         return type == 'Q' || type == 'S' || type == 'F';
     }
 
+    /** The name of the prepared statement that it defines or drops; null if there is none. A Query drops the unnamed one. */
+    public @Nullable String changedStatement() {
+        return type == 'Q' ? "" : type == 'E' ? null : name;
+    }
+
     /** Whether it is CopyData, CopyDone or CopyFail. */
     public boolean isCopy() {
         return isCopy(type);

@@ -7,8 +7,6 @@ import io.omnisql.postgres.sql.Footprint;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.vertx.core.buffer.Buffer;
-import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +21,8 @@ public record PlainRequest(Statement statement, Buffer bytes) {
     private static final Buffer END = FrontendMessage.execute("").appendBuffer(FrontendMessage.SYNC);
     private static final Buffer DESCRIBED_END =
             FrontendMessage.describe('P', "").appendBuffer(END);
-    private static final Request ANY_READ = example(Kind.READ);
-    private static final Request ANY_WRITE = example(Kind.WRITE);
+    private static final Request ANY_READ = Request.running(Kind.READ);
+    private static final Request ANY_WRITE = Request.running(Kind.WRITE);
 
     /** Null unless the bytes are exactly one such request. They must begin with the header of a Bind of this size. */
     static @Nullable PlainRequest of(Buffer bytes, int bindBytes, Function<String, Statement> prepared) {
@@ -55,10 +53,5 @@ public record PlainRequest(Statement statement, Buffer bytes) {
                 && statement.hints().isEmpty()
                 && statement.routines().isEmpty()
                 && statement.names().footprint().equals(Footprint.NONE);
-    }
-
-    private static Request example(Kind kind) {
-        var execute = new Message('E', FrontendMessage.execute(""), "", List.of(Statement.of(kind, Set.of())), null);
-        return Request.of(List.of(execute, Message.plain('S', FrontendMessage.SYNC)), true);
     }
 }

@@ -5,6 +5,7 @@ import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A client's messages up to Sync, Query or FunctionCall. If the client waits for answers earlier, or sends more than the node keeps in
@@ -30,6 +31,12 @@ public record Request(List<Message> messages, boolean isComplete, List<Statement
             }
         }
         return new Request(messages, isComplete, executed, mentioned);
+    }
+
+    /** An example of a request that only runs a statement of this kind, to find the route of others. */
+    public static Request running(Statement.Kind kind) {
+        var execute = new Message('E', FrontendMessage.execute(""), "", List.of(Statement.of(kind, Set.of())), null);
+        return of(List.of(execute, Message.plain('S', FrontendMessage.SYNC)), true);
     }
 
     /** The last message. */

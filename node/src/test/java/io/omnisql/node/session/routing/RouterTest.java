@@ -96,6 +96,7 @@ class RouterTest {
                 Duration.ofSeconds(facts.contains("bounded") ? 1 : 0),
                 facts.contains("key") ? "key" : null,
                 DEFAULTS.timeout(),
+                true,
                 true);
         @Nullable
         Site block = facts.contains("block-at-leader")

@@ -1,0 +1,189 @@
+package io.omnisql.node.session;
+
+import io.omnisql.node.session.backend.BlockJournal;
+import io.omnisql.node.session.backend.Routines;
+import io.omnisql.node.session.backend.Script;
+import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.Target;
+import io.omnisql.node.session.routing.Effects;
+import io.omnisql.node.session.routing.Request;
+import io.omnisql.node.session.wire.Stages;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.sql.Footprint;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.omnisql.postgres.sql.Statement.Trait;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a transaction block whose primary is lost once more, from the {@link BlockJournal}. If the client has seen nothing that the second
+ * run does not show, the block continues. Event loop only.
+ */
+final class BlockReplay {
+    private static final Request BEGIN = Request.running(Kind.BEGIN);
+
+    /** The first successor of a failed leader may not last either. */
+    private static final int LOSSES_MAX = 1;
+
+    private static final Set<Trait> OUTSIDE_THE_BLOCK = Set.of(Trait.SLOT, Trait.FOREIGN_WRITE);
+
+    /**
+     * Whether the block holds something whose meaning equal answers do not cover: a snapshot for later statements, or a lock beyond those
+     * of ordinary reads and writes.
+     */
+    private static final String FIND_HELD = """
+            SELECT true WHERE pg_catalog.current_setting('transaction_isolation') OPERATOR(pg_catalog.!~~) 'read %'
+              OR EXISTS (SELECT FROM pg_catalog.pg_cursor() WHERE name OPERATOR(pg_catalog.<>) '')
+              OR EXISTS (SELECT FROM pg_catalog.pg_lock_status() WHERE pid OPERATOR(pg_catalog.=) pg_catalog.pg_backend_pid()
+                AND (locktype OPERATOR(pg_catalog.=) 'advisory' OR locktype OPERATOR(pg_catalog.=) 'relation'
+                  AND mode OPERATOR(pg_catalog.<>) ALL ('{AccessShareLock, RowShareLock, RowExclusiveLock}'::pg_catalog.text[])))""";
+
+    /** How a replay has ended. */
+    sealed interface Result {}
+
+    /** The block is open at this target. */
+    record Continued(Target target) implements Result {}
+
+    /** The block stays rolled back. */
+    record Abandoned() implements Result {}
+
+    /** The session cannot continue. */
+    record Fatal(SqlError error) implements Result {}
+
+    private final Session session;
+    private final SessionState state;
+    private final BlockJournal journal;
+    private final ClientSettings settings;
+    private final Duration limit;
+    private final List<Statement> repeated;
+    private final Preparation preparation;
+    private final Promise<Result> result = Promise.promise();
+    private @Nullable Target running;
+    private int losses;
+    private boolean isStopped;
+
+    /**
+     * @param settings those of the recorded block
+     * @param interrupted the statements without an answer that the lost primary may have run
+     */
+    BlockReplay(Session session, ClientSettings settings, List<Statement> interrupted) {
+        this.session = session;
+        this.state = session.state();
+        this.journal = session.journal();
+        this.settings = settings;
+        this.limit = Preparation.callLimit(settings);
+        this.repeated =
+                Stream.concat(journal.executed().stream(), interrupted.stream()).toList();
+        var recovery = new RequestRecovery(session, BEGIN, new Effects(false, BEGIN.executed()));
+        this.preparation = new Preparation(session, BEGIN, recovery);
+    }
+
+    /** Waits for a primary, and then for the answers, each at most for the session's timeout. The future never fails. */
+    Future<Result> run() {
+        preparation.requirePrimary();
+        prepare();
+        return result.future();
+    }
+
+    /** Makes it end as soon as the session's targets are free for other requests. */
+    void stop() {
+        isStopped = true;
+        if (running != null || preparation.waitsForCluster()) {
+            abandon();
+        }
+    }
+
+    private void prepare() {
+        var _ = preparation.start(null).onSuccess(prepared -> {
+            switch (prepared) {
+                case Preparation.Fatal(SqlError error) -> result.tryComplete(new Fatal(error));
+                case Preparation.Retry _ when !isStopped -> prepare();
+                case Preparation.Ready ready when !isStopped -> runAt(ready.target());
+                default -> abandon();
+            }
+        });
+    }
+
+    private void runAt(Target target) {
+        running = target;
+        long timer = Stages.schedule(session.loop(), settings.timeout(), () -> session.handle(this::abandon));
+        var _ = state.readCode(target)
+                .compose(_ -> require(staysWithinTheBlock()))
+                .compose(_ -> Routines.callsVolatileBuiltIn(target, repeated, limit))
+                .compose(calls -> require(!calls))
+                .compose(_ -> state.prepareReplay(target, journal, limit))
+                .compose(_ -> send(target))
+                .compose(_ -> holdsOnlyRows(target))
+                .onComplete(replayed -> session.handle(() -> {
+                    session.loop().owner().cancelTimer(timer);
+                    if (replayed.succeeded() && target.loss() == null) {
+                        running = null;
+                        state.replayed(target, journal, settings);
+                        result.tryComplete(new Continued(target));
+                    } else if (target.loss() != null && !isStopped && ++losses <= LOSSES_MAX) {
+                        running = null;
+                        preparation.restartTimeout();
+                        prepare();
+                    } else {
+                        abandon();
+                    }
+                }));
+    }
+
+    private boolean staysWithinTheBlock() {
+        Footprint reached = state.footprintAtPrimary(repeated);
+        return reached.pin() == null && Collections.disjoint(reached.traits(), OUTSIDE_THE_BLOCK);
+    }
+
+    private Future<Void> send(Target target) {
+        Promise<Void> sent = Promise.promise();
+        send(target, journal.entries().iterator(), sent);
+        return sent.future();
+    }
+
+    /** Later requests may depend on earlier answers, so none follows a different one. */
+    private void send(Target target, Iterator<BlockJournal.Entry> entries, Promise<Void> sent) {
+        if (!entries.hasNext()) {
+            sent.complete();
+            return;
+        }
+        BlockJournal.Entry entry = entries.next();
+        var _ = target.call(entry.messages(), 1, limit)
+                .compose(answer -> require(BlockJournal.matches(entry, answer)))
+                .onFailure(sent::fail)
+                .onSuccess(_ -> send(target, entries, sent));
+    }
+
+    private Future<Void> holdsOnlyRows(Target target) {
+        return journal.mayHaveSnapshot()
+                ? target.call(new Script().add(FIND_HELD).end(), 1, limit)
+                        .compose(answer -> require(answer.rows().isEmpty()))
+                : Future.succeededFuture();
+    }
+
+    /** The end of the backend undoes the second run. One that waits for a lock notices that only after a cancel. */
+    private void abandon() {
+        isStopped = true;
+        preparation.stop();
+        Target target = running;
+        running = null;
+        if (target != null) {
+            var _ = target.cancel();
+            target.lose(Target.Loss.UNEXPLAINED);
+        }
+        result.tryComplete(new Abandoned());
+    }
+
+    private static Future<Void> require(boolean condition) {
+        return condition ? Future.succeededFuture() : Future.failedFuture("The block cannot continue");
+    }
+}

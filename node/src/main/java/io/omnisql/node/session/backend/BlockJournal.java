@@ -1,0 +1,218 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.session.routing.MemoryBudget;
+import io.omnisql.node.session.routing.Message;
+import io.omnisql.node.session.routing.Prepared;
+import io.omnisql.node.session.routing.PreparedStatements;
+import io.omnisql.node.session.routing.Request;
+import io.omnisql.postgres.login.ClientSettings;
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.sql.Statement;
+import io.omnisql.postgres.sql.Statement.Kind;
+import io.vertx.core.buffer.Buffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of a session's open transaction block at the primary, with digests of their answers. It forgets a block that is too
+ * large, or that has anything which must not run twice. Event loop only.
+ */
+public final class BlockJournal {
+    /** For the requests of one block. */
+    static final int MEMORY_BYTES_MAX = 1 << 20;
+
+    /** For the answers of one block, whose digests cost time. */
+    static final int ANSWER_BYTES_MAX = 1 << 20;
+
+    private static final int OVERHEAD_BYTES = 256;
+
+    /** The others can end the block, take data that the node does not keep, or change a session in a way that no rollback undoes. */
+    private static final Set<Kind> REPEATABLE =
+            EnumSet.of(Kind.READ, Kind.WRITE, Kind.BEGIN, Kind.SUBTRANSACTION, Kind.SET, Kind.SHOW, Kind.CURSOR);
+
+    /** One answered request, as the leader has got it. */
+    public static final class Entry {
+        private final Buffer messages = Buffer.buffer(0);
+        private final List<Statement> executed = new ArrayList<>(1);
+        private boolean mayTakeSnapshot;
+        private byte[] digest = {};
+
+        /** Its messages, which have one ReadyForQuery as their answer. */
+        public Buffer messages() {
+            return messages;
+        }
+    }
+
+    private final PreparedStatements statements;
+    private final MemoryBudget budget;
+    private final MessageDigest answer = sha256();
+    private final List<Entry> entries = new ArrayList<>();
+    /** How the block has found the prepared statements that it defines or drops. */
+    private final Map<String, @Nullable Prepared> statementsBefore = new HashMap<>();
+
+    /** Those after the last entry; null unless the entries are the whole block. */
+    private @Nullable ClientSettings settings;
+
+    private @Nullable Entry open;
+    private long reservedBytes;
+    private long answerBytes;
+
+    /** The budget is for the journals of all sessions. */
+    public BlockJournal(PreparedStatements statements, MemoryBudget budget) {
+        this.statements = statements;
+        this.budget = budget;
+    }
+
+    /** An attempt at a request begins. It is recorded if it opens a block or continues the recorded one, and is wanted. */
+    public void begin(boolean isInBlock, boolean isWanted) {
+        if (!isInBlock) {
+            clear();
+        }
+        answer.reset();
+        open = isWanted && (!isInBlock || settings != null) ? new Entry() : null;
+    }
+
+    /** A part of the request goes to the leader, with these bytes. */
+    public void sent(Request part, Buffer bytes) {
+        if (open == null) {
+            return;
+        }
+        for (Message message : part.messages()) {
+            String name = message.changedStatement();
+            if (name != null && !statementsBefore.containsKey(name)) {
+                statementsBefore.put(name, statements.all().get(name));
+            }
+        }
+        record(part.executed(), part.mentioned().stream().anyMatch(BlockJournal::mayTakeSnapshot), bytes);
+    }
+
+    /** A request that only runs a prepared query or write goes to the leader, with these bytes. */
+    public void sent(Statement statement, Buffer bytes) {
+        record(List.of(statement), true, bytes);
+    }
+
+    private void record(List<Statement> executed, boolean mayTakeSnapshot, Buffer bytes) {
+        Entry entry = open;
+        // The bytes count twice, because the statements have their words.
+        if (entry == null || !reserve(2L * bytes.length() + OVERHEAD_BYTES * (executed.size() + 1L))) {
+            open = null;
+            return;
+        }
+        entry.messages.appendBuffer(bytes);
+        entry.executed.addAll(executed);
+        entry.mayTakeSnapshot |= mayTakeSnapshot;
+    }
+
+    private boolean reserve(long bytes) {
+        boolean fits = reservedBytes + bytes <= MEMORY_BYTES_MAX && budget.tryReserve(bytes);
+        reservedBytes += fits ? bytes : 0;
+        return fits;
+    }
+
+    /** A frame of the answer has arrived. A suspended portal has a snapshot of its own, and a cancellation would not recur. */
+    public void received(Frames frame) {
+        if (open == null || frame.type() == 'Z' || frame.type() == 'A') {
+            return;
+        }
+        boolean isCancelled = frame.type() == 'E'
+                && frame.isFirst()
+                && BackendMessage.sqlState(frame.bytes()).startsWith("57");
+        if (isCancelled || frame.type() == 's') {
+            open = null;
+        } else {
+            received(frame.bytes());
+        }
+    }
+
+    /** These results have arrived, without ReadyForQuery. */
+    public void received(Buffer results) {
+        answerBytes += open == null ? 0 : results.length();
+        if (answerBytes > ANSWER_BYTES_MAX) {
+            open = null;
+        } else if (open != null) {
+            answer.update(results.getBytes());
+        }
+    }
+
+    /** PostgreSQL has answered the request, and the block is still open, with these settings. */
+    public void end(ClientSettings inBlock) {
+        Entry entry = open;
+        open = null;
+        if (entry != null && inBlock.replays() && entry.executed.stream().allMatch(BlockJournal::isRepeatable)) {
+            entry.digest = answer.digest();
+            entries.add(entry);
+            settings = inBlock;
+        } else {
+            clear();
+        }
+    }
+
+    /** Forgets the block, and gives its memory back. */
+    public void clear() {
+        budget.add(-reservedBytes);
+        reservedBytes = 0;
+        answerBytes = 0;
+        entries.clear();
+        statementsBefore.clear();
+        settings = null;
+        open = null;
+    }
+
+    /** The session's settings at the end of the recorded block; null if no whole block is recorded. */
+    public @Nullable ClientSettings settings() {
+        return settings;
+    }
+
+    /** The answered requests, in order. */
+    public List<Entry> entries() {
+        return List.copyOf(entries);
+    }
+
+    /** The statements that they have run. */
+    public List<Statement> executed() {
+        return entries.stream().flatMap(entry -> entry.executed.stream()).toList();
+    }
+
+    /** Whether the block may have a snapshot. Before that, a query of the node would keep the client from choosing its isolation level. */
+    public boolean mayHaveSnapshot() {
+        return entries.stream().anyMatch(entry -> entry.mayTakeSnapshot);
+    }
+
+    /** Whether this answer to a second run equals the first. */
+    public static boolean matches(Entry entry, Answer second) {
+        MessageDigest digest = sha256();
+        second.messages().forEach(message -> digest.update(message.getBytes()));
+        return !second.isCut() && MessageDigest.isEqual(digest.digest(), entry.digest);
+    }
+
+    Map<String, @Nullable Prepared> statementsBefore() {
+        return statementsBefore;
+    }
+
+    private static boolean isRepeatable(Statement statement) {
+        return REPEATABLE.contains(statement.kind()) || statement.equals(Statement.EMPTY);
+    }
+
+    private static boolean mayTakeSnapshot(Statement statement) {
+        return switch (statement.kind()) {
+            case BEGIN, SUBTRANSACTION, SET, SHOW, SESSION -> false;
+            default -> true;
+        };
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every Java has SHA-256", e);
+        }
+    }
+}
