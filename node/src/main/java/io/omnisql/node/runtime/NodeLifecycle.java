@@ -313,23 +313,25 @@ public final class NodeLifecycle implements AutoCloseable {
 
     /**
      * Moves clients and leadership away. A handover makes all new transactions wait, so it begins only when those that are open now
-     * have ended. The waits for transactions share the drain timeout.
+     * have ended. The waits for transactions share one timeout.
      */
-    void drain(NodeRuntime.Components running, Duration handOverMax) throws InterruptedException {
-        long deadline = System.nanoTime() + parts.config().node().drainTimeout().toNanos();
+    void drain(NodeRuntime.Components running, Duration timeout, Duration handOverMax) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         PgServer server = running.sqlServer();
         server.drain(true);
         if (!server.awaitOpenTransactions(Duration.ofNanos(deadline - System.nanoTime()))) {
-            LOG.warn("Transactions are still open after omnisql.node.drain-timeout");
+            LOG.warnf("The drain waits no longer for open transactions: timeout=%s", timeout);
         }
-        running.handOver().transferLeadership(handOverMax);
-        server.awaitNoSessions(Duration.ofNanos(deadline - System.nanoTime()));
+        if (parts.view().isDraining()) { // It may have been cancelled meanwhile.
+            running.handOver().transferLeadership(handOverMax);
+            server.awaitNoSessions(Duration.ofNanos(deadline - System.nanoTime()));
+        }
     }
 
     private void leave(NodeRuntime.Components running) {
         running.replicator().leave();
         try {
-            drain(running, HAND_OVER_MAX);
+            drain(running, parts.config().node().drainTimeout(), HAND_OVER_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

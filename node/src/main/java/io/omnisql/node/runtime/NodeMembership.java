@@ -19,6 +19,7 @@ import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.cluster.membership.SurvivorCheck;
 import io.omnisql.node.restore.StandbyState;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Executes the requests of the admin API about members and the leader. */
 record NodeMembership(AdministeredNode node) implements MembershipAdmin {
+    private static final Duration DRAIN_MAX = Duration.ofSeconds(20);
+
     @Override
     public MembershipView view() {
         return node.view();
@@ -139,7 +142,7 @@ record NodeMembership(AdministeredNode node) implements MembershipAdmin {
         return node.withComponents(running -> {
             if (drain) {
                 node.lifecycle().awaitStopDelay();
-                node.lifecycle().drain(running, HandOver.TIMEOUT);
+                node.lifecycle().drain(running, DRAIN_MAX, HandOver.TIMEOUT);
             } else {
                 running.sqlServer().drain(false);
             }

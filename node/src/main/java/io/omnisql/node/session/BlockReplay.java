@@ -1,7 +1,6 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.session.backend.BlockJournal;
-import io.omnisql.node.session.backend.Routines;
 import io.omnisql.node.session.backend.Script;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
@@ -34,14 +33,15 @@ final class BlockReplay {
     /** The first successor of a failed leader may not last either. */
     private static final int LOSSES_MAX = 1;
 
-    private static final Set<Trait> OUTSIDE_THE_BLOCK = Set.of(Trait.SLOT, Trait.FOREIGN_WRITE);
+    private static final Set<Trait> OUTSIDE_THE_BLOCK = Set.of(Trait.SLOT, Trait.FOREIGN_WRITE, Trait.IRREVERSIBLE);
 
     /**
      * Whether the block holds something whose meaning equal answers do not cover: a snapshot for later statements, or a lock beyond those
-     * of ordinary reads and writes.
+     * of ordinary reads and writes. A function may also have turned the replay off.
      */
     private static final String FIND_HELD = """
             SELECT true WHERE pg_catalog.current_setting('transaction_isolation') OPERATOR(pg_catalog.!~~) 'read %'
+              OR pg_catalog.lower(pg_catalog.current_setting('omnisql.replay', true)) OPERATOR(pg_catalog.=) ANY ('{off, false, no, 0}'::pg_catalog.text[])
               OR EXISTS (SELECT FROM pg_catalog.pg_cursor() WHERE name OPERATOR(pg_catalog.<>) '')
               OR EXISTS (SELECT FROM pg_catalog.pg_lock_status() WHERE pid OPERATOR(pg_catalog.=) pg_catalog.pg_backend_pid()
                 AND (locktype OPERATOR(pg_catalog.=) 'advisory' OR locktype OPERATOR(pg_catalog.=) 'relation'
@@ -69,6 +69,7 @@ final class BlockReplay {
     private final Promise<Result> result = Promise.promise();
     private @Nullable Target running;
     private int losses;
+    private boolean excludesForeignWrites;
     private boolean isStopped;
 
     /**
@@ -87,11 +88,17 @@ final class BlockReplay {
         this.preparation = new Preparation(session, BEGIN, recovery);
     }
 
-    /** Waits for a primary, and then for the answers, each at most for the session's timeout. The future never fails. */
-    Future<Result> run() {
+    /** Waits for a primary and for its answers, together at most for this time. The future never fails. */
+    Future<Result> run(Duration timeout) {
+        long timer = Stages.schedule(session.loop(), timeout, () -> session.handle(this::stop));
         preparation.requirePrimary();
         prepare();
-        return result.future();
+        return result.future().andThen(_ -> session.loop().owner().cancelTimer(timer));
+    }
+
+    /** Whether the next primary's stored code has shown that the block writes to no foreign table. */
+    boolean excludesForeignWrites() {
+        return excludesForeignWrites;
     }
 
     /** Makes it end as soon as the session's targets are free for other requests. */
@@ -115,23 +122,18 @@ final class BlockReplay {
 
     private void runAt(Target target) {
         running = target;
-        long timer = Stages.schedule(session.loop(), settings.timeout(), () -> session.handle(this::abandon));
         var _ = state.readCode(target)
                 .compose(_ -> require(staysWithinTheBlock()))
-                .compose(_ -> Routines.callsVolatileBuiltIn(target, repeated, limit))
-                .compose(calls -> require(!calls))
                 .compose(_ -> state.prepareReplay(target, journal, limit))
                 .compose(_ -> send(target))
                 .compose(_ -> holdsOnlyRows(target))
                 .onComplete(replayed -> session.handle(() -> {
-                    session.loop().owner().cancelTimer(timer);
                     if (replayed.succeeded() && target.loss() == null) {
                         running = null;
                         state.replayed(target, journal, settings);
                         result.tryComplete(new Continued(target));
                     } else if (target.loss() != null && !isStopped && ++losses <= LOSSES_MAX) {
                         running = null;
-                        preparation.restartTimeout();
                         prepare();
                     } else {
                         abandon();
@@ -141,7 +143,10 @@ final class BlockReplay {
 
     private boolean staysWithinTheBlock() {
         Footprint reached = state.footprintAtPrimary(repeated);
-        return reached.pin() == null && Collections.disjoint(reached.traits(), OUTSIDE_THE_BLOCK);
+        excludesForeignWrites = reached.pin() == null && !reached.traits().contains(Trait.FOREIGN_WRITE);
+        return reached.pin() == null
+                && Collections.disjoint(reached.traits(), OUTSIDE_THE_BLOCK)
+                && repeated.stream().noneMatch(statement -> statement.has(Trait.IRREVERSIBLE));
     }
 
     private Future<Void> send(Target target) {
@@ -165,7 +170,7 @@ final class BlockReplay {
 
     private Future<Void> holdsOnlyRows(Target target) {
         return journal.mayHaveSnapshot()
-                ? target.call(new Script().add(FIND_HELD).end(), 1, limit)
+                ? target.call(new Script().add(FIND_HELD).closePortal().end(), 1, limit)
                         .compose(answer -> require(answer.rows().isEmpty()))
                 : Future.succeededFuture();
     }

@@ -112,9 +112,7 @@ final class Execution {
         if (transaction instanceof Transaction.Block block && block.target().loss() != null) {
             transaction = new Transaction.Lost(false);
             state.rollBack();
-            ClientSettings inBlock = journal.settings();
-            if (inBlock != null && block.status() == 'T' && firstKind() != Kind.ROLLBACK && !isCancelled) {
-                replay(inBlock);
+            if (block.status() == 'T' && startReplay()) {
                 return;
             }
         }
@@ -123,8 +121,8 @@ final class Execution {
         } else if (transaction instanceof Transaction.Lost(boolean isReported) && !endsLostBlock(isReported)) {
             boolean isExplained = isReported && !effects.has(Kind.SUBTRANSACTION);
             fail(
-                    isExplained ? Errors.IN_FAILED_BLOCK : Errors.ROLLED_BACK,
-                    firstKind() != Kind.COMMIT || effects.endsInBlock(),
+                    isExplained ? Errors.IN_FAILED_BLOCK : recovery.errorFor(Errors.ROLLED_BACK),
+                    leavesBlockFailed(),
                     isReadyDue());
         } else if (!state.statements().hasRoom() && request.definesStatement()) {
             refuse(Errors.TOO_MANY_STATEMENTS);
@@ -138,25 +136,54 @@ final class Execution {
         }
     }
 
-    private void replay(ClientSettings inBlock) {
+    /** Returns false if the block must stay rolled back. */
+    private boolean startReplay() {
+        ClientSettings inBlock = journal.settings();
+        if (inBlock == null
+                || isCancelled
+                || rollsBackFirst()
+                || recovery.mayQueryHaveWritten() // After the end of the block.
+                || journal.needsPortal(request)
+                || !(preparation.route(request, Site.LEADER) instanceof Route.Run run
+                        && run.settings().replays())) {
+            return false;
+        }
         var replay = new BlockReplay(session, inBlock, recovery.mayHaveRun() ? request.executed() : List.of());
-        await(new Replaying(replay), replay.run(), replayed -> {
-            session.shared().listener().get().replayed(replayed.result() instanceof BlockReplay.Continued);
-            switch (replayed.result()) {
-                case BlockReplay.Continued(Target target) -> transaction = new Transaction.Block(target, 'T');
-                case BlockReplay.Abandoned() -> journal.clear();
-                case BlockReplay.Fatal(SqlError error) -> session.end(error);
-            }
-            preparation.restartTimeout();
-            dispatch();
-        });
+        await(
+                new Replaying(replay),
+                replay.run(inBlock.strongerOf(run.settings()).timeout()),
+                replayed -> {
+                    session.shared().listener().get().replayed(replayed.result() instanceof BlockReplay.Continued);
+                    if (replay.excludesForeignWrites()) {
+                        recovery.excludeForeignWrites();
+                    }
+                    switch (replayed.result()) {
+                        case BlockReplay.Continued(Target target) -> transaction = new Transaction.Block(target, 'T');
+                        case BlockReplay.Abandoned() -> journal.clear();
+                        case BlockReplay.Fatal(SqlError error) -> session.end(error);
+                    }
+                    preparation.restartTimeout();
+                    dispatch();
+                });
+        return true;
     }
 
     /** PostgreSQL answers the COMMIT of a failed block with ROLLBACK, which a client that has seen no error takes for success. */
     private boolean endsLostBlock(boolean isReported) {
+        Kind first = firstKind();
+        return rollsBackFirst() || (isReported && (first == Kind.ROLLBACK || first == Kind.COMMIT || first == null));
+    }
+
+    /** A client that only prepares a ROLLBACK may still commit. */
+    private boolean rollsBackFirst() {
         return firstKind() == Kind.ROLLBACK
-                || (isReported
-                        && (firstKind() == Kind.COMMIT || request.mentioned().isEmpty()));
+                && !request.executed().isEmpty()
+                && request.executed().getFirst().kind() == Kind.ROLLBACK;
+    }
+
+    /** Whether the client's block is still open, and failed, after an error for this request. A COMMIT ends it even then. */
+    private boolean leavesBlockFailed() {
+        return isInBlock() && (firstKind() != Kind.COMMIT || effects.endsInBlock());
     }
 
     private void endLostBlockWithoutServer() {
@@ -524,6 +551,9 @@ final class Execution {
                 case RequestRecovery.Replay(Buffer answer, long index) -> {
                     output.discard();
                     state.forgetAnswers(); // What the transaction has changed in the session is committed too.
+                    if (state.dropLocalReports()) {
+                        output.revertReports();
+                    }
                     recovery.stopWatching();
                     play(announced(exchange.target()), List.of(answer), index);
                 }
@@ -587,7 +617,7 @@ final class Execution {
             });
         } else {
             usesKey |= effects.mayCommit() && !isInBlock();
-            fail(error, isInBlock(), isReadyDue());
+            fail(error, leavesBlockFailed(), isReadyDue());
         }
     }
 

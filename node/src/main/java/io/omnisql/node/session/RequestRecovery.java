@@ -54,7 +54,9 @@ final class RequestRecovery {
     private enum Doubt {
         NONE,
         QUERY_WROTE,
-        KEY_COMMITTED
+        KEY_COMMITTED,
+        /** A COMMIT is rolled back here, but code that the node has not read may have written to a foreign table. */
+        UNREAD_CODE
     }
 
     private final Session session;
@@ -193,7 +195,9 @@ final class RequestRecovery {
 
     /** The error for a request that is given up for this reason. It must not deny a write that a lost attempt may have committed. */
     SqlError errorFor(SqlError reason) {
-        boolean mayHaveCommitted = doubt == Doubt.KEY_COMMITTED || (mayQueryHaveWritten() && effects.callsRoutines());
+        boolean mayHaveCommitted = doubt == Doubt.KEY_COMMITTED
+                || doubt == Doubt.UNREAD_CODE
+                || (mayQueryHaveWritten() && effects.callsRoutines());
         return mayHaveCommitted ? Errors.UNKNOWN_OUTCOME : reason;
     }
 
@@ -203,11 +207,24 @@ final class RequestRecovery {
                 .map(outcome -> switch (outcome) {
                     case Outcome.Committed(ByteBuffer result, long index) ->
                         committed(lost, answer(result, loss), index);
-                    case Outcome.RolledBack()
-                    when session.state().mayHaveWrittenElsewhere() -> new Fail(Errors.UNKNOWN_OUTCOME);
-                    case Outcome.RolledBack() -> lost.canBeRepeated() ? new Repeat() : new Fail(Errors.ROLLED_BACK);
+                    case Outcome.RolledBack() -> rolledBack(lost);
                     case Outcome.Unknown() -> new Fail(Errors.UNKNOWN_OUTCOME);
                 });
+    }
+
+    private Verdict rolledBack(Exchange lost) {
+        if (session.state().mayHaveWrittenElsewhere()) {
+            return new Fail(Errors.UNKNOWN_OUTCOME);
+        }
+        if (watchKind != Watch.Kind.WRITE && session.state().hasUnreadCode()) {
+            doubt = Doubt.UNREAD_CODE;
+        }
+        return lost.canBeRepeated() ? new Repeat() : new Fail(errorFor(Errors.ROLLED_BACK));
+    }
+
+    /** The block's code has been read, and writes to no foreign table. */
+    void excludeForeignWrites() {
+        doubt = doubt == Doubt.UNREAD_CODE ? Doubt.NONE : doubt;
     }
 
     private @Nullable Buffer answer(ByteBuffer logged, Loss loss) {

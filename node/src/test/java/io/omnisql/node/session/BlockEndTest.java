@@ -26,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** COMMIT and ROLLBACK around a failover. */
@@ -81,6 +82,7 @@ class BlockEndTest {
         direct("DELETE FROM t; SELECT pg_advisory_unlock_all()");
         List<String> _ = loggedMessages();
         client = cluster.open(FOLLOWER, "omnisql.replay=off");
+        client.run("TABLE t"); // The node reads the stored code of this term.
     }
 
     private static void direct(String sql) throws SQLException {
@@ -193,6 +195,52 @@ class BlockEndTest {
         assertThat(answerWithoutNotices()).isEqualTo("1 2 n C[COMMIT] Z[I]");
         client.run("BEGIN");
         assertThat(client.exchange(bind("end"), EXECUTE, SYNC)).isEqualTo("2 C[COMMIT] Z[I]");
+    }
+
+    @Test
+    void sessionSurvivesADecidedCommitWithLocalSettingsThatPostgresReports() throws SQLException {
+        cluster.outcome = completedFuture(COMMITTED);
+        client.run("BEGIN", "SET LOCAL TIME ZONE 'Asia/Tokyo'", GATED);
+
+        failOverDuring(() -> client.start("COMMIT"));
+
+        assertThat(answerWithoutNotices()).isEqualTo("S[TimeZone UTC] C[COMMIT] Z[I]");
+        assertThat(client.value("SHOW TimeZone")).isEqualTo("UTC");
+    }
+
+    @Test
+    void commitOfADeferrableBlockWithoutAQueryDoesNotWaitForASnapshot() throws IOException {
+        try (WireClient writer = cluster.open(LEADER)) {
+            writer.run("BEGIN ISOLATION LEVEL SERIALIZABLE", "INSERT INTO t VALUES (1)");
+
+            client.run("BEGIN ISOLATION LEVEL SERIALIZABLE READ ONLY DEFERRABLE", "COMMIT");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"on, foreign, E[40003", "off, foreign, E[40003", "on, local, C[COMMIT]"})
+    void codeThatIsNewToTheNodeIsCheckedForForeignWrites(String replay, String kind, String answer)
+            throws SQLException {
+        String table = "newer" + cluster.catalogVersion.get();
+        client.run("SET omnisql.replay = " + replay, "BEGIN");
+        postgres.execute("CREATE VIEW " + table + " AS TABLE " + (kind.equals("foreign") ? "remote" : "gated"));
+        cluster.catalogVersion.incrementAndGet();
+        client.run("INSERT INTO " + table + " VALUES (1)");
+
+        failOverDuring(() -> client.start("COMMIT"));
+
+        assertThat(answerWithoutNotices()).startsWith(answer);
+    }
+
+    @Test
+    void preparingARollbackDoesNotHideTheLossOfTheBlock() {
+        client.run("BEGIN", "INSERT INTO t VALUES (1)");
+        cluster.beginTerm();
+
+        assertThat(client.exchange(new Parse("undo", "ROLLBACK", List.of()), SYNC))
+                .startsWith("E[40001");
+        assertThat(client.exchange(new Parse("undo", "ROLLBACK", List.of()), SYNC))
+                .isEqualTo("1 Z[E]");
     }
 
     @Test

@@ -60,7 +60,7 @@ class BlockReplayTest {
         cluster = new ScriptedCluster(postgres, null);
         superuser = postgres.connectAsSuperuser(TestCluster.DATABASE);
         direct(
-                "CREATE EXTENSION postgres_fdw; GRANT USAGE ON FOREIGN DATA WRAPPER postgres_fdw TO app; ALTER ROLE app REPLICATION");
+                "CREATE EXTENSION postgres_fdw; GRANT USAGE ON FOREIGN DATA WRAPPER postgres_fdw TO app; ALTER ROLE app REPLICATION; GRANT pg_execute_server_program TO app");
         postgres.execute("""
                 CREATE TABLE account (id int PRIMARY KEY, balance int);
                 CREATE TABLE entry (id serial, n int);
@@ -70,6 +70,10 @@ class BlockReplayTest {
                 CREATE FUNCTION take_turn() RETURNS void LANGUAGE sql AS 'SELECT pg_advisory_xact_lock(7)';
                 CREATE FUNCTION dynamic() RETURNS void LANGUAGE plpgsql AS $$BEGIN EXECUTE 'SELECT 1'; END$$;
                 CREATE FUNCTION enter() RETURNS text LANGUAGE sql AS $$SELECT set_config('app.tenant', 'b', false)$$;
+                CREATE FUNCTION book() RETURNS void LANGUAGE sql AS 'INSERT INTO entry (n) VALUES (1)';
+                CREATE FUNCTION rewind() RETURNS bigint LANGUAGE sql AS $$SELECT setval('entry_id_seq', 1000)$$;
+                CREATE FUNCTION guard() RETURNS void LANGUAGE plpgsql AS 'BEGIN SET LOCAL omnisql.replay = off; END';
+                CREATE FUNCTION evict() RETURNS void LANGUAGE plpgsql AS 'BEGIN PERFORM pg_terminate_backend(1) WHERE false; END';
                 CREATE VIEW consuming AS SELECT FROM pg_logical_slot_get_changes('feed', NULL, NULL) WHERE false;
                 CREATE SERVER far FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '127.0.0.1', port '%d', dbname 'omnisql');
                 CREATE USER MAPPING FOR app SERVER far OPTIONS (user 'app', password '%s');
@@ -259,6 +263,12 @@ class BlockReplayTest {
                 "SELECT exclude()",
                 "LOCK other IN ACCESS SHARE MODE",
                 "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE false",
+                "SELECT evict()",
+                "SELECT setval('entry_id_seq', 1000)",
+                "SELECT rewind()",
+                "COPY other TO PROGRAM 'cat >/dev/null'",
+                "SELECT set_config('omnisql.replay', 'off', true)",
+                "SELECT guard()",
                 "TABLE consuming",
                 "INSERT INTO remote VALUES (5)",
                 "/* omnisql: replay=off */ SELECT 1",
@@ -273,6 +283,87 @@ class BlockReplayTest {
         cluster.beginTerm();
 
         assertRolledBack();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "PREPARE p AS SELECT 1; EXECUTE p; DEALLOCATE p",
+                "EXECUTE kept; DEALLOCATE kept; PREPARE kept AS SELECT 2",
+                "EXECUTE kept; DEALLOCATE ALL",
+                "SELECT gen_random_uuid() IS NULL, timeofday() IS NULL, random_normal() IS NULL, pg_sleep_for('1 ms')",
+                "SELECT nextval('entry_id_seq') > 0, pg_notify('news', '')",
+                "COPY account TO STDOUT"
+            })
+    void blockWithHarmlessStatementsContinues(String sql) {
+        client.run("PREPARE kept AS SELECT 1", "BEGIN", sql, DEBIT);
+
+        cluster.beginTerm();
+
+        assertThat(client.query("COMMIT")).isEqualTo(COMMITTED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unnamedPortalThatHasMoreToRunIsNotReplayedUnlessTheClientIsDoneWithIt(boolean isSuspended) {
+        Runnable leavePortal = () -> {
+            client.run("BEGIN");
+            client.exchange(
+                    new Parse("", isSuspended ? "SELECT generate_series(1, 2)" : DEBIT, List.of()), bind(""), SYNC);
+            if (isSuspended) {
+                client.exchange(new Execute("", 1), SYNC);
+            }
+            cluster.beginTerm();
+        };
+
+        leavePortal.run();
+        assertThat(client.exchange(EXECUTE, SYNC)).startsWith("E[40001");
+
+        client.run("ROLLBACK");
+        leavePortal.run();
+        assertThat(client.prepared("COMMIT")).endsWith(COMMITTED);
+    }
+
+    @Test
+    void hintOfTheRequestThatMeetsTheFailoverCounts() {
+        client.run("BEGIN", DEBIT);
+        cluster.beginTerm();
+        assertThat(client.query("/* omnisql: replay=off */ COMMIT")).startsWith("E[40001");
+
+        client.run("SET omnisql.timeout = '1h'", "BEGIN", DEBIT);
+        cluster.endTerm();
+        assertThat(client.query("/* omnisql: timeout=100ms */ COMMIT")).startsWith("E[40001");
+    }
+
+    @Test
+    void queryAfterTheEndOfTheBlockInTheSameRequestDoesNotRunAgain() throws SQLException {
+        client.run("BEGIN", DEBIT);
+        direct("BEGIN; LOCK entry");
+        client.start("SELECT 1; ROLLBACK; SELECT book()");
+        awaitBlocked(1);
+
+        cluster.beginTerm();
+        direct("COMMIT");
+
+        assertThat(client.answer()).contains("E[40003");
+        await().atMost(TestCluster.TIMEOUT)
+                .until(() -> value("SELECT count(*) FROM entry").equals("1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"autosave=never", "autosave=always&cleanupSavepoints=true", "preferQueryMode=simple"})
+    void jdbcContinuesAtEachStep(String option) throws SQLException {
+        try (Connection jdbc = cluster.jdbc(option, "prepareThreshold=2");
+                var debit = jdbc.prepareStatement("UPDATE account SET balance = balance - ?")) {
+            jdbc.setAutoCommit(false);
+            debit.setInt(1, 1);
+            for (int step = 0; step < 4; step++) {
+                debit.executeUpdate();
+                cluster.beginTerm();
+            }
+            jdbc.commit();
+        }
+        assertThat(value("SELECT balance FROM account")).isEqualTo("96");
     }
 
     @Test
@@ -298,10 +389,8 @@ class BlockReplayTest {
     }
 
     @Test
-    void suspendedPortalCopyAndLargeRequestsAreNotReplayed() throws SQLException {
+    void copyAndLargeRequestsAreNotReplayed() throws SQLException {
         List<Runnable> steps = List.of(
-                () -> client.exchange(
-                        new Parse("", "SELECT generate_series(1, 2)", List.of()), bind(""), new Execute("", 1), SYNC),
                 () -> {
                     client.start("COPY entry (n) FROM STDIN");
                     client.exchange(new CopyData(new byte[] {'1', '\n'}), new CopyDone());
@@ -327,19 +416,19 @@ class BlockReplayTest {
         assertRolledBack();
     }
 
-    @Test
-    void replayThatWaitsForALockCanBeCancelled() throws IOException, SQLException {
+    @ParameterizedTest
+    @CsvSource({"TABLE other, Z[E]", "COMMIT, Z[I]"})
+    void replayThatWaitsForALockCanBeCancelled(String sql, String status) throws IOException, SQLException {
         client.run("BEGIN", DEBIT);
         cluster.beginTerm();
         direct("BEGIN; " + DEBIT);
-        client.start("TABLE other");
+        client.start(sql);
         awaitBlocked(1);
 
         WireClient.cancel(cluster.port(FOLLOWER), client.key());
 
-        assertThat(client.answer()).startsWith("E[57014").endsWith("Z[E]");
+        assertThat(client.answer()).startsWith("E[57014").endsWith(status);
         awaitBlocked(0);
-        assertThat(client.query("COMMIT")).isEqualTo("C[ROLLBACK] Z[I]");
     }
 
     @ParameterizedTest

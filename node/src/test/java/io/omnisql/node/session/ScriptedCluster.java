@@ -26,6 +26,7 @@ import io.omnisql.testkit.FreePorts;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -141,13 +142,13 @@ final class ScriptedCluster implements AutoCloseable {
     void endTerm() {
         primary = null;
         known = null;
-        listeners.forEach(Runnable::run);
+        changed();
     }
 
     /** Ends the term. Both nodes still name it. */
     void endTermUnnoticed() {
         primary = null;
-        listeners.forEach(Runnable::run);
+        changed();
     }
 
     /** Ends the term, and begins another one that both nodes know. */
@@ -159,18 +160,28 @@ final class ScriptedCluster implements AutoCloseable {
     /** Ends the term, and begins another one. The follower still names the earlier term. */
     void beginTermUnnoticed() {
         primary = new ScriptedPrimary(new Term(new NodeId(1), terms.incrementAndGet()));
-        listeners.forEach(Runnable::run);
+        changed();
     }
 
     /** Replaces the follower's standby. */
     void restartStandby() {
         standby = () -> socket;
-        listeners.forEach(Runnable::run);
+        changed();
     }
 
     void announceTerm() {
         known = primary().term();
+        changed();
+    }
+
+    /** Returns when the sessions know. Otherwise one could still commit at a primary whose outcomes the test has already scripted. */
+    private void changed() {
         listeners.forEach(Runnable::run);
+        for (Node node : nodes) {
+            var handled = new CompletableFuture<Void>();
+            node.loop.runOnContext(_ -> handled.complete(null));
+            handled.join();
+        }
     }
 
     @Override
@@ -243,6 +254,7 @@ final class ScriptedCluster implements AutoCloseable {
     private final class Node implements Replication, FailureCauses {
         private final int id;
         private final int port = FreePorts.next();
+        private final Context loop = vertx.getOrCreateContext();
         private final int peerPort;
         private final PgServer server;
 
@@ -258,9 +270,7 @@ final class ScriptedCluster implements AutoCloseable {
                     secret,
                     () -> HbaRules.DEFAULT);
             server = new PgServer(vertx, settings, encryption, this, new ClientLog());
-            server.start(List.of(vertx.getOrCreateContext()))
-                    .toCompletableFuture()
-                    .join();
+            server.start(List.of(loop)).toCompletableFuture().join();
             peerPort = vertx.createNetServer()
                     .connectHandler(server::acceptRelayed)
                     .listen(0, "127.0.0.1")

@@ -79,6 +79,7 @@ public final class Classifier {
         QUERY,
         INTO,
         FROM,
+        STDOUT,
         ANALYZE,
         HOLD,
         AS,
@@ -165,6 +166,7 @@ public final class Classifier {
             }
         }
         Kind kind = kind();
+        mark(Trait.IRREVERSIBLE, kind == Kind.READ && head(0).equals("copy") && !clauses.contains(Clause.STDOUT));
         mark(Trait.TRANSACTION_IDS, idCalls > 0 && evaluatesExpressions(kind));
         if (kind == Kind.SET || kind == Kind.SHOW) {
             return setting(kind, hints, start);
@@ -265,6 +267,7 @@ public final class Classifier {
             case "select" -> clauses.add(Clause.QUERY);
             case "into" -> mark(Clause.INTO, !previous.equals("insert") && !previous.equals("merge"));
             case "from" -> mark(Clause.FROM, depth == 0 && head(0).equals("copy"));
+            case "stdout" -> mark(Clause.STDOUT, depth == 0 && previous.equals("to"));
             case "analyze", "analyse" -> mark(Clause.ANALYZE, head(0).equals("explain"));
             case "hold" -> mark(Clause.HOLD, previous.equals("with"));
             case "temp", "temporary" -> mark(Trait.RESOURCES, isTemporaryObject());

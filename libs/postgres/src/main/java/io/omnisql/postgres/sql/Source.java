@@ -108,6 +108,7 @@ final class Source {
             case "listen" -> Footprint.of(Trait.RESOURCES);
             case "unlisten", "discard", "drop" -> Footprint.of(Trait.RELEASES);
             case "prepare", "deallocate", "do" -> Footprint.of(Reason.DYNAMIC_SQL);
+            case "copy" -> Footprint.of(Trait.IRREVERSIBLE);
             case "load" -> Footprint.of(Reason.FOREIGN_CODE);
             default -> Footprint.NONE;
         };

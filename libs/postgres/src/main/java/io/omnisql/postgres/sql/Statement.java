@@ -141,7 +141,9 @@ public record Statement(
         /** PREPARE TRANSACTION. */
         TWO_PHASE,
         /** It may write to a foreign table, whose server commits before this one. */
-        FOREIGN_WRITE
+        FOREIGN_WRITE,
+        /** It may have an effect that no rollback undoes and that must not recur, as setval and pg_terminate_backend do. */
+        IRREVERSIBLE
     }
 
     /** A statement without names. */

@@ -146,6 +146,8 @@ public final class StoredCode {
             functions.put(name, Footprint.of(Reason.FOREIGN_CODE));
         }
         functions.put("postgres_fdw_handler", Footprint.of(Trait.FOREIGN_WRITE));
+        functions.put(
+                "irreversible", Footprint.of(Trait.IRREVERSIBLE)); // Stands for the functions that the catalog names.
         functions.put("set_limit", Footprint.of(Trait.SETTINGS));
         return Map.copyOf(functions);
     }

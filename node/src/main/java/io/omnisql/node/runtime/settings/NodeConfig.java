@@ -98,7 +98,7 @@ public interface NodeConfig {
         @WithDefault("0s")
         Duration stopDelay();
 
-        /** How long a stop or a drain waits for open transactions. */
+        /** How long a stop waits for open transactions. */
         @WithDefault("20s")
         Duration drainTimeout();
     }

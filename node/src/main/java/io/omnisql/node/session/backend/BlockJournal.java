@@ -35,14 +35,17 @@ public final class BlockJournal {
     private static final int OVERHEAD_BYTES = 256;
 
     /** The others can end the block, take data that the node does not keep, or change a session in a way that no rollback undoes. */
-    private static final Set<Kind> REPEATABLE =
-            EnumSet.of(Kind.READ, Kind.WRITE, Kind.BEGIN, Kind.SUBTRANSACTION, Kind.SET, Kind.SHOW, Kind.CURSOR);
+    private static final Set<Kind> REPEATABLE = EnumSet.of(
+            Kind.READ, Kind.WRITE, Kind.BEGIN, Kind.SUBTRANSACTION, Kind.SET, Kind.SHOW, Kind.CURSOR, Kind.PREPARE);
 
     /** One answered request, as the leader has got it. */
     public static final class Entry {
         private final Buffer messages = Buffer.buffer(0);
         private final List<Statement> executed = new ArrayList<>(1);
         private boolean mayTakeSnapshot;
+        /** Whether the unnamed portal has more to run afterwards. */
+        private boolean leavesPortal;
+
         private byte[] digest = {};
 
         /** Its messages, which have one ReadyForQuery as their answer. */
@@ -78,6 +81,9 @@ public final class BlockJournal {
         }
         answer.reset();
         open = isWanted && (!isInBlock || settings != null) ? new Entry() : null;
+        if (open != null) {
+            open.leavesPortal = hasPortal();
+        }
     }
 
     /** A part of the request goes to the leader, with these bytes. */
@@ -86,16 +92,30 @@ public final class BlockJournal {
             return;
         }
         for (Message message : part.messages()) {
-            String name = message.changedStatement();
-            if (name != null && !statementsBefore.containsKey(name)) {
-                statementsBefore.put(name, statements.all().get(name));
+            remember(message.changedStatement());
+            open.leavesPortal = message.usesUnnamedPortal() ? message.type() == 'B' : open.leavesPortal;
+        }
+        for (Statement statement : part.executed()) {
+            if (statement.kind() == Kind.SESSION && statement.name().equals("all")) {
+                statements.all().keySet().forEach(this::remember);
+            } else if (statement.kind() == Kind.SESSION || statement.kind() == Kind.PREPARE) {
+                remember(statement.name());
             }
         }
         record(part.executed(), part.mentioned().stream().anyMatch(BlockJournal::mayTakeSnapshot), bytes);
     }
 
+    private void remember(@Nullable String name) {
+        if (name != null && !statementsBefore.containsKey(name)) {
+            statementsBefore.put(name, statements.all().get(name));
+        }
+    }
+
     /** A request that only runs a prepared query or write goes to the leader, with these bytes. */
     public void sent(Statement statement, Buffer bytes) {
+        if (open != null) {
+            open.leavesPortal = false;
+        }
         record(List.of(statement), true, bytes);
     }
 
@@ -117,7 +137,7 @@ public final class BlockJournal {
         return fits;
     }
 
-    /** A frame of the answer has arrived. A suspended portal has a snapshot of its own, and a cancellation would not recur. */
+    /** A frame of the answer has arrived. A cancellation would not recur. */
     public void received(Frames frame) {
         if (open == null || frame.type() == 'Z' || frame.type() == 'A') {
             return;
@@ -125,7 +145,8 @@ public final class BlockJournal {
         boolean isCancelled = frame.type() == 'E'
                 && frame.isFirst()
                 && BackendMessage.sqlState(frame.bytes()).startsWith("57");
-        if (isCancelled || frame.type() == 's') {
+        open.leavesPortal |= frame.type() == 's';
+        if (isCancelled) {
             open = null;
         } else {
             received(frame.bytes());
@@ -171,6 +192,20 @@ public final class BlockJournal {
         return settings;
     }
 
+    /** Whether the client may still need the unnamed portal, with its snapshot, although this is its next request. */
+    public boolean needsPortal(Request next) {
+        return hasPortal()
+                && next.messages().stream()
+                        .filter(Message::usesUnnamedPortal)
+                        .findFirst()
+                        .map(message -> message.type() == 'E')
+                        .orElse(true);
+    }
+
+    private boolean hasPortal() {
+        return !entries.isEmpty() && entries.getLast().leavesPortal;
+    }
+
     /** The answered requests, in order. */
     public List<Entry> entries() {
         return List.copyOf(entries);
@@ -198,7 +233,9 @@ public final class BlockJournal {
     }
 
     private static boolean isRepeatable(Statement statement) {
-        return REPEATABLE.contains(statement.kind()) || statement.equals(Statement.EMPTY);
+        boolean isEmptyOrDeallocate =
+                statement.kind() == Kind.SESSION && statement.traits().isEmpty();
+        return REPEATABLE.contains(statement.kind()) || isEmptyOrDeallocate;
     }
 
     private static boolean mayTakeSnapshot(Statement statement) {

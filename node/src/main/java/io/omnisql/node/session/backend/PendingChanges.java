@@ -26,6 +26,7 @@ final class PendingChanges {
     private final Words.Builder running = new Words.Builder();
     private final Words.Builder deferred = new Words.Builder();
     private @Nullable Pin pin;
+    private boolean hasReport;
     private boolean hasCall;
     private boolean hasQuery;
     private boolean isCommitted;
@@ -58,7 +59,18 @@ final class PendingChanges {
     }
 
     boolean has(Trait trait) {
-        return traits.contains(trait);
+        return traits.contains(trait) || (trait == Trait.SETTINGS && hasReport);
+    }
+
+    /** PostgreSQL has reported a changed setting, which may be local. */
+    void addReport() {
+        hasReport = true;
+    }
+
+    /** Forgets the reports, and returns whether they were the only known change. */
+    boolean dropReport() {
+        hasReport = false;
+        return !isKnown();
     }
 
     /** Looks up the words of the request that has ended, or defers them if the code is null. */
@@ -81,7 +93,7 @@ final class PendingChanges {
 
     /** Whether there is nothing to survey or to look up. */
     boolean isEmpty() {
-        return traits.isEmpty() && pin == null && !hasRunning() && !hasDeferred();
+        return traits.isEmpty() && !hasReport && pin == null && !hasRunning() && !hasDeferred();
     }
 
     boolean hasRunning() {
@@ -139,6 +151,7 @@ final class PendingChanges {
         traits.clear();
         Words _ = running.take();
         pin = null;
+        hasReport = false;
         hasCall = false;
         hasQuery = false;
         isCommitted = false;

@@ -22,15 +22,7 @@ public final class Routines {
     private static final String FIND_ANY_WRITER =
             FIND.formatted(SessionProbe.LIST, IS_VOLATILE + " OR " + IS_USERS + " AND " + IS_INTERPRETED);
 
-    private static final String FIND_VOLATILE_BUILT_IN =
-            FIND.formatted(SessionProbe.LIST, IS_VOLATILE + " AND NOT " + IS_USERS);
-
     private Routines() {}
-
-    /** Whether the statements name a function of PostgreSQL whose effect no rollback may undo, such as pg_terminate_backend. */
-    public static Future<Boolean> callsVolatileBuiltIn(Target idle, List<Statement> statements, Duration limit) {
-        return find(idle, FIND_VOLATILE_BUILT_IN, statements, limit);
-    }
 
     /**
      * Whether a lost query may have written, and its repetition would not show that.
@@ -39,15 +31,12 @@ public final class Routines {
      */
     public static Future<Boolean> mayHaveWritten(
             Target idle, List<Statement> statements, boolean isReadOnly, Duration limit) {
-        return find(idle, isReadOnly ? FIND_VOLATILE : FIND_ANY_WRITER, statements, limit);
-    }
-
-    private static Future<Boolean> find(Target idle, String find, List<Statement> statements, Duration limit) {
         Set<String> names = new HashSet<>();
         statements.forEach(statement -> names.addAll(statement.routines()));
         if (names.isEmpty()) {
             return Future.succeededFuture(false);
         }
+        String find = isReadOnly ? FIND_VOLATILE : FIND_ANY_WRITER;
         Script script = Script.readCommitted().add(find, SessionProbe.list(names));
         return idle.call(script.end(), 1, limit).map(answer -> !answer.rows().isEmpty());
     }

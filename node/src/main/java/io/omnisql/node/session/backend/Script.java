@@ -65,6 +65,12 @@ public final class Script {
         return this;
     }
 
+    /** Closes the unnamed portal, which a client within a block could otherwise take for its own. */
+    public Script closePortal() {
+        messages.appendBuffer(FrontendMessage.close('P', ""));
+        return this;
+    }
+
     /** Appends a message that fails, so that an open block is aborted. */
     public Script fail() {
         messages.appendBuffer(CLOSE).appendBuffer(FrontendMessage.execute(STATEMENT));

@@ -318,6 +318,19 @@ public final class SessionState {
         return pending.has(Trait.FOREIGN_WRITE);
     }
 
+    /** Whether statements have run whose stored code the node knows only as it was earlier. */
+    public boolean hasUnreadCode() {
+        return pending.hasDeferred();
+    }
+
+    /**
+     * Call it when a transaction has committed at a lost target. Returns whether the settings that PostgreSQL has reported during it were
+     * local, because nothing names a lasting change. They then count no longer.
+     */
+    public boolean dropLocalReports() {
+        return pending.dropReport();
+    }
+
     /** Whether the open transaction may have sent a notification. */
     public boolean mayHaveNotified() {
         return pending.has(Trait.MESSAGE);
@@ -426,7 +439,7 @@ public final class SessionState {
         if (earlier != null && !earlier.equals(value)) {
             unconfirmedReports.putIfAbsent(name, earlier);
             reportedBeforeBlock.putIfAbsent(name, earlier);
-            pending.add(Trait.SETTINGS);
+            pending.addReport();
         }
         dialect = Dialect.of(reported);
         return !value.equals(earlier);
@@ -533,7 +546,7 @@ public final class SessionState {
         Set<Trait> _ = planAtPrimary(executed);
         executed(target);
         if (!reportedBeforeBlock.isEmpty()) {
-            pending.add(Trait.SETTINGS);
+            pending.addReport();
         }
         inTransaction = inBlock;
         saw(target.appliedIndex(), false);

@@ -7,6 +7,7 @@ import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Outbox;
 import io.omnisql.postgres.protocol.SqlError;
 import io.vertx.core.buffer.Buffer;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,10 @@ final class CommitMark {
 
     private static final Buffer FIND_ID = FrontendMessage.functionCall(5060);
 
+    /** The tags of the statements that neither write nor take a snapshot, which a question of the node would. */
+    private static final Set<String> IDLE_TAGS =
+            Set.of("BEGIN", "START TRANSACTION", "SET", "RESET", "SHOW", "SAVEPOINT", "RELEASE");
+
     private enum Phase {
         IDLE,
         ASKING,
@@ -28,6 +33,7 @@ final class CommitMark {
     }
 
     private final Outbox toPostgres;
+    private boolean hasWorked;
     private boolean hasChangedRows;
     private boolean hasSavepoint;
     private Phase phase = Phase.IDLE;
@@ -45,7 +51,7 @@ final class CommitMark {
         transaction = null;
         if (hasChangedRows && !hasSavepoint) {
             log(Buffer.buffer(0));
-        } else {
+        } else if (hasWorked) {
             toPostgres.add(watch.kind() == Control.Watch.Kind.NOTIFYING_COMMIT ? ASSIGN_ID : FIND_ID);
             phase = Phase.ASKING;
         }
@@ -86,10 +92,14 @@ final class CommitMark {
     /** A stale flag costs only a message or a question, so it lasts until the session is idle. */
     private void observe(Frames frame) {
         if (frame.type() == 'Z' && frame.firstByte() == 'I') {
+            hasWorked = false;
             hasChangedRows = false;
             hasSavepoint = false;
+        } else if (frame.type() == 's' || frame.type() == 'V') {
+            hasWorked = true;
         } else if (frame.type() == 'C' && frame.isFirst()) {
             String tag = frame.bytes().getString(Frames.HEADER_BYTES, frame.size() - 1);
+            hasWorked |= !IDLE_TAGS.contains(tag);
             hasSavepoint |= tag.equals("SAVEPOINT");
             hasChangedRows |= !tag.endsWith(" 0")
                     && (tag.startsWith("INSERT ") || tag.startsWith("UPDATE ") || tag.startsWith("DELETE "));

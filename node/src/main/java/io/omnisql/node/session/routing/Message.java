@@ -1,5 +1,7 @@
 package io.omnisql.node.session.routing;
 
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Statement;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -41,6 +43,13 @@ public record Message(
     /** The name of the prepared statement that it defines or drops; null if there is none. A Query drops the unnamed one. */
     public @Nullable String changedStatement() {
         return type == 'Q' ? "" : type == 'E' ? null : name;
+    }
+
+    /** Whether it is a Query, or a Bind or Execute for the unnamed portal. */
+    public boolean usesUnnamedPortal() {
+        return type == 'Q'
+                || ((type == 'B' || type == 'E')
+                        && Messages.text(bytes, Frames.HEADER_BYTES).isEmpty());
     }
 
     /** Whether it is CopyData, CopyDone or CopyFail. */

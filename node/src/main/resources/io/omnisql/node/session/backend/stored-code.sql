@@ -58,7 +58,8 @@ definition (name, use, source) AS (
     FROM pg_foreign_table JOIN pg_class c ON c.oid = ftrelid JOIN pg_foreign_server s ON s.oid = ftserver
       JOIN pg_foreign_data_wrapper w ON w.oid = srvfdw JOIN pg_proc p ON p.oid = fdwhandler
   -- For CaughtErrors, "insert" stands for a write, and "lock" for anything else that a standby refuses.
-  UNION ALL SELECT proname, 'CALL', 'insert' FROM pg_proc
+  -- A transaction that runs twice may skip values of sequences, notifies once, and is asked for its locks.
+  UNION ALL SELECT proname, 'CALL', CASE WHEN proname ~ '^(nextval|currval|lastval|pg_notify)$|advisory' THEN 'insert' ELSE 'insert irreversible(' END FROM pg_proc
     WHERE oid < 16384 AND provolatile = 'v' AND proname !~ 'random|uuid|^(clock_timestamp|timeofday|set_config|pg_sleep.*)$'
   UNION ALL SELECT relname, 'ANY', 'lock' FROM pg_class WHERE oid IN (
     WITH RECURSIVE unlogged (id) AS (SELECT oid FROM pg_class WHERE relpersistence = 'u' AND relkind IN ('r', 'S')
