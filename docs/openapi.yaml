@@ -117,6 +117,16 @@ components:
           $ref: "#/components/schemas/Outcome"
         error:
           $ref: "#/components/schemas/Error"
+    Gateways:
+      type: object
+      properties:
+        connected:
+          type: integer
+          format: int32
+        clients:
+          type: integer
+          format: int32
+          description: The SQL clients of all of them.
     Log:
       type: object
       properties:
@@ -231,6 +241,8 @@ components:
           items:
             $ref: "#/components/schemas/Warning"
           description: "Conditions that need a person, although the node serves."
+        gateways:
+          $ref: "#/components/schemas/Gateways"
     Notice:
       type: object
       properties:

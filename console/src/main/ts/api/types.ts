@@ -64,6 +64,9 @@ export interface Report {
   readonly lagEntries: number;
   readonly lagBytes: number;
   readonly sqlConnections: number;
+  /** The gateways that are connected to the node, and their SQL clients. Earlier releases report none. */
+  readonly gateways?: number;
+  readonly gatewayClients?: number;
   /** Earlier releases report none. */
   readonly slots?: readonly Slot[];
   readonly history: History;

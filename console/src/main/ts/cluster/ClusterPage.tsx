@@ -68,6 +68,21 @@ function NodeRow({ node, cluster }: { node: ClusterNode; cluster: Cluster }) {
   );
 }
 
+function Gateways({ cluster }: { cluster: Cluster }) {
+  const report = cluster.nodes.find((node) => node.id === (cluster.leader ?? cluster.self))?.report;
+  if (!report?.gateways) return null;
+  return (
+    <Card title="Gateways" aside={<span class="muted">the graphs leave their clients out</span>}>
+      <DataTable label="Gateways" headings={["Connected", "SQL connections"]}>
+        <tr>
+          <td>{formatCount(report.gateways)}</td>
+          <td>{formatCount(report.gatewayClients ?? 0)}</td>
+        </tr>
+      </DataTable>
+    </Card>
+  );
+}
+
 function Slots({ cluster }: { cluster: Cluster }) {
   const slots = cluster.nodes.find((node) => node.id === (cluster.leader ?? cluster.self))?.report?.slots ?? [];
   if (slots.length === 0) return null;
@@ -139,6 +154,7 @@ export function ClusterPage({ cluster }: { cluster: Cluster }) {
           ))}
         </DataTable>
       </Card>
+      <Gateways cluster={cluster} />
       <Slots cluster={cluster} />
       <Card title="Events" aside={<span class="muted">seen by {nameOf(cluster.self)} since its start</span>}>
         <Events events={cluster.events} />

@@ -2,6 +2,7 @@ package io.omnisql.node;
 
 import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.node.runtime.EventLoops;
+import io.omnisql.node.runtime.Gateway;
 import io.omnisql.node.runtime.NodeLifecycle;
 import io.omnisql.node.runtime.NodeParts;
 import io.omnisql.node.runtime.OwnAuthority;
@@ -34,7 +35,7 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point. {@code java -jar quarkus-run.jar} runs a node until the process is terminated. {@code print-config} prints the
+ * The entry point. {@code java -jar quarkus-run.jar} runs a node, or a gateway, until the process is terminated. {@code gateway} refuses to run a node. {@code print-config} prints the
  * effective settings. {@code recover-from-quorum-loss CLUSTER-UID} turns the only remaining node into a new cluster.
  */
 @QuarkusMain
@@ -48,7 +49,7 @@ public final class NodeMain implements QuarkusApplication {
 
     private final NodeParts parts;
     private final OwnAuthority authority;
-    private volatile @Nullable NodeLifecycle lifecycle;
+    private volatile @Nullable Runnable stop;
 
     @Inject
     NodeMain(NodeParts parts, OwnAuthority authority) {
@@ -105,11 +106,8 @@ public final class NodeMain implements QuarkusApplication {
                 return recover(arguments.length > 1 ? arguments[1] : null);
             }
             Exposure.check(parts.config(), ConfigProvider.getConfig());
-            authority.start();
-            // The shutdown event closes it. This thread continues at the first signal, while clients are served.
-            var node = new NodeLifecycle(parts);
-            lifecycle = node;
-            node.start();
+            start(List.of(arguments).contains("gateway"));
+            // The shutdown event stops it. This thread continues at the first signal, while clients are served.
             Quarkus.waitForExit();
         } catch (IllegalArgumentException refused) {
             LOG.fatalf("Wrong settings: %s", refused.getMessage());
@@ -118,9 +116,22 @@ public final class NodeMain implements QuarkusApplication {
         return 0;
     }
 
+    private void start(boolean mustBeGateway) throws IOException {
+        if (mustBeGateway || parts.config().gateway().members().isPresent()) {
+            var gateway = new Gateway(parts);
+            stop = gateway::close;
+            gateway.start();
+        } else {
+            authority.start();
+            var node = new NodeLifecycle(parts);
+            stop = node::close;
+            node.start();
+        }
+    }
+
     /** Comes after {@code omnisql.node.stop-delay}, and before Quarkus stops event loops and HTTP, so the node can still use them. */
     void onShutdown(@Observes ShutdownEvent event) {
-        Optional.ofNullable(lifecycle).ifPresent(NodeLifecycle::close);
+        Optional.ofNullable(stop).ifPresent(Runnable::run);
     }
 
     private int recover(@Nullable String typedUid) {

@@ -27,6 +27,7 @@ class ArchitectureTest {
             "restore",
             "migration",
             "upgrade",
+            "gateway",
             "session",
             "api",
             "runtime");
@@ -75,6 +76,9 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule UPGRADE = usesOnlyEarlierParts("upgrade");
+
+    @ArchTest
+    static final ArchRule GATEWAY = usesOnlyEarlierParts("gateway");
 
     @ArchTest
     static final ArchRule SESSION = usesOnlyEarlierParts("session");

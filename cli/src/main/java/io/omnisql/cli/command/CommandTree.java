@@ -58,6 +58,7 @@ public final class CommandTree {
                 new TokenCommand(invocation),
                 new StartCommand(invocation),
                 new StopCommand(invocation),
+                new GatewayCommand(invocation),
                 new RouterCommand(invocation),
                 new LoadCommand(invocation),
                 new StatusCommand(invocation),

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The subcommands of {@code omnisql demo}. Each acts on all servers, on one node or on the router. */
+/** The subcommands of {@code omnisql demo}. Each acts on all servers, on one node or gateway, or on the router. */
 @Command
 public final class Demo {
     private final Caller caller;
@@ -75,6 +75,11 @@ public final class Demo {
         } else if (options.namesRouter()) {
             caller.installation().build("node", "router");
             database().router().start();
+        } else if (options.namesGateway()) {
+            LocalGateway gateway = gateway();
+            caller.installation().build("node");
+            gateway.launch();
+            gateway.awaitReady();
         } else {
             LocalNode node = node();
             caller.installation().build("node");
@@ -87,6 +92,8 @@ public final class Demo {
     void stop() {
         if (options.namesRouter()) {
             database().router().stop();
+        } else if (options.namesGateway()) {
+            gateway().stop();
         } else if (!options.target().isEmpty()) {
             node().stop(caller.terminal());
         } else if (isSharded()) {
@@ -98,7 +105,7 @@ public final class Demo {
 
     @Command
     void kill() {
-        if (options.namesRouter()) {
+        if (options.namesRouter() || options.namesGateway()) {
             process().kill();
         } else {
             node().kill();
@@ -128,7 +135,7 @@ public final class Demo {
 
     @Command
     void http() {
-        caller.say(Loopback.http(node().ports().http()));
+        caller.say(Loopback.http((options.namesGateway() ? gateway().ports() : node().ports()).http()));
     }
 
     @Command
@@ -198,6 +205,15 @@ public final class Demo {
         return chosen(nodes, "the number of a node:" + numbers);
     }
 
+    private LocalGateway gateway() {
+        return cluster().gateways().stream()
+                .filter(gateway -> options.target().equals(gateway.name())
+                        || options.target().equals("gateway-" + gateway.number()))
+                .findFirst()
+                .orElseThrow(() -> Caller.failure("there is no %s. Start gateways with %s --gateways N"
+                        .formatted(options.target(), caller.command())));
+    }
+
     private LocalNode chosen(List<LocalNode> candidates, String needed) {
         return candidates.stream()
                 .filter(node -> options.target().equals(Integer.toString(node.number())))
@@ -206,11 +222,15 @@ public final class Demo {
     }
 
     private LocalPorts ports() {
-        return options.namesRouter() ? database().router().ports() : node().ports();
+        return options.namesRouter()
+                ? database().router().ports()
+                : options.namesGateway() ? gateway().ports() : node().ports();
     }
 
     private BackgroundProcess process() {
-        return options.namesRouter() ? database().router().process() : node().process();
+        return options.namesRouter()
+                ? database().router().process()
+                : options.namesGateway() ? gateway().process() : node().process();
     }
 
     private String password() {

@@ -38,6 +38,10 @@ final class DemoOptions {
     @Nullable
     String readers;
 
+    @Option(names = "--gateways", arity = "0..1")
+    @Nullable
+    String gateways;
+
     @Option(names = "--groups", arity = "0..1")
     @Nullable
     String groups;
@@ -93,6 +97,8 @@ final class DemoOptions {
               --restore FOLDER   with --fresh: begin with the data of the backups in this folder. The role app gets the password of this cluster
               --until TIME       with --restore: restore to this time, such as 2026-05-01T12:00:00Z. Default: to the end
               --readers N        with start: also start N (0 to 4) read replicas, as nodes 4, 5, ... Existing ones stay
+              --gateways N       with start: run N (0 to 4) gateways from now on, on the ports 15430, 15440, ... Their clients keep their
+                                 connections when a node stops. Commands that take a node then also take gateway, gateway-2, ...
               --groups N         with start: run a sharded database of N (1 to 4) clusters and a router, on ports 15430 and 19080. Another N
                                  adds or empties groups. start, stop, kill, psql, url, admin and logs then also take the word router.
                                  An existing cluster becomes group 1
@@ -125,6 +131,10 @@ final class DemoOptions {
         return target().equals("router");
     }
 
+    boolean namesGateway() {
+        return target().startsWith("gateway");
+    }
+
     boolean startsAll() {
         return command().equals("start") && target().isEmpty();
     }
@@ -137,6 +147,7 @@ final class DemoOptions {
         }
         require(!command().equals("status") || target().isEmpty(), "'status' has no argument: " + target());
         onlyForStart(readers != null, "'--readers'");
+        onlyForStart(gateways != null, "'--gateways'");
         onlyForStart(postgresPrograms != null, "'--postgres-programs'");
         onlyForStart(backup != null || restore != null, "'--backup' and '--restore'");
         onlyForStart(postgresVersion != null, "'--postgres-version'");
@@ -159,6 +170,9 @@ final class DemoOptions {
         require(
                 readers == null || readers.matches("[0-" + READERS_MAX + "]"),
                 "'--readers' needs a number from 0 to " + READERS_MAX + ", not '" + readers + "'");
+        require(
+                gateways == null || gateways.matches("[0-" + LocalGateway.COUNT_MAX + "]"),
+                "'--gateways' needs a number from 0 to " + LocalGateway.COUNT_MAX + ", not '" + gateways + "'");
         require(
                 groups == null || groups.matches(groupNumber),
                 "--groups needs a number from 1 to " + ShardedDatabase.GROUPS_MAX);

@@ -24,6 +24,9 @@ record DemoStart(Caller caller, Place place, DemoOptions options) {
         if (options.readers != null) {
             cluster.createReaders(Integer.parseInt(options.readers));
         }
+        if (options.gateways != null) {
+            cluster.keepGateways(Integer.parseInt(options.gateways));
+        }
         cluster.start();
         if (options.restore != null) {
             setPassword(cluster.member(_ -> true));
@@ -32,12 +35,17 @@ record DemoStart(Caller caller, Place place, DemoOptions options) {
             awaitBackup(cluster.member(_ -> true));
         }
         cluster.report().forEach(caller::say);
-        advise("Web console", cluster, "1");
+        advise("Web console", cluster, cluster.gateways().isEmpty() ? "1" : "gateway");
     }
 
     void database() {
         if (options.readers != null || options.backup != null || options.restore != null) {
             throw Caller.failure("'--readers', '--backup' and '--restore' cannot be used with groups");
+        }
+        if (options.gateways != null
+                || (!options.fresh && !place.cluster(caller).gateways().isEmpty())) {
+            throw Caller.failure(
+                    "gateways cannot be used with groups. Start without groups and with '--gateways 0' to remove them");
         }
         if (version() != PostgresVersion.OF_ROUTERS) {
             throw Caller.failure("groups need PostgreSQL " + PostgresVersion.OF_ROUTERS);

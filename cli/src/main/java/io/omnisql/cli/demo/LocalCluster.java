@@ -64,6 +64,21 @@ record LocalCluster(Caller caller, DataFolder folder, LocalPorts ports, Map<Stri
         readers.forEach(node -> node.folder().write(LocalNode.READER, ""));
     }
 
+    List<LocalGateway> gateways() {
+        return LocalGateway.existing(this);
+    }
+
+    /** Creates the folders of this many gateways, and removes the others. */
+    void keepGateways(int count) {
+        for (LocalGateway gateway : LocalGateway.possible(this)) {
+            if (gateway.number() <= count) {
+                gateway.folder().create();
+            } else if (gateway.folder().exists()) {
+                gateway.delete();
+            }
+        }
+    }
+
     /** Fails if the cluster was created with other ports. Its members have stored these, and would not find each other. */
     void checkPortsAreUnchanged() {
         LocalPorts original = nodes().stream()
@@ -81,8 +96,10 @@ record LocalCluster(Caller caller, DataFolder folder, LocalPorts ports, Map<Stri
     void start() {
         folder.createPassword();
         launch(nodes());
+        gateways().forEach(LocalGateway::launch);
         caller.say("Waiting for a leader ...");
         new LeaderWait(caller, folder, nodes()).await();
+        gateways().forEach(LocalGateway::awaitReady);
     }
 
     /** Starts one node, and waits until it is ready. */
@@ -112,12 +129,14 @@ record LocalCluster(Caller caller, DataFolder folder, LocalPorts ports, Map<Stri
     }
 
     void stop() {
+        gateways().forEach(LocalGateway::stop);
         nodes().forEach(node -> node.stop(caller.terminal()));
     }
 
     /** Stops the nodes and deletes their files. Other files in the folder stay. */
     void delete() {
         stop();
+        gateways().forEach(LocalGateway::delete);
         nodes().forEach(node -> node.folder().delete());
         folder.deleteEntries(
                 DataFolder.PASSWORD,
@@ -130,7 +149,8 @@ record LocalCluster(Caller caller, DataFolder folder, LocalPorts ports, Map<Stri
     }
 
     Stream<String> report() {
-        return nodes().stream().flatMap(LocalNode::report);
+        return Stream.concat(
+                nodes().stream().flatMap(LocalNode::report), gateways().stream().flatMap(LocalGateway::report));
     }
 
     /** All at once, because {@link #nodes} would miss an initial member without a folder. */

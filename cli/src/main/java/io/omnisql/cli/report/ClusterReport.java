@@ -28,7 +28,21 @@ public record ClusterReport(
         List<Long> members,
         List<Long> disconnected,
         List<NodeReport> nodes,
-        List<SlotReport> slots) {
+        List<SlotReport> slots,
+        Gateways gateways) {
+
+    /** The gateways that are connected to the best informed node, and their SQL clients. */
+    public record Gateways(long connected, long clients) {
+        static Gateways of(Metrics metrics) {
+            return new Gateways(
+                    Objects.requireNonNullElse(metrics.gauge("omnisql_gateways"), 0L),
+                    Objects.requireNonNullElse(metrics.gauge("omnisql_gateways_clients"), 0L));
+        }
+
+        private String line() {
+            return connected == 0 ? "" : "\nGateways %d, with %d sessions".formatted(connected, clients);
+        }
+    }
 
     /** Whether the cluster needs attention. */
     public enum Health {
@@ -55,7 +69,14 @@ public record ClusterReport(
                 .toList();
         Health health = health(leader, known.reads(), nodes, disconnected);
         return new ClusterReport(
-                health, known.clusterUid(), leader, members, disconnected, nodes, SlotReport.allOf(metrics));
+                health,
+                known.clusterUid(),
+                leader,
+                members,
+                disconnected,
+                nodes,
+                SlotReport.allOf(metrics),
+                Gateways.of(metrics));
     }
 
     /** Whether the cluster is healthy apart from warnings. The remedy for a warning can be to restart the next node. */
@@ -129,12 +150,13 @@ public record ClusterReport(
         }
         List<String> notes =
                 Stream.concat(problems().stream(), warnings().stream()).toList();
-        return "Status of %s: %s\nCluster uid %s, members %s\n\n%s%s%s"
+        return "Status of %s: %s\nCluster uid %s, members %s%s\n\n%s%s%s"
                 .formatted(
                         description,
                         summary(),
                         Objects.toString(clusterUid, "-"),
                         members,
+                        gateways.line(),
                         table,
                         slots.isEmpty() ? "" : "\n\n" + SlotReport.table(slots),
                         notes.isEmpty() ? "" : "\n\n" + String.join("\n", notes));

@@ -36,6 +36,7 @@ class CommandTreeTest {
             --data a status --config b     | Use only one of
             start --kubernetes             | runs nodes on this machine
             router                         | --config FILE
+            gateway                        | --config FILE
             restore a --delay 1h           | --delay needs --standby
             restore a --standby --point p  | --standby takes neither
             import                         | --source-file FILE

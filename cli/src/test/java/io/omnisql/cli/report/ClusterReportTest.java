@@ -33,7 +33,14 @@ class ClusterReportTest {
                 readiness.warnings(),
                 null));
         return new ClusterReport(
-                ClusterReport.health(1L, false, nodes, List.of()), null, 1L, List.of(1L), List.of(), nodes, List.of());
+                ClusterReport.health(1L, false, nodes, List.of()),
+                null,
+                1L,
+                List.of(1L),
+                List.of(),
+                nodes,
+                List.of(),
+                new ClusterReport.Gateways(0, 0));
     }
 
     @Test

@@ -53,6 +53,7 @@ public final class TestCluster implements AutoCloseable {
     private final String name;
     private final Map<String, String> commonSettings;
     private final Map<Integer, TestNode> nodes = new ConcurrentSkipListMap<>();
+    private final Map<Integer, TestNode> gateways = new ConcurrentSkipListMap<>();
     private final List<Wire> wires = new CopyOnWriteArrayList<>();
     private boolean isBroken;
     private @Nullable Path otherProgram;
@@ -161,6 +162,26 @@ public final class TestCluster implements AutoCloseable {
         return reader;
     }
 
+    /** Starts a gateway, which is told of only one member. No partition cuts it off. Only {@link #node} finds it. */
+    public TestNode addGateway(int number) {
+        var gateway = new TestNode(number, folder.resolve("gateway-" + number));
+        gateway.set("OMNISQL_NODE_DATA_FOLDER", "");
+        gateway.set(
+                "OMNISQL_GATEWAY_MEMBERS", "127.0.0.1:" + running().getFirst().peerPort());
+        gateways.put(number, gateway);
+        gateway.start();
+        return gateway;
+    }
+
+    /** Kills and removes all gateways. */
+    public void removeGateways() throws IOException {
+        for (TestNode gateway : gateways.values()) {
+            gateway.kill();
+            gateway.copyLogsTo(SAVED_LOGS.resolve(name));
+        }
+        gateways.clear();
+    }
+
     /** Stops and removes a node. */
     public void removeNode(int number) throws IOException {
         node(number).kill();
@@ -175,7 +196,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     public TestNode node(int id) {
-        TestNode node = nodes.get(id);
+        TestNode node = nodes.getOrDefault(id, gateways.get(id));
         if (node == null) {
             throw new IllegalArgumentException("No node " + id);
         }
@@ -400,6 +421,7 @@ public final class TestCluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         nodes.values().forEach(TestNode::kill);
+        removeGateways();
         for (Wire wire : wires) {
             wire.proxy.close();
         }

@@ -6,10 +6,12 @@ import io.omnisql.node.replication.reads.ReadRequest;
 import io.omnisql.omnipaxos.NodeId;
 import io.omnisql.postgres.jdbc.QueryPool;
 import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetSocket;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +83,11 @@ public interface Replication {
 
     /** Starts to watch this node's log for the outcome of a write. Call it before the write is sent to the primary of this term. */
     WatchedWrite watch(Term term);
+
+    /** Offers a cancel request whose key this gateway does not know to the other gateways. Completes when they have handled it. */
+    default CompletionStage<?> cancelElsewhere(CancelKey key) {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /** Completes when a request may use or create replication slots on this node's primary. */
     CompletionStage<Void> prepareSlots();

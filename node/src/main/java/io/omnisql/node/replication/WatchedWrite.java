@@ -1,6 +1,7 @@
 package io.omnisql.node.replication;
 
 import java.nio.ByteBuffer;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -20,6 +21,11 @@ public interface WatchedWrite extends AutoCloseable {
 
     /** Maximum size of a message's content; the node ignores larger messages. */
     int CONTENT_BYTES_MAX = 64 << 10;
+
+    /** A value for {@link #id}. */
+    static String newId() {
+        return UUID.randomUUID().toString().replace("-", "");
+    }
 
     /** Random hexadecimal digits. They are a secret: a client that knows them can forge the outcome. */
     String id();

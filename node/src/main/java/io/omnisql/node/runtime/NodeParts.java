@@ -22,8 +22,12 @@ public record NodeParts(
         ConsoleRoutes console,
         BackupApi backupApi,
         AdminRoutes adminApi) {
-    /** The data folder. */
+    /** The data folder. Throws {@link IllegalArgumentException} if it is not set. */
     public Path folder() {
-        return config.node().dataFolder().toAbsolutePath();
+        return config.node()
+                .dataFolder()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("omnisql.node.data-folder: a node needs a folder for its data"))
+                .toAbsolutePath();
     }
 }

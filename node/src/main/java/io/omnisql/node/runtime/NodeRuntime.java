@@ -17,6 +17,7 @@ import io.omnisql.node.cluster.membership.StatusWatch;
 import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.gateway.GatewayService;
 import io.omnisql.node.log.replica.DurableLog;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.node.log.replica.LogTrimmer;
@@ -193,7 +194,14 @@ final class NodeRuntime implements AutoCloseable {
                 new ProcessHalt());
         Replicator replicator = closing(new Replicator(replication, stored));
         Components built = assemble(replication, replicator, configuration);
-        run(built, log, transport, core);
+        var gateways = new GatewayService(
+                loops.sessions().getFirst(),
+                identity.clusterUid(),
+                replicator,
+                log,
+                configuration::current,
+                settings.routerSecret() != null);
+        run(built, log, transport, core, gateways);
         var trimming = new Periodic();
         started.push(() -> trimming.closeAndWait(STOP_GRACE));
         new LogTrimmer(loop, log, built::storeApplied, settings.trimPolicy()).start(trimming);
@@ -202,7 +210,7 @@ final class NodeRuntime implements AutoCloseable {
         var figures = new NodeWatch(postgres, replicator, log);
         figures.start(closing(new Periodic()));
         collectWarnings(built);
-        openHttp(built, log, transport, figures);
+        openHttp(built, log, transport, figures, gateways);
         return built;
     }
 
@@ -268,7 +276,9 @@ final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    private void run(Components built, WriteAheadLog log, PeerTransport transport, OmniPaxos core) throws IOException {
+    private void run(
+            Components built, WriteAheadLog log, PeerTransport transport, OmniPaxos core, GatewayService gateways)
+            throws IOException {
         Replicator replicator = built.replicator;
         if (built.configuration.isRemoved()) {
             // No member notifies this node again: its own log contains the removal.
@@ -285,6 +295,7 @@ final class NodeRuntime implements AutoCloseable {
         replicator.start(built.sqlServer);
         built.parameters.watch(closing(new Periodic()));
         built.progress.start(closing(new Periodic()));
+        gateways.start(closing(new Periodic()));
         Migration.deleteOldFiles(
                 parts.folder(),
                 () -> replicator.primary() != null || replicator.standby() != null,
@@ -305,7 +316,8 @@ final class NodeRuntime implements AutoCloseable {
                                         .answering(request ->
                                                 built.configuration.answerDiscovery(request, built.progress))),
                         built.sqlServer::acceptRelayed,
-                        replicator::acceptRewind));
+                        replicator::acceptRewind,
+                        gateways::accept));
         if (!isInitialLeader(log.recovered())) {
             built.loop.setPriority(built.configuration.priority());
         }
@@ -320,7 +332,8 @@ final class NodeRuntime implements AutoCloseable {
     }
 
     /** Connects status, health, metrics, SQL over HTTP and the console with the components. */
-    private void openHttp(Components built, LogActivity log, PeerTransport transport, NodeWatch watch) {
+    private void openHttp(
+            Components built, LogActivity log, PeerTransport transport, NodeWatch watch, GatewayService gateways) {
         var facts = new NodeFacts(
                 config.node().location(),
                 clusterName(),
@@ -331,7 +344,8 @@ final class NodeRuntime implements AutoCloseable {
                 log,
                 transport,
                 built.progress,
-                watch);
+                watch,
+                gateways);
         parts.view().open(facts);
         started.push(parts.view()::close);
         built.backups.ifPresent(backups -> started.push(parts.backupApi().open(backups)));

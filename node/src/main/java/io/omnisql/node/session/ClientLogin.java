@@ -141,11 +141,19 @@ final class ClientLogin implements Link.Listener {
     /** The protocol defines no answer, so a client cannot find out which keys exist. It waits until the connection closes. */
     private void cancel(CancelKey key) {
         NodeId issuer = SessionRegistry.issuer(key);
-        Future<Void> handled =
-                issuer == null || issuer.equals(shared.replication().self())
-                        ? shared.registry().cancel(key)
-                        : Sockets.sendOnly(shared.servers().connect(issuer), new Control.CancelSession(key).encode());
+        Future<?> handled = issuer == null || issuer.equals(shared.replication().self())
+                ? cancelOwn(key)
+                : Sockets.sendOnly(shared.servers().connect(issuer), new Control.CancelSession(key).encode());
         var _ = handled.onComplete(ignored -> loop.runOnContext(here -> close()));
+    }
+
+    private Future<?> cancelOwn(CancelKey key) {
+        return shared.registry()
+                .cancel(key)
+                .compose(isKnown -> isKnown
+                        ? Future.succeededFuture()
+                        : Future.fromCompletionStage(shared.replication().cancelElsewhere(key))
+                                .mapEmpty());
     }
 
     private void check(Map<String, String> given) {
@@ -159,7 +167,7 @@ final class ClientLogin implements Link.Listener {
         }
         refusesDumps = guards.routerSecret != null && !isRouter && GroupDumps.admit(parameters);
         SqlError refusal =
-                shared.replication().unavailability().orElse(shared.registry().isDraining() ? Errors.DRAINING : null);
+                shared.replication().unavailability().orElse(shared.registry().admitsLogins() ? null : Errors.DRAINING);
         if (refusal != null || shared.registry().isFull()) {
             throw new SqlFailure(refusal != null ? refusal : Errors.TOO_MANY_CLIENTS);
         }

@@ -24,6 +24,7 @@ import io.omnisql.postgres.login.RouterSecret;
 import io.omnisql.postgres.login.Startup;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.scram.ScramVerifier;
 import io.omnisql.postgres.server.ClientLog;
 import io.vertx.core.Context;
@@ -159,7 +160,7 @@ public final class PgServer implements ClientSessions {
                 loop,
                 peer,
                 primary,
-                key -> Stages.onLoop(loop, registry.cancel(key).toCompletionStage())));
+                key -> Stages.onLoop(loop, registry.cancel(key).<Void>mapEmpty().toCompletionStage())));
     }
 
     /**
@@ -196,6 +197,16 @@ public final class PgServer implements ClientSessions {
     /** Refuses new clients and ends sessions after their transaction, or reverses that. */
     public void drain(boolean drain) {
         registry.drain(drain);
+    }
+
+    /** Refuses new clients for good, and lets the others go on. */
+    public void refuseLogins() {
+        registry.refuseLogins();
+    }
+
+    /** Cancels the request of this node's session with that key, if there is one. */
+    public CompletionStage<?> cancel(CancelKey key) {
+        return registry.cancel(key).toCompletionStage();
     }
 
     /** Number of authenticated clients of the SQL port. */

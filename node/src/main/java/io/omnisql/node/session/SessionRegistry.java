@@ -40,6 +40,7 @@ final class SessionRegistry {
 
     private long guessesSecond;
     private int clients;
+    private volatile boolean refusesLogins;
     private volatile boolean isDraining;
     private volatile boolean isStopping;
 
@@ -99,14 +100,14 @@ final class SessionRegistry {
         return key;
     }
 
-    /** Cancels the request of the session with this key, if there is one. The future completes on the session's event loop. */
-    Future<Void> cancel(CancelKey key) {
+    /** Cancels the request of the session with this key, and tells whether there is one. The future completes on the session's event loop. */
+    Future<Boolean> cancel(CancelKey key) {
         Session session = find(key);
         if (session == null) {
-            return Future.succeededFuture();
+            return Future.succeededFuture(false);
         }
-        Promise<Void> handled = Promise.promise();
-        session.loop().runOnContext(ignored -> session.cancel().onComplete(handled));
+        Promise<Boolean> handled = Promise.promise();
+        session.loop().runOnContext(ignored -> session.cancel().map(true).onComplete(handled));
         return handled.future();
     }
 
@@ -133,6 +134,15 @@ final class SessionRegistry {
 
     boolean isDraining() {
         return isDraining;
+    }
+
+    boolean admitsLogins() {
+        return !refusesLogins && !isDraining;
+    }
+
+    /** Unlike a drain, this lets the sessions go on. */
+    void refuseLogins() {
+        refusesLogins = true;
     }
 
     boolean isStopping() {

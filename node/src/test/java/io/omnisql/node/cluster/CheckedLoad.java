@@ -53,8 +53,13 @@ final class CheckedLoad implements AutoCloseable {
 
     /** Creates the tables again and starts the clients. */
     CheckedLoad(TestCluster cluster) throws SQLException {
+        this(cluster, cluster.ids());
+    }
+
+    /** The clients connect to these nodes or gateways. */
+    CheckedLoad(TestCluster cluster, List<Integer> nodes) throws SQLException {
         this.cluster = cluster;
-        this.nodes = cluster.ids();
+        this.nodes = nodes;
         cluster.execute(
                 "DROP TABLE IF EXISTS transfer, account",
                 "CREATE TABLE account (id int PRIMARY KEY, balance bigint NOT NULL)",

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +82,31 @@ class ConsistencyIT {
             faults.getFirst().accept(cluster.followers().get(random.nextInt(2)));
             histories.awaitProgress();
         });
+    }
+
+    @Test
+    void historiesAreValidThroughGatewaysThatAreKilledToo() throws Exception {
+        List<TestNode> gateways = List.of(cluster.addGateway(11), cluster.addGateway(12));
+        Awaitility.await()
+                .atMost(TestCluster.TIMEOUT)
+                .until(() -> gateways.stream().allMatch(TestNode::isReady));
+        var through = new Histories(cluster, List.of(11, 12), SEED);
+        try {
+            through.checkDuring(WriteRetry.NEVER, () -> {
+                for (Consumer<TestNode> fault : List.<Consumer<TestNode>>of(
+                        TestNode::kill, TestNode::pause, node -> cluster.isolate(node.id()))) {
+                    fault.accept(cluster.leader());
+                    through.awaitProgress();
+                    cluster.recover();
+                }
+                gateways.getFirst().kill();
+                cluster.leader().kill();
+                through.awaitProgress();
+                gateways.getFirst().start();
+            });
+        } finally {
+            cluster.removeGateways();
+        }
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -102,6 +103,29 @@ class FailoverIT {
         assertThat(followers.getLast().queryPostgres(started))
                 .as("a standby is promoted, or follows the new primary, without a restart")
                 .isEqualTo(before);
+    }
+
+    @Test
+    @Tag("long")
+    void clientsOfAGatewayNoticeNoLossOfTheLeader() throws IOException, SQLException {
+        TestNode gateway = cluster.addGateway(11);
+        await().atMost(TIMEOUT).until(gateway::isReady);
+        try (var load = new CheckedLoad(cluster, List.of(gateway.id()))) {
+            for (Consumer<TestNode> loss :
+                    List.<Consumer<TestNode>>of(TestNode::stop, TestNode::pause, TestNode::kill)) {
+                load.awaitProgress("with all members");
+                cluster.recover();
+
+                loss.accept(cluster.leader());
+
+                load.awaitProgress("without the leader");
+            }
+            cluster.recover();
+            load.stopAndCheck();
+            assertThat(load.failures()).isEmpty();
+        } finally {
+            cluster.removeGateways();
+        }
     }
 
     @TestFactory

@@ -2,6 +2,7 @@ package io.omnisql.node.api.admin;
 
 import io.omnisql.node.cluster.membership.Progress;
 import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.gateway.GatewayService;
 import io.omnisql.node.log.replica.LogActivity;
 import io.omnisql.node.log.replica.ReplicaLoop;
 import io.omnisql.node.replication.engine.Replicator;
@@ -23,7 +24,8 @@ public record NodeFacts(
         LogActivity log,
         PeerTransport transport,
         Progress progress,
-        NodeWatch watch) {
+        NodeWatch watch,
+        GatewayService gateways) {
 
     /** The status of the replica, which has started before the node reports anything. */
     Status status() {

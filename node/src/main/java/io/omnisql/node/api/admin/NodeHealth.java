@@ -48,7 +48,10 @@ public class NodeHealth {
     @Produces
     @Readiness
     HealthCheck readiness() {
-        return () -> view.get().map(this::report).orElseGet(this::notStarted);
+        return () -> view.get()
+                .map(this::report)
+                .or(() -> view.gateway().map(gateway -> gateway.readiness(withWarnings(), view.isDraining())))
+                .orElseGet(this::notStarted);
     }
 
     /** The data of a check cannot be a list, so each warning is a line. A warning leaves the node ready. */

@@ -192,6 +192,8 @@ final class NodeMetrics {
 
     private void requests() {
         gauge("omnisql.sql.connections", "SQL clients that are connected", facts.sqlServer()::sessions);
+        gauge("omnisql.gateways", "Gateways that are connected to this node", facts.gateways()::count);
+        gauge("omnisql.gateways.clients", "SQL clients of those gateways", facts.gateways()::clients);
         gauge(
                 "omnisql.writes.waiting",
                 "Writes of this node's clients that wait for their result",

@@ -63,7 +63,17 @@ record NodeStatus(
         ReplicationStatus replication,
 
         @Schema(description = "Conditions that need a person, although the node serves.")
-        List<WarningStatus> warnings) {
+        List<WarningStatus> warnings,
+
+        GatewayStatus gateways) {
+
+    /** The gateways of the cluster, as one member sees them. */
+    @Schema(name = "Gateways")
+    record GatewayStatus(
+            int connected,
+
+            @Schema(description = "The SQL clients of all of them.")
+            int clients) {}
 
     /** A condition that needs a person. */
     @Schema(name = "Warning")

@@ -18,6 +18,7 @@ public class NodeView {
     private final NodeWarnings warnings;
     private volatile @Nullable Watched watched;
     private volatile @Nullable StandbyState standby;
+    private volatile @Nullable GatewayFacts gateway;
     private volatile boolean draining;
     private volatile @Nullable String startProblem;
 
@@ -76,6 +77,16 @@ public class NodeView {
     /** The standby cluster, while the node is one. */
     public Optional<StandbyState> standby() {
         return Optional.ofNullable(standby);
+    }
+
+    /** Reports this gateway in readiness and metrics. */
+    public void openGateway(GatewayFacts facts) {
+        facts.bindMetrics(registry);
+        gateway = facts;
+    }
+
+    Optional<GatewayFacts> gateway() {
+        return Optional.ofNullable(gateway);
     }
 
     /** The members of the cluster have changed. */

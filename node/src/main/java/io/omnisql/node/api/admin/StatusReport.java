@@ -62,7 +62,9 @@ final class StatusReport {
                 replication(facts.replicator().report()),
                 view.warnings().current().stream()
                         .map(warning -> new WarningStatus(warning.kind(), warning.message()))
-                        .toList());
+                        .toList(),
+                new NodeStatus.GatewayStatus(
+                        facts.gateways().count(), facts.gateways().clients()));
     }
 
     /** The name of a state in status, readiness and metrics. */

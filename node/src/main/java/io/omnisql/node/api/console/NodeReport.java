@@ -38,6 +38,8 @@ record NodeReport(
         long lagEntries,
         long lagBytes,
         int sqlConnections,
+        int gateways,
+        int gatewayClients,
         List<SlotStatus> slots,
         @JsonRawValue String history) {
 

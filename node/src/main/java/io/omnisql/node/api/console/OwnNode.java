@@ -82,6 +82,8 @@ record OwnNode(
                         replicator.report().decidedPosition()
                                 - replicator.report().appliedPosition()),
                 facts.sqlServer().sessions(),
+                facts.gateways().count(),
+                facts.gateways().clients(),
                 replicator.slots().status(),
                 history);
     }

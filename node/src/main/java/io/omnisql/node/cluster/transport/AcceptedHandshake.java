@@ -51,6 +51,8 @@ final class AcceptedHandshake implements PeerSocket.Events {
             answer(kind, Buffer.buffer(handlers.discovery().answer(request)));
         } else if (kind == FrameKind.HELLO) {
             handlers.hellos().received(this, verified(kind, payload));
+        } else if (kind == FrameKind.GATEWAY) {
+            handlers.gateways().received(this, verified(kind, payload));
         } else {
             throw new Handshake.UnknownProtocolException("no hello");
         }
@@ -81,6 +83,12 @@ final class AcceptedHandshake implements PeerSocket.Events {
     void accept(Handshake own) throws NotAuthenticatedException {
         ended.run();
         answer(FrameKind.HELLO, own.encode());
+    }
+
+    /** Like {@link #accept(Handshake)}, for a gateway. */
+    void accept(GatewayHello hello) throws NotAuthenticatedException {
+        ended.run();
+        answer(FrameKind.GATEWAY, hello.encode());
     }
 
     /** Closes the connection of a verified node, which tries again. This is not reported as a refusal. */

@@ -33,7 +33,7 @@ final class Calls {
 
     /** Sends a request over {@code link}, which returns false if it cannot. Fails as {@link PeerCalls#call} describes. */
     CompletionStage<ByteBuffer> call(
-            PeerCalls.Kind kind, byte[] payload, Duration timeout, Predicate<FrameSender.Outgoing> link) {
+            byte kind, byte[] payload, Duration timeout, Predicate<FrameSender.Outgoing> link) {
         if ((long) CALL_HEADER_BYTES + payload.length > settings.messageBytesMax()) {
             return CompletableFuture.failedStage(new IOException("A request of " + payload.length + " bytes"));
         }
@@ -58,10 +58,17 @@ final class Calls {
         return result;
     }
 
-    private static Buffer encode(long id, PeerCalls.Kind kind, byte[] payload) {
+    /** Copies an answer. */
+    static byte[] bytes(ByteBuffer answer) {
+        var bytes = new byte[answer.remaining()];
+        answer.get(bytes);
+        return bytes;
+    }
+
+    private static Buffer encode(long id, byte kind, byte[] payload) {
         return Buffer.buffer(CALL_HEADER_BYTES + payload.length)
                 .appendLong(id)
-                .appendByte(kind.code())
+                .appendByte(kind)
                 .appendBytes(payload);
     }
 

@@ -54,7 +54,12 @@ public final class DiscoveryService implements AutoCloseable {
         port = new PeerPort(
                 vertx,
                 settings,
-                new PeerPort.Handlers(() -> known, handler, DiscoveryService::postpone, new OnceLog()::warn));
+                new PeerPort.Handlers(
+                        () -> known,
+                        handler,
+                        DiscoveryService::postpone,
+                        (gateway, _) -> gateway.postpone(),
+                        new OnceLog()::warn));
         Blocking.await(port.listen().toCompletionStage(), STOP_MAX, "The port for peers cannot be opened");
     }
 

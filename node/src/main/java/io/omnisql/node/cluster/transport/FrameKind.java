@@ -23,7 +23,9 @@ enum FrameKind {
     /** Replaces {@link #HELLO} for a node that has no peers yet: a {@link DiscoveryService} request, or its response. */
     DISCOVERY(8),
     /** Handshake with a secret: a random nonce. The first frame of each side. */
-    CHALLENGE(9);
+    CHALLENGE(9),
+    /** Replaces {@link #HELLO} for a gateway: a {@link GatewayHello}. */
+    GATEWAY(10);
 
     private static final FrameKind[] KINDS = values();
 

@@ -48,7 +48,7 @@ final class PeerConnection implements PeerSocket.Events {
 
     /** Sends a request as {@link PeerCalls#call} describes. Any thread. */
     CompletionStage<ByteBuffer> call(PeerCalls.Kind kind, byte[] payload, Duration timeout) {
-        return calls.call(kind, payload, timeout, frame -> {
+        return calls.call(kind.code(), payload, timeout, frame -> {
             PeerSocket current = link;
             return current != null && current.sender().offer(frame);
         });
@@ -177,7 +177,7 @@ final class PeerConnection implements PeerSocket.Events {
             case ANSWER -> calls.onAnswer(payload);
             case FAILURE -> calls.onFailure(payload);
             case PONG -> {}
-            case HELLO, REFUSAL, PING, MESSAGE, CALL, DISCOVERY, CHALLENGE ->
+            case HELLO, REFUSAL, PING, MESSAGE, CALL, DISCOVERY, CHALLENGE, GATEWAY ->
                 throw new IOException("unexpected frame: " + kind);
         }
     }

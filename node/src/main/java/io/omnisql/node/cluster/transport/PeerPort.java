@@ -50,6 +50,7 @@ final class PeerPort {
             Supplier<Collection<String>> hosts,
             DiscoveryService.Handler discovery,
             Hellos hellos,
+            Hellos gateways,
             BiConsumer<String, String> refused) {}
 
     /** Receives the hellos of nodes that have proven that they belong to this cluster. An exception ends the connection. */

@@ -6,8 +6,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class PeerServer {
     private static final Logger LOG = Logger.getLogger(PeerServer.class);
     private static final int GUESTS_LINKS_MAX = 256;
-    private static final int REASON_CHARS_MAX = 1_000;
+    private static final int GATEWAYS_MAX = 256;
 
     private final TransportContext context;
     private final PeerTransport transport;
     private final PeerPort port;
     private final OnceLog refusals = new OnceLog(); // Separate: unknown clients must not suppress warnings about peers.
     private final Map<Slot, Inbound> links = new ConcurrentHashMap<>(); // Other threads only read it.
+    private final Map<UUID, GatewayLink> gateways = new HashMap<>();
 
     private record Slot(NodeId peer, Channel channel) {}
 
@@ -31,7 +33,11 @@ final class PeerServer {
         this.context = context;
         this.transport = transport;
         var handlers = new PeerPort.Handlers(
-                () -> context.directory().get().hosts(), context.handlers().discovery(), this::onHello, this::refused);
+                () -> context.directory().get().hosts(),
+                context.handlers().discovery(),
+                this::onHello,
+                this::onGateway,
+                this::refused);
         this.port = new PeerPort(context.vertx(), context.settings(), handlers);
     }
 
@@ -80,6 +86,27 @@ final class PeerServer {
         }
     }
 
+    private void onGateway(AcceptedHandshake handshake, Buffer verified) throws IOException {
+        GatewayHello hello = GatewayHello.decode(verified);
+        GatewayLink known = gateways.get(hello.link());
+        if (hello.isSession() && known != null) {
+            handshake.accept(hello);
+            NetSocket session = handshake.socket().detach();
+            known.adopt(session);
+            context.handlers().sessions().accept(session);
+        } else if (hello.isSession() || known != null) {
+            handshake.postpone();
+        } else if (gateways.size() >= GATEWAYS_MAX) {
+            handshake.socket().refuse("too many gateways are connected");
+        } else {
+            handshake.accept(hello);
+            var link = new GatewayLink(context.vertx(), handshake.socket(), context.settings());
+            gateways.put(hello.link(), link);
+            var _ = link.closed().onComplete(_ -> gateways.remove(hello.link()));
+            context.handlers().gateways().accept(link);
+        }
+    }
+
     private @Nullable String mismatch(AcceptedHandshake handshake, Handshake hello) {
         PeerDirectory directory = context.directory().get();
         NodeId node = hello.self().node();
@@ -112,11 +139,12 @@ final class PeerServer {
     private final class Inbound implements PeerSocket.Events {
         private final PeerSocket socket;
         private final Slot slot;
-        private int callsInFlight;
+        private final Answers answers;
 
         Inbound(PeerSocket socket, Slot slot) {
             this.socket = socket;
             this.slot = slot;
+            this.answers = new Answers(context.vertx(), socket, context.settings());
         }
 
         @Override
@@ -124,65 +152,14 @@ final class PeerServer {
             switch (kind) {
                 case PING -> socket.writeNow(FrameKind.PONG, Buffer.buffer());
                 case MESSAGE -> context.handlers().inbox().received(slot.peer(), MessageCodec.decode(payload));
-                case CALL -> onCall(payload);
+                case CALL ->
+                    answers.take(
+                            payload,
+                            (call, request) ->
+                                    context.handlers().calls().handle(slot.peer(), PeerCalls.Kind.of(call), request));
                 case REFUSAL -> throw new IOException("refused by the peer: " + payload);
-                case HELLO, PONG, ANSWER, FAILURE, DISCOVERY, CHALLENGE ->
+                case HELLO, PONG, ANSWER, FAILURE, DISCOVERY, CHALLENGE, GATEWAY ->
                     throw new IOException("unexpected frame: " + kind);
-            }
-        }
-
-        private void onCall(Buffer payload) throws IOException {
-            Cursor in = new Cursor(payload);
-            long id = in.nextLong();
-            PeerCalls.Kind kind = PeerCalls.Kind.of(in.nextByte());
-
-            if (callsInFlight >= context.settings().callsMax()) {
-                fail(id, new IOException("too many requests at once"));
-                return;
-            }
-            callsInFlight++;
-            ask(kind, in.rest()).onComplete(answered -> {
-                callsInFlight--;
-                if (answered.succeeded()) {
-                    answerWith(id, answered.result());
-                } else {
-                    fail(id, answered.cause());
-                }
-            });
-        }
-
-        /** Calls the handler. If the handler throws, only this request fails and the connection remains. */
-        private Future<byte[]> ask(PeerCalls.Kind kind, byte[] request) {
-            try {
-                return Future.fromCompletionStage(
-                        context.handlers().calls().handle(slot.peer(), kind, request),
-                        context.vertx().getOrCreateContext());
-            } catch (RuntimeException failure) {
-                return Future.failedFuture(failure);
-            }
-        }
-
-        private void answerWith(long id, byte[] bytes) {
-            if ((long) Long.BYTES + bytes.length > context.settings().messageBytesMax()) {
-                fail(id, new IOException("an answer of " + bytes.length + " bytes is too large"));
-            } else {
-                answer(FrameKind.ANSWER, id, bytes);
-            }
-        }
-
-        private void fail(long id, Throwable cause) {
-            String reason = String.valueOf(cause.getMessage());
-            answer(
-                    FrameKind.FAILURE,
-                    id,
-                    reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX))
-                            .getBytes(StandardCharsets.UTF_8));
-        }
-
-        private void answer(FrameKind kind, long id, byte[] payload) {
-            var frame = new FrameSender.Outgoing(kind, payload.length, () -> Calls.encodeAnswer(id, payload));
-            if (!socket.sender().offer(frame)) {
-                LOG.debugf("An answer is dropped, the request will time out: peer=%s", slot.peer());
             }
         }
 

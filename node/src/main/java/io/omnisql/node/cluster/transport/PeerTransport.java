@@ -93,13 +93,15 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
      * @param discovery answers nodes that have no peers yet
      * @param sessions takes the connections that carry the SQL session of a peer's client; the peer has authenticated the client
      * @param rewinds takes the connections that {@link #openRewind} opens
+     * @param gateways takes the links of gateways, whose sessions go to {@code sessions}
      */
     public record Handlers(
             ReplicaInbox inbox,
             PeerCalls.Handler calls,
             DiscoveryService.Handler discovery,
             Consumer<NetSocket> sessions,
-            Consumer<NetSocket> rewinds) {}
+            Consumer<NetSocket> rewinds,
+            Consumer<GatewayLink> gateways) {}
 
     /** Opens the port, or throws, and then starts to dial all members. Blocks, and may be called once only. */
     public void start(PeerDirectory first, Handlers handlers) throws IOException {
@@ -216,11 +218,7 @@ public final class PeerTransport implements PeerLinks, PeerCalls, AutoCloseable 
 
     @Override
     public CompletionStage<byte[]> call(NodeId peer, Kind kind, byte[] payload, Duration timeout) {
-        return callForBuffer(peer, kind, payload, timeout).thenApply(answer -> {
-            var bytes = new byte[answer.remaining()];
-            answer.get(bytes);
-            return bytes;
-        });
+        return callForBuffer(peer, kind, payload, timeout).thenApply(Calls::bytes);
     }
 
     @Override

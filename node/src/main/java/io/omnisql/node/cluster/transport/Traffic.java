@@ -25,9 +25,11 @@ public final class Traffic {
 
     /** The counters of a peer. Call it only for members and verified nodes, so that unknown clients get no counters. */
     public Tally of(NodeId peer) {
-        return tallies.computeIfAbsent(
-                peer,
-                met -> new Tally(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
+        return tallies.computeIfAbsent(peer, met -> newTally());
+    }
+
+    static Tally newTally() {
+        return new Tally(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
     }
 
     void refused() {

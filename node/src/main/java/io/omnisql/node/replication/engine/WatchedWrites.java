@@ -5,9 +5,7 @@ import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.WatchedWrite.Outcome;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,13 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Finds the outcomes of watched writes in the decided log. A write's message names its transaction. PostgreSQL never uses that id again,
  * because every later primary has replayed the message. Thread-safe.
  */
-final class WatchedWrites {
+public final class WatchedWrites {
     /** The number has the epoch, which records leave out. */
     private static final Pattern TOP_LEVEL = Pattern.compile(WatchedWrite.TOP_LEVEL + "([0-9]{1,18})");
 
     private static final int TOP_LEVEL_BYTES_MAX = 19;
-
-    private final SecureRandom random = new SecureRandom();
 
     // Guarded by this.
     private final Map<String, Watch> byId = new HashMap<>();
@@ -34,9 +30,12 @@ final class WatchedWrites {
     private @Nullable Term lastOpened;
 
     WatchedWrite watch(Term term) {
-        var id = new byte[WatchedWrite.ID_CHARS / 2];
-        random.nextBytes(id);
-        var watch = new Watch(HexFormat.of().formatHex(id), term);
+        return watch(term, WatchedWrite.newId());
+    }
+
+    /** Watches the log from here on for a write that is sent to this term. */
+    public WatchedWrite watch(Term term, String id) {
+        var watch = new Watch(id, term);
         synchronized (this) {
             if (lastOpened == null || lastOpened.equals(term)) {
                 byId.put(watch.id, watch);
@@ -47,11 +46,13 @@ final class WatchedWrites {
         return watch;
     }
 
-    synchronized int size() {
+    /** The number of writes without an outcome. */
+    public synchronized int size() {
         return byId.size();
     }
 
-    synchronized void message(int transaction, ByteBuffer content) {
+    /** The log has a message of the node. */
+    public synchronized void message(int transaction, ByteBuffer content) {
         if (byId.isEmpty() || content.remaining() < WatchedWrite.ID_CHARS) {
             return;
         }
@@ -70,7 +71,8 @@ final class WatchedWrites {
         }
     }
 
-    synchronized void committed(int transaction, long index) {
+    /** A transaction has committed in the last of the first {@code index} entries. */
+    public synchronized void committed(int transaction, long index) {
         Watch watch = byTransaction.isEmpty() ? null : byTransaction.get(transaction);
         if (watch != null) {
             end(watch, new Outcome.Committed(watch.result, index));
@@ -78,7 +80,7 @@ final class WatchedWrites {
     }
 
     /** Everything that earlier primaries have committed is decided before a term opens. */
-    synchronized void opened(Term term) {
+    public synchronized void opened(Term term) {
         lastOpened = term;
         List.copyOf(byId.values()).stream()
                 .filter(watch -> !watch.term.equals(term))

@@ -66,19 +66,26 @@ public record ClusterSettings(
     }
 
     private static List<String> askedMembers(NodeConfig config, boolean hasMembers, boolean hasList) {
-        List<String> asked = config.reader().members().orElse(List.of()).stream()
-                .map(address -> checked("omnisql.reader.members", address.strip()))
-                .distinct()
-                .toList();
+        List<String> asked =
+                addresses("omnisql.reader.members", config.reader().members().orElse(List.of()));
         if (!asked.isEmpty() && (hasMembers || hasList)) {
             throw new IllegalArgumentException("omnisql.reader.members: a read replica bootstraps no cluster, but "
                     + (hasMembers ? "omnisql.cluster.members" : "omnisql.bootstrap.members") + " is also set");
         }
-        if (asked.size() > ASKED_MEMBERS_MAX) {
-            throw new IllegalArgumentException(
-                    "omnisql.reader.members: " + asked.size() + " addresses are more than " + ASKED_MEMBERS_MAX);
-        }
         return asked;
+    }
+
+    /** The checked addresses of members in the setting with this key. */
+    static List<String> addresses(String key, List<String> given) {
+        List<String> addresses = given.stream()
+                .map(address -> checked(key, address.strip()))
+                .distinct()
+                .toList();
+        if (addresses.size() > ASKED_MEMBERS_MAX) {
+            throw new IllegalArgumentException(
+                    key + ": " + addresses.size() + " addresses are more than " + ASKED_MEMBERS_MAX);
+        }
+        return addresses;
     }
 
     /** Whether this node is a read replica. */

@@ -25,7 +25,8 @@ public final class Exposure {
         if (!isNamed(ports, "quarkus.management.tls-configuration-name")) {
             hosts.put("omnisql.admin.host", config.admin().host());
         }
-        if (config.peer().tlsConfigurationName().isEmpty()) {
+        if (config.peer().tlsConfigurationName().isEmpty()
+                && config.gateway().members().isEmpty()) {
             hosts.put("omnisql.peer.host", config.peer().host());
         }
         check(hosts, config.insecure());

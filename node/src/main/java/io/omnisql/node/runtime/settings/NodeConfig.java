@@ -33,6 +33,9 @@ public interface NodeConfig {
     /** The members that a read replica follows. */
     Reader reader();
 
+    /** The members that a gateway uses. */
+    Gateway gateway();
+
     /** The port for PostgreSQL clients. */
     Sql sql();
 
@@ -91,8 +94,8 @@ public interface NodeConfig {
         @WithDefault("local")
         String location();
 
-        /** Folder of its log and its PostgreSQL data. */
-        Path dataFolder();
+        /** Folder of its log and its PostgreSQL data. Only a gateway needs none. */
+        Optional<Path> dataFolder();
 
         /** How long the node keeps running, unready, after a termination signal, so that load balancers stop sending clients to it. */
         @WithDefault("0s")
@@ -130,8 +133,27 @@ public interface NodeConfig {
         Optional<List<String>> members();
     }
 
-    /** The port for other nodes. */
-    interface Peer extends Listen {
+    /** A gateway: it serves clients, and has no database, log or vote. */
+    interface Gateway {
+        /** Addresses, host:port, of the ports for peers of some members. If present, this process is a gateway. */
+        Optional<List<String>> members();
+
+        /** How long it keeps its clients' connections after a termination signal. */
+        @WithDefault("30m")
+        Duration stopTimeout();
+    }
+
+    /** The port for other nodes. A gateway does not open it. */
+    interface Peer {
+        /** Address to bind. */
+        @WithDefault("127.0.0.1")
+        String host();
+
+        /** Port to bind. */
+        @WithDefault("7000")
+        @WithConverter(PortNumber.class)
+        int port();
+
         /**
          * The TLS configuration ({@code quarkus.tls.NAME...}) with this node's certificate and the authorities that sign its peers'
          * certificates; if missing, nodes communicate unencrypted.

@@ -127,7 +127,7 @@ final class TestNodes implements AutoCloseable {
     /** Handlers of a node that accepts no sessions. */
     static PeerTransport.Handlers handlers(
             RecordingInbox inbox, PeerCalls.Handler calls, DiscoveryService.Handler discovery) {
-        return new PeerTransport.Handlers(inbox, calls, discovery, NetSocket::close, NetSocket::close);
+        return new PeerTransport.Handlers(inbox, calls, discovery, NetSocket::close, NetSocket::close, _ -> {});
     }
 
     /** One side of the proof that the port for peers uses. */

@@ -159,7 +159,7 @@ class SettingsFilesTest {
         Files.createFile(created.resolve("identity.json"));
 
         assertThat(with("omnisql.node.data-folder=" + created).node().dataFolder())
-                .isEqualTo(created);
+                .hasValue(created);
     }
 
     @ParameterizedTest

@@ -1,0 +1,39 @@
+package io.omnisql.node.api.admin;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.omnisql.node.gateway.RemoteCluster;
+import io.omnisql.node.session.PgServer;
+import org.eclipse.microprofile.health.HealthCheckResponse;
+import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
+
+/** The sources of a gateway's health and metrics. */
+public record GatewayFacts(RemoteCluster cluster, PgServer sqlServer) {
+    void bindMetrics(MeterRegistry registry) {
+        Gauge.builder("omnisql.sql.connections", sqlServer::sessions)
+                .description("SQL clients that are connected")
+                .register(registry);
+        Gauge.builder("omnisql.gateway.members", cluster::connectedMembers)
+                .description("Members that this gateway is connected to")
+                .register(registry);
+        Gauge.builder("omnisql.gateway.reaches.leader", () -> cluster.isReady() ? 1 : 0)
+                .description("Whether this gateway has reached a leader with a majority in the last ten seconds")
+                .register(registry);
+        sqlServer.setListener(new RequestMetrics(registry));
+    }
+
+    HealthCheckResponse readiness(HealthCheckResponseBuilder response, boolean isDraining) {
+        boolean reachesLeader = cluster.isReady();
+        if (!reachesLeader) {
+            response.withData(
+                    "problem",
+                    ("the gateway reaches no leader with a majority. " + String.join("; ", cluster.problems()))
+                            .strip());
+        }
+        return response.withData("gateway", true)
+                .withData("members", cluster.connectedMembers())
+                .withData("draining", isDraining)
+                .status(reachesLeader && sqlServer.isOpen() && !isDraining)
+                .build();
+    }
+}

@@ -1,0 +1,93 @@
+package io.omnisql.node.gateway;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.omnisql.node.cluster.membership.Json;
+import io.omnisql.node.cluster.transport.GatewayLink;
+import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.omnipaxos.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The calls between a gateway and a member, in JSON. A gateway outlasts updates of the members, so both ignore unknown fields. */
+final class GatewayMessages {
+    static final byte[] NOTHING = {};
+
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
+
+    private GatewayMessages() {}
+
+    /** The kinds of calls. Their codes never change. */
+    enum Kind {
+        /** Member to gateway: a {@link Report}. The answer is a {@link Load}. */
+        REPORT(0),
+        /** Gateway to member: asks for a report now. */
+        REFRESH(1),
+        /** Gateway to member: a {@link Search}. The answer is a {@link Found}. */
+        SEARCH(2),
+        /** A client's cancel key. A member passes it to its other gateways, and answers when they have handled it. */
+        CANCEL(3);
+
+        private final byte code;
+
+        Kind(int code) {
+            this.code = (byte) code;
+        }
+
+        static Kind of(byte code) throws IOException {
+            return Stream.of(values())
+                    .filter(kind -> kind.code == code)
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("unknown kind of call: " + code));
+        }
+
+        CompletionStage<byte[]> send(GatewayLink link, Object request) {
+            return link.call(code, Json.write(request), ANSWER_MAX);
+        }
+    }
+
+    /** A place in the decided log of a cluster, from which any member can read on: what its first {@code index} entries amount to. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Bookmark(UUID cluster, long index, LogPoint point) {}
+
+    /**
+     * What a member knows. It reports after each change of the term, and otherwise twice a second.
+     *
+     * @param members host:port of all members
+     * @param nowMillis the {@code now} of the cluster's time, since 1970
+     * @param reachedMillis its {@code reached}
+     * @param refusal why the member serves no gateway; usually null
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Report(
+            NodeId member,
+            Bookmark decided,
+            long catalogVersion,
+            boolean lacksLeader,
+            List<String> members,
+            long nowMillis,
+            long reachedMillis,
+            @Nullable String refusal) {}
+
+    /** What a gateway says about itself. Its id is random, and lasts until it stops. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Load(UUID gateway, int sqlConnections) {}
+
+    /** Asks for the outcomes of watched writes that were sent to the bookmark's term after the bookmark was decided. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Search(Bookmark from, List<String> ids) {}
+
+    /** The writes whose outcomes the member's log shows. It says nothing about the others. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Found(List<Commit> committed, List<String> rolledBack) {
+        static final Found NONE = new Found(List.of(), List.of());
+    }
+
+    /** A committed write, with its result in Base64. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Commit(String id, String result, long index) {}
+}

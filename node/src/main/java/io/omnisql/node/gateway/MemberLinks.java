@@ -1,0 +1,138 @@
+package io.omnisql.node.gateway;
+
+import io.omnisql.node.cluster.transport.GatewayDialler;
+import io.omnisql.node.cluster.transport.GatewayDialler.Line;
+import io.omnisql.node.cluster.transport.GatewayLink;
+import io.omnisql.omnipaxos.NodeId;
+import io.vertx.core.Context;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a gateway connected to the configured addresses and to all members. Only its queries may be called outside its event loop. */
+final class MemberLinks {
+    private static final Logger LOG = Logger.getLogger(MemberLinks.class);
+    private static final Duration REDIAL_PAUSE = Duration.ofMillis(250);
+
+    private final Context loop;
+    private final GatewayDialler dialler;
+    private final List<String> configured;
+    private final Listener listener;
+    private final Map<String, Link> byAddress = new ConcurrentHashMap<>();
+    private Set<String> wanted = Set.of();
+
+    /** Receives the events of all links, on the event loop. */
+    interface Listener {
+        CompletionStage<byte[]> answer(String address, byte kind, byte[] request) throws IOException;
+
+        void disconnected(String address);
+    }
+
+    private static final class Link {
+        private volatile @Nullable Line line;
+        /** Null until it has reported that it serves. */
+        private volatile @Nullable NodeId member;
+
+        private volatile @Nullable String problem;
+    }
+
+    MemberLinks(Context loop, GatewayDialler dialler, List<String> configured, Listener listener) {
+        this.loop = loop;
+        this.dialler = dialler;
+        this.configured = configured;
+        this.listener = listener;
+    }
+
+    /** Dials these members too. A link to any other address lasts until it breaks. */
+    void follow(Collection<String> members) {
+        wanted = Stream.concat(configured.stream(), members.stream()).collect(Collectors.toSet());
+        for (String address : wanted) {
+            var link = new Link();
+            if (byAddress.putIfAbsent(address, link) == null) {
+                dial(address, link);
+            }
+        }
+    }
+
+    /** Dials no more. */
+    void stop() {
+        wanted = Set.of();
+    }
+
+    /** The node at this address has reported its id, and whether it refuses gateways. */
+    void reported(String address, NodeId member, @Nullable String refusal) {
+        Link link = Objects.requireNonNull(byAddress.get(address));
+        link.member = refusal == null ? member : null;
+        note(address, link, refusal);
+    }
+
+    /** The line to this member; null while there is none. */
+    @Nullable
+    Line to(NodeId member) {
+        return byAddress.values().stream()
+                .filter(link -> member.equals(link.member))
+                .map(link -> link.line)
+                .filter(Objects::nonNull)
+                .findAny()
+                .orElse(null);
+    }
+
+    /** One link to each member that serves. */
+    List<GatewayLink> connected() {
+        return byAddress.values().stream()
+                .map(link -> link.member)
+                .filter(Objects::nonNull)
+                .distinct()
+                .map(this::to)
+                .filter(Objects::nonNull)
+                .map(Line::link)
+                .toList();
+    }
+
+    /** Why addresses cannot be used. */
+    List<String> problems() {
+        return byAddress.entrySet().stream()
+                .filter(entry -> entry.getValue().problem != null)
+                .map(entry -> entry.getKey() + ": " + entry.getValue().problem)
+                .sorted()
+                .toList();
+    }
+
+    private void dial(String address, Link link) {
+        if (!wanted.contains(address)) {
+            byAddress.remove(address);
+            return;
+        }
+        var _ = dialler.connect(address, (kind, request) -> listener.answer(address, kind, request))
+                .compose(line -> {
+                    link.line = line;
+                    LOG.infof("Connected to a member: address=%s", address);
+                    return line.link().closed();
+                })
+                .otherwise(failure -> String.valueOf(failure.getMessage()))
+                .onSuccess(reason -> {
+                    link.line = null;
+                    link.member = null;
+                    note(address, link, reason);
+                    listener.disconnected(address);
+                    loop.owner().setTimer(REDIAL_PAUSE.toMillis(), _ -> dial(address, link));
+                });
+    }
+
+    private static void note(String address, Link link, @Nullable String problem) {
+        if (problem != null && !problem.equals(link.problem)) {
+            LOG.infof("A member cannot be used: address=%s reason=%s", address, problem);
+        }
+        link.problem = problem;
+    }
+}
