@@ -57,6 +57,7 @@ final class GatewayMessages {
     /**
      * What a member knows. It reports after each change of the term, and otherwise twice a second.
      *
+     * @param lacksLeader always true for a node without a vote, which cannot know
      * @param members host:port of all members
      * @param nowMillis the {@code now} of the cluster's time, since 1970
      * @param reachedMillis its {@code reached}

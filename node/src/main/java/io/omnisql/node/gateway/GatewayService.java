@@ -151,12 +151,14 @@ public final class GatewayService {
     private Report current() {
         WalProgress.Stage decided = replicator.progress().decided();
         ClusterTime time = replicator.time();
+        ClusterMembership membership = members.get();
         return new Report(
                 replicator.self(),
                 new Bookmark(cluster, decided.index(), decided.point()),
                 replicator.catalogVersion(),
-                replicator.lacksLeader(),
-                members.get().members().stream().map(Member::address).toList(),
+                replicator.lacksLeader()
+                        || membership.member(replicator.self().value()).isEmpty(),
+                membership.members().stream().map(Member::address).toList(),
                 time.now().toEpochMilli(),
                 time.reached().toEpochMilli(),
                 refusal());

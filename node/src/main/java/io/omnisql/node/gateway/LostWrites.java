@@ -37,6 +37,7 @@ final class LostWrites {
     private static final Logger LOG = Logger.getLogger(LostWrites.class);
     private static final Duration PAUSE_MIN = Duration.ofMillis(20);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
+    private static final long NO_TIMER = -1;
     private static final int IDS_PER_SEARCH_MAX = 256;
 
     /** A session learns of a new term a moment after the gateway. */
@@ -52,7 +53,7 @@ final class LostWrites {
     // Event loop only.
     private final Set<GatewayLink> searching = new HashSet<>();
     private Duration pause = PAUSE_MIN;
-    private long timer = -1;
+    private long timer = NO_TIMER;
 
     LostWrites(Context loop, Supplier<List<GatewayLink>> members) {
         this.loop = loop;
@@ -85,13 +86,16 @@ final class LostWrites {
     /** Asks again soon. */
     void hurry() {
         loop.runOnContext(_ -> {
-            pause = PAUSE_MIN;
-            askAfterPause();
+            if (timer == NO_TIMER || !pause.equals(PAUSE_MIN)) {
+                pause = PAUSE_MIN;
+                askAfterPause();
+            }
         });
     }
 
     private void askAfterPause() {
         loop.owner().cancelTimer(timer);
+        timer = NO_TIMER;
         if (!lost.isEmpty()) {
             timer = loop.owner().setTimer(pause.toMillis(), _ -> {
                 members.get().stream().filter(searching::add).forEach(this::ask);
@@ -168,7 +172,8 @@ final class LostWrites {
         public CompletionStage<Outcome> outcome() {
             if (before == null) {
                 outcome.complete(new Outcome.Unknown());
-            } else if (lost.putIfAbsent(id, this) == null && lost.size() == 1) {
+            } else {
+                lost.put(id, this);
                 hurry();
             }
             return outcome;

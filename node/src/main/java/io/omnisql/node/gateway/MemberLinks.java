@@ -2,8 +2,6 @@ package io.omnisql.node.gateway;
 
 import io.omnisql.node.cluster.transport.GatewayDialler;
 import io.omnisql.node.cluster.transport.GatewayDialler.Line;
-import io.omnisql.node.cluster.transport.GatewayLink;
-import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.Context;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,9 +38,6 @@ final class MemberLinks {
 
     private static final class Link {
         private volatile @Nullable Line line;
-        /** Null until it has reported that it serves. */
-        private volatile @Nullable NodeId member;
-
         private volatile @Nullable String problem;
     }
 
@@ -69,34 +64,16 @@ final class MemberLinks {
         wanted = Set.of();
     }
 
-    /** The node at this address has reported its id, and whether it refuses gateways. */
-    void reported(String address, NodeId member, @Nullable String refusal) {
-        Link link = Objects.requireNonNull(byAddress.get(address));
-        link.member = refusal == null ? member : null;
-        note(address, link, refusal);
+    /** The node at this address has reported whether it refuses gateways. */
+    void reported(String address, @Nullable String refusal) {
+        note(address, Objects.requireNonNull(byAddress.get(address)), refusal);
     }
 
-    /** The line to this member; null while there is none. */
+    /** The line to this address; null while there is none. */
     @Nullable
-    Line to(NodeId member) {
-        return byAddress.values().stream()
-                .filter(link -> member.equals(link.member))
-                .map(link -> link.line)
-                .filter(Objects::nonNull)
-                .findAny()
-                .orElse(null);
-    }
-
-    /** One link to each member that serves. */
-    List<GatewayLink> connected() {
-        return byAddress.values().stream()
-                .map(link -> link.member)
-                .filter(Objects::nonNull)
-                .distinct()
-                .map(this::to)
-                .filter(Objects::nonNull)
-                .map(Line::link)
-                .toList();
+    Line to(String address) {
+        Link link = byAddress.get(address);
+        return link == null ? null : link.line;
     }
 
     /** Why addresses cannot be used. */
@@ -122,7 +99,6 @@ final class MemberLinks {
                 .otherwise(failure -> String.valueOf(failure.getMessage()))
                 .onSuccess(reason -> {
                     link.line = null;
-                    link.member = null;
                     note(address, link, reason);
                     listener.disconnected(address);
                     loop.owner().setTimer(REDIAL_PAUSE.toMillis(), _ -> dial(address, link));

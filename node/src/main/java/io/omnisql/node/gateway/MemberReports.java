@@ -1,69 +1,102 @@
 package io.omnisql.node.gateway;
 
+import io.omnisql.node.gateway.GatewayMessages.Bookmark;
 import io.omnisql.node.gateway.GatewayMessages.Report;
-import java.time.Duration;
-import java.util.Comparator;
+import io.omnisql.omnipaxos.NodeId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses what a gateway believes from the reports of the members: that of the longest decided log. It has no clock and no thread. Not
- * thread-safe.
+ * Chooses what a gateway believes from the reports of the members. It follows one log, and never goes back in it, so a session cannot
+ * return to a former leader. It changes to another log, as after a major upgrade or a restore, only if that has a leader and its own
+ * has none. It has no clock and no thread. Not thread-safe.
  */
 final class MemberReports {
-    /**
-     * A report counts this long after its member is gone. By then a former leader, which is all that a member with a shorter log may
-     * know, has noticed that it lacks a majority. It cannot count for good, because a major upgrade may begin a shorter log.
-     */
-    static final Duration LINGER = Duration.ofSeconds(10);
+    private final Map<String, Received> connected = new HashMap<>();
+    private @Nullable Received longest;
 
-    private final Map<String, Entry> byAddress = new HashMap<>();
-    private @Nullable UUID cluster;
+    private record Received(Report report, long nanos) {
+        LogId log() {
+            Bookmark decided = report.decided();
+            return new LogId(
+                    decided.cluster(), decided.point().timelines().getFirst().creator());
+        }
 
-    private record Entry(Report report, long receivedNanos, boolean isConnected) {}
+        long index() {
+            return report.decided().index();
+        }
+    }
+
+    /** A major upgrade keeps the cluster, and begins with a new first timeline. */
+    private record LogId(UUID cluster, UUID firstTimeline) {}
 
     /**
      * @param receivedNanos when the report has arrived
-     * @param lacksLeader whether no connected member has a leader with a majority
+     * @param addresses those of the connected nodes that have this log
+     * @param lacksLeader whether none of them has a leader with a majority
      */
-    record Belief(Report report, long receivedNanos, boolean lacksLeader) {}
+    record Belief(Report report, long receivedNanos, Map<NodeId, String> addresses, boolean lacksLeader) {}
 
     void received(String address, Report report, long nowNanos) {
-        if (report.refusal() == null) {
-            byAddress.put(address, new Entry(report, nowNanos, true));
+        if (report.refusal() == null && !report.decided().point().timelines().isEmpty()) {
+            connected.put(address, new Received(report, nowNanos));
         } else {
-            disconnected(address);
+            connected.remove(address);
         }
+        choose();
     }
 
     void disconnected(String address) {
-        byAddress.computeIfPresent(address, (_, entry) -> new Entry(entry.report, entry.receivedNanos, false));
+        connected.remove(address);
+        choose();
     }
 
-    /** Null if no member has reported lately. It keeps to one cluster, because a restored one may have taken over some addresses. */
+    /** Null until a member with a leader has reported. */
     @Nullable
-    Belief belief(long nowNanos) {
-        byAddress.values().removeIf(entry -> !entry.isConnected && nowNanos - entry.receivedNanos > LINGER.toNanos());
-        if (ofCluster().findAny().isEmpty()) {
-            cluster = byAddress.values().stream()
-                    .map(entry -> entry.report.decided().cluster())
-                    .findAny()
-                    .orElse(null);
+    Belief belief() {
+        Received known = longest;
+        if (known == null) {
+            return null;
         }
-        boolean lacksLeader = ofCluster().noneMatch(entry -> entry.isConnected && !entry.report.lacksLeader());
-        return ofCluster()
-                .max(Comparator.<Entry>comparingLong(
-                                entry -> entry.report.decided().index())
-                        .thenComparingLong(entry -> entry.receivedNanos - nowNanos))
-                .map(entry -> new Belief(entry.report, entry.receivedNanos, lacksLeader))
-                .orElse(null);
+        Map<NodeId, String> addresses = connected.entrySet().stream()
+                .filter(entry -> entry.getValue().log().equals(known.log()))
+                .collect(Collectors.toUnmodifiableMap(
+                        entry -> entry.getValue().report.member(), Map.Entry::getKey, (one, _) -> one));
+        return new Belief(known.report, known.nanos, addresses, !hasLeader(known.log()));
     }
 
-    private Stream<Entry> ofCluster() {
-        return byAddress.values().stream()
-                .filter(entry -> entry.report.decided().cluster().equals(cluster));
+    /** The addresses of the members of every log, so that the gateway finds one with a leader. */
+    List<String> members() {
+        return Stream.concat(Stream.ofNullable(longest), connected.values().stream())
+                .flatMap(received -> received.report.members().stream())
+                .toList();
+    }
+
+    private void choose() {
+        if (longest == null || !hasLeader(longest.log())) {
+            connected.values().stream()
+                    .filter(received -> !received.report.lacksLeader())
+                    .findAny()
+                    .ifPresent(led -> longest = led);
+        }
+        for (Received received : connected.values()) {
+            if (longest != null && received.log().equals(longest.log()) && isLater(received, longest)) {
+                longest = received;
+            }
+        }
+    }
+
+    private static boolean isLater(Received one, Received other) {
+        return one.index() == other.index() ? one.nanos - other.nanos > 0 : one.index() > other.index();
+    }
+
+    private boolean hasLeader(LogId log) {
+        return connected.values().stream()
+                .anyMatch(received -> received.log().equals(log) && !received.report.lacksLeader());
     }
 }

@@ -36,19 +36,30 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.function.IntSupplier;
+import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster as the sessions of a gateway see it, from the reports of the members. All requests run on the primary. Thread-safe. */
 public final class RemoteCluster implements Replication, AutoCloseable {
+    private static final Logger LOG = Logger.getLogger(RemoteCluster.class);
+
     /** No member has this id, and a cancel key cannot name it. */
     private static final NodeId SELF = new NodeId(Long.MAX_VALUE);
 
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration REFRESH_PAUSE = Duration.ofMillis(20);
     private static final Duration CANCEL_MAX = Duration.ofSeconds(5);
+    private static final Duration FAILOVER_MAX = Duration.ofSeconds(10);
+
+    /** Anybody can send cancel requests, and they must leave room for the other calls. */
+    private static final int CANCELS_MAX = 32;
+
+    private static final SqlError OTHER_CLUSTER = SqlError.withHint(
+            SqlState.ADMIN_SHUTDOWN,
+            "terminating connection: the cluster was restored or recovered, and may lack writes of this session",
+            "Connect again.");
     private static final SqlError INDEX_NOT_REACHED = SqlError.withHint(
             SqlState.CANNOT_CONNECT_NOW,
             "no member has reported the index of omnisql.not_before in time",
@@ -59,17 +70,31 @@ public final class RemoteCluster implements Replication, AutoCloseable {
     private final GatewayDialler dialler;
     private final MemberLinks links;
     private final LostWrites writes;
+    private final Semaphore cancels = new Semaphore(CANCELS_MAX);
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable Belief belief;
     private volatile @Nullable Long leaderReachedNanos;
-    private volatile IntSupplier sqlConnections = () -> 0;
-    private volatile Function<CancelKey, CompletionStage<?>> cancel = _ -> CompletableFuture.completedFuture(null);
+    private volatile @Nullable Clients clients;
 
     // Event loop only.
     private final MemberReports reports = new MemberReports();
     private final List<Waiter> waiters = new ArrayList<>();
+    private @Nullable UUID cluster;
+    private boolean isEndingSessions;
     private boolean isRefreshing;
     private boolean isClosed;
+
+    /** The gateway's own clients. No method blocks. */
+    public interface Clients {
+        /** Their number. */
+        int count();
+
+        /** Cancels the request of the session with this key, if there is one. */
+        CompletionStage<?> cancel(CancelKey key);
+
+        /** Ends all sessions. */
+        CompletionStage<?> end(SqlError error);
+    }
 
     private record Waiter(long index, CompletableFuture<ReadGrant> grant) {}
 
@@ -81,19 +106,18 @@ public final class RemoteCluster implements Replication, AutoCloseable {
         this.loop = loop;
         this.dialler = dialler;
         this.links = new MemberLinks(loop, dialler, members, new LinkEvents());
-        this.writes = new LostWrites(loop, links::connected);
+        this.writes = new LostWrites(loop, this::connected);
     }
 
-    /** Begins to connect. The functions count the gateway's clients, and cancel the request of one of them. */
-    public void start(IntSupplier countClients, Function<CancelKey, CompletionStage<?>> cancelHere) {
-        sqlConnections = countClients;
-        cancel = cancelHere;
+    /** Begins to connect. */
+    public void start(Clients served) {
+        clients = served;
         loop.runOnContext(_ -> tick());
     }
 
     /** The number of members that serve this gateway. */
     public int connectedMembers() {
-        return links.connected().size();
+        return connected().size();
     }
 
     /** Why addresses of members cannot be used. */
@@ -104,7 +128,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
     /** Whether clients should be sent here: the gateway has reached a leader within the time that a failover may take. */
     public boolean isReady() {
         Long reached = leaderReachedNanos;
-        return reached != null && !lacksLeader() && System.nanoTime() - reached < MemberReports.LINGER.toNanos();
+        return reached != null && !lacksLeader() && System.nanoTime() - reached < FAILOVER_MAX.toNanos();
     }
 
     private void tick() {
@@ -116,16 +140,16 @@ public final class RemoteCluster implements Replication, AutoCloseable {
 
     private void update() {
         Term before = term();
-        Belief now = reports.belief(System.nanoTime());
+        Belief now = admitted(reports.belief());
         if (now != null) {
             writes.decided(now.report().decided()); // First, because a session that sees the term may watch a write.
         }
         belief = now;
         if (!isClosed) {
-            links.follow(now == null ? List.of() : now.report().members());
+            links.follow(reports.members());
         }
         Term term = term();
-        if (term != null && links.to(term.node()) != null) {
+        if (term != null && lineTo(term.node()) != null) {
             leaderReachedNanos = System.nanoTime();
         }
         if (!Objects.equals(before, term)) {
@@ -137,10 +161,50 @@ public final class RemoteCluster implements Replication, AutoCloseable {
                 waiter.grant.isDone() || (waiter.index <= index && waiter.grant.complete(new ReadGrant.Local(index))));
     }
 
+    /** A restored cluster lacks writes that the sessions have made, so it counts only when those have ended. */
+    private @Nullable Belief admitted(@Nullable Belief chosen) {
+        UUID reported = chosen == null ? null : chosen.report().decided().cluster();
+        if (cluster != null && reported != null && !cluster.equals(reported)) {
+            LOG.warnf("The members belong to another cluster now, so all sessions end: cluster=%s", reported);
+            belief = null;
+            isEndingSessions = true;
+            var _ = clients()
+                    .end(OTHER_CLUSTER)
+                    .whenComplete((_, _) -> loop.runOnContext(_ -> {
+                        isEndingSessions = false;
+                        update();
+                    }));
+        }
+        cluster = reported;
+        return isEndingSessions ? null : chosen;
+    }
+
+    private Clients clients() {
+        return Objects.requireNonNull(clients);
+    }
+
+    private GatewayDialler.@Nullable Line lineTo(NodeId member) {
+        Belief known = belief;
+        String address = known == null ? null : known.addresses().get(member);
+        return address == null ? null : links.to(address);
+    }
+
+    /** One link to each connected node of the cluster. */
+    private List<GatewayLink> connected() {
+        Belief known = belief;
+        return known == null
+                ? List.of()
+                : known.addresses().values().stream()
+                        .map(links::to)
+                        .filter(Objects::nonNull)
+                        .map(GatewayDialler.Line::link)
+                        .toList();
+    }
+
     private void refresh() {
         isRefreshing = !waiters.isEmpty() && !isClosed;
         if (isRefreshing) {
-            for (GatewayLink member : links.connected()) {
+            for (GatewayLink member : connected()) {
                 var _ = Kind.REFRESH.send(member, List.of());
             }
             loop.owner().setTimer(REFRESH_PAUSE.toMillis(), _ -> refresh());
@@ -208,7 +272,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
 
     @Override
     public Future<NetSocket> connect(NodeId peer) {
-        GatewayDialler.Line line = links.to(peer);
+        GatewayDialler.Line line = lineTo(peer);
         return line == null
                 ? Future.failedFuture(new IOException("Node " + peer + " is not connected"))
                 : line.openSession();
@@ -255,13 +319,17 @@ public final class RemoteCluster implements Replication, AutoCloseable {
     @Override
     public CompletionStage<?> cancelElsewhere(CancelKey key) {
         Term term = term();
-        GatewayDialler.Line line = term == null ? null : links.to(term.node());
-        Optional<GatewayLink> member = line == null ? links.connected().stream().findAny() : Optional.of(line.link());
-        return member.map(link -> Kind.CANCEL
-                        .send(link, key)
-                        .toCompletableFuture()
-                        .orTimeout(CANCEL_MAX.toMillis(), TimeUnit.MILLISECONDS))
-                .orElseGet(() -> CompletableFuture.completedFuture(GatewayMessages.NOTHING));
+        GatewayDialler.Line line = term == null ? null : lineTo(term.node());
+        Optional<GatewayLink> member = line == null ? connected().stream().findAny() : Optional.of(line.link());
+        if (member.isEmpty() || !cancels.tryAcquire()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return Kind.CANCEL
+                .send(member.get(), key)
+                .whenComplete((_, _) -> cancels.release())
+                .toCompletableFuture()
+                .copy()
+                .orTimeout(CANCEL_MAX.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -310,13 +378,14 @@ public final class RemoteCluster implements Replication, AutoCloseable {
             return switch (Kind.of(kind)) {
                 case REPORT -> {
                     Report report = Json.read(request, Report.class);
-                    links.reported(address, report.member(), report.refusal());
+                    links.reported(address, report.refusal());
                     reports.received(address, report, System.nanoTime());
                     update();
-                    yield CompletableFuture.completedFuture(Json.write(new Load(id, sqlConnections.getAsInt())));
+                    yield CompletableFuture.completedFuture(
+                            Json.write(new Load(id, clients().count())));
                 }
                 case CANCEL ->
-                    cancel.apply(Json.read(request, CancelKey.class)).thenApply(_ -> GatewayMessages.NOTHING);
+                    clients().cancel(Json.read(request, CancelKey.class)).thenApply(_ -> GatewayMessages.NOTHING);
                 case REFRESH, SEARCH -> throw new IOException("a gateway has no log");
             };
         }

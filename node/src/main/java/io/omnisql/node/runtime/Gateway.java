@@ -7,9 +7,12 @@ import io.omnisql.node.cluster.transport.GatewayDialler;
 import io.omnisql.node.gateway.RemoteCluster;
 import io.omnisql.node.runtime.settings.GatewaySettings;
 import io.omnisql.node.session.PgServer;
+import io.omnisql.postgres.protocol.SqlError;
+import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.server.ClientLog;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import org.jboss.logging.Logger;
 
 /** Starts and stops the process as a gateway: the servers for SQL clients, and links to the members. */
@@ -43,12 +46,29 @@ public final class Gateway implements AutoCloseable {
 
     /** Returns when the ports are open. */
     public void start() throws IOException {
-        cluster.start(server::sessions, server::cancel);
+        cluster.start(new SqlClients(server));
         ports.listen(server, loops);
         parts.sqlApi().serve(http);
         parts.view().openGateway(new GatewayFacts(cluster, server));
         parts.view().warnings().add("certificates", parts.certificates()::warnings);
         periodic.start("warnings", WARNINGS_PERIOD, parts.view().warnings()::publish);
+    }
+
+    private record SqlClients(PgServer server) implements RemoteCluster.Clients {
+        @Override
+        public int count() {
+            return server.sessions();
+        }
+
+        @Override
+        public CompletionStage<?> cancel(CancelKey key) {
+            return server.cancel(key);
+        }
+
+        @Override
+        public CompletionStage<?> end(SqlError error) {
+            return server.endSessions(error);
+        }
     }
 
     /** Clients lose nothing if they close their connections themselves, as pools do from time to time. So it waits for that first. */

@@ -209,6 +209,15 @@ public final class PgServer implements ClientSessions {
         return registry.cancel(key).toCompletionStage();
     }
 
+    /** Ends all sessions with this error. Completes when they have ended. */
+    public CompletionStage<?> endSessions(SqlError error) {
+        registry.forEach(session -> session.end(error));
+        List<Future<Void>> passed = loops.stream()
+                .map(loop -> Future.<Void>future(done -> loop.runOnContext(done::complete)))
+                .toList();
+        return Future.all(passed).toCompletionStage();
+    }
+
     /** Number of authenticated clients of the SQL port. */
     public int sessions() {
         return registry.clients();

@@ -5,72 +5,81 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.node.gateway.GatewayMessages.Bookmark;
 import io.omnisql.node.gateway.GatewayMessages.Report;
 import io.omnisql.node.replication.decided.LogPoint;
+import io.omnisql.node.replication.decided.Timeline;
 import io.omnisql.omnipaxos.NodeId;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberReportsTest {
-    private static final UUID CLUSTER = new UUID(0, 1);
-    private static final long LINGER = MemberReports.LINGER.toNanos();
-
     private final MemberReports reports = new MemberReports();
 
-    private void receive(int member, UUID cluster, long index, boolean lacksLeader, @Nullable String refusal) {
-        var decided = new Bookmark(cluster, index, LogPoint.ORIGIN);
+    private static Bookmark at(int cluster, int firstTimeline, long index) {
+        var timelines = List.of(new Timeline(1, 0, new UUID(0, firstTimeline), 7));
+        return new Bookmark(new UUID(0, cluster), index, new LogPoint(index, 1, null, timelines, 0, 0));
+    }
+
+    private void receive(int member, Bookmark decided, boolean lacksLeader) {
         reports.received(
-                "m" + member, new Report(new NodeId(member), decided, 0, lacksLeader, List.of(), 0, 0, refusal), 0);
+                "m" + member, new Report(new NodeId(member), decided, 0, lacksLeader, List.of(), 0, 0, null), 0);
     }
 
-    private MemberReports.Belief belief(long nanos) {
-        return Objects.requireNonNull(reports.belief(nanos));
+    private MemberReports.Belief belief() {
+        return Objects.requireNonNull(reports.belief());
     }
 
-    private long believedMember(long nanos) {
-        return belief(nanos).report().member().value();
+    private long believedIndex() {
+        return belief().report().decided().index();
     }
 
     @Test
-    void longestLogCountsForAWhileAfterItsMemberIsGone() {
-        receive(1, CLUSTER, 9, false, null);
-        receive(2, CLUSTER, 5, false, null);
-        assertThat(believedMember(0)).isEqualTo(1);
+    void longestLogCountsAlsoAfterItsMemberIsGone() {
+        receive(2, at(1, 1, 5), false);
+        receive(1, at(1, 1, 9), false);
+        assertThat(believedIndex()).isEqualTo(9);
 
         reports.disconnected("m1");
+        receive(2, at(1, 1, 5), true);
+        receive(2, at(1, 1, 6), false);
 
-        assertThat(believedMember(LINGER)).isEqualTo(1);
-        assertThat(believedMember(LINGER + 1)).isEqualTo(2);
+        assertThat(believedIndex()).isEqualTo(9);
+        assertThat(belief().addresses()).containsOnlyKeys(new NodeId(2));
     }
 
     @Test
     void oneConnectedMemberWithALeaderIsEnough() {
-        receive(1, CLUSTER, 9, true, null);
-        receive(2, CLUSTER, 5, false, null);
-        assertThat(belief(0).lacksLeader()).isFalse();
+        receive(1, at(1, 1, 9), true);
+        receive(2, at(1, 1, 5), false);
+        assertThat(belief().lacksLeader()).isFalse();
+        assertThat(believedIndex()).isEqualTo(9);
 
         reports.disconnected("m2");
 
-        assertThat(belief(0).lacksLeader()).isTrue();
+        assertThat(belief().lacksLeader()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1", "1, 2"})
+    void anotherLogCountsOnlyWhenItAloneHasALeader(int cluster, int firstTimeline) {
+        receive(1, at(1, 1, 50), false);
+        receive(2, at(cluster, firstTimeline, 3), false);
+        assertThat(believedIndex()).isEqualTo(50);
+        assertThat(belief().addresses()).containsOnlyKeys(new NodeId(1));
+
+        receive(1, at(1, 1, 50), true);
+
+        assertThat(believedIndex()).isEqualTo(3);
+        assertThat(belief().addresses()).containsOnlyKeys(new NodeId(2));
     }
 
     @Test
-    void anotherClusterCountsOnlyWhenTheFirstIsGone() {
-        receive(1, CLUSTER, 5, false, null);
-        assertThat(believedMember(0)).isEqualTo(1);
+    void memberThatRefusesGatewaysOrHasNoDataDoesNotCount() {
+        reports.received("m1", new Report(new NodeId(1), at(1, 1, 5), 0, false, List.of(), 0, 0, "removed"), 0);
+        receive(2, new Bookmark(new UUID(0, 1), 1, LogPoint.ORIGIN), false);
 
-        receive(2, new UUID(0, 2), 9, false, null);
-        assertThat(believedMember(0)).isEqualTo(1);
-
-        reports.disconnected("m1");
-        assertThat(believedMember(LINGER + 1)).isEqualTo(2);
-    }
-
-    @Test
-    void memberThatRefusesGatewaysDoesNotCount() {
-        receive(1, CLUSTER, 5, false, "removed");
-
-        assertThat(reports.belief(0)).isNull();
+        assertThat(reports.belief()).isNull();
     }
 }

@@ -58,7 +58,7 @@ public final class GatewayLink {
             sessions.add(session);
         }
         if (closed.future().isComplete()) {
-            var _ = session.close();
+            SessionSockets.abort(session);
         }
     }
 
@@ -88,7 +88,7 @@ public final class GatewayLink {
         public void closed(String reason) {
             closed.complete(reason);
             calls.failAll("The link broke: " + reason);
-            sessions().forEach(NetSocket::close);
+            sessions().forEach(SessionSockets::abort);
         }
     }
 }

@@ -154,6 +154,7 @@ final class PeerSocket {
         long since = established ? lastBytesNanos : openedNanos;
         if (System.nanoTime() - since > settings.silenceMax().toNanos()) {
             close(established ? SILENT : "no handshake in time");
+            SessionSockets.abort(socket);
         } else if (established) {
             events.tick();
         }

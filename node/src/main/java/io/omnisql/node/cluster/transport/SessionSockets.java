@@ -2,6 +2,7 @@ package io.omnisql.node.cluster.transport;
 
 import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.impl.NetSocketInternal;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,11 @@ final class SessionSockets {
                 .add(socket);
     }
 
+    /** An orderly close would wait forever for a peer that does not read. */
+    static void abort(NetSocket session) {
+        var _ = ((NetSocketInternal) session).channelHandlerContext().close();
+    }
+
     /** Closes all sessions from and to a peer that does not answer. */
     void close(NodeId peer) {
         Set<NetSocket> ending = open.remove(peer);
@@ -31,7 +37,7 @@ final class SessionSockets {
             synchronized (ending) {
                 all = List.copyOf(ending);
             }
-            all.forEach(NetSocket::close);
+            all.forEach(SessionSockets::abort);
         }
     }
 }
