@@ -13,7 +13,8 @@ public record HbaEntry(String name, String text) {
     /** A node that has started without the clients' authorities trusts those of the nodes, so it must not load these rules. */
     private static final String NAME_WITH_AUTHORITIES = "pg_hba-certificates.conf";
 
-    static Optional<HbaEntry> of(DesiredState desired) {
+    /** The rules for nodes and gateways; empty if the spec has none. */
+    public static Optional<HbaEntry> of(DesiredState desired) {
         var spec = desired.spec();
         return named(
                 spec.tls().clientAuthoritySecretName() == null ? NAME : NAME_WITH_AUTHORITIES,

@@ -57,11 +57,8 @@ public final class NodeConfigMap {
     /** The settings of a node with this role, without those of the bootstrap. */
     public static Map<String, String> settings(DesiredState desired, Role role) {
         var spec = desired.spec();
-        var settings = new TreeMap<String, String>();
+        var settings = new TreeMap<>(connectionSettings(desired));
         settings.put("omnisql.bootstrap.role", spec.postgresql().owner());
-        settings.put(
-                "omnisql.sql.default-read-level",
-                spec.consensus().defaultReadLevel().name());
         settings.put(
                 "omnisql.timing.election-timeout-ticks",
                 Integer.toString(spec.consensus().electionTimeoutMs() / TICK_MILLIS));
@@ -72,6 +69,16 @@ public final class NodeConfigMap {
                 SizedParameters.of(desired.resources(role).postgres().memory(), volume));
         parameters.putAll(desired.parameters().values());
         parameters.forEach((name, value) -> settings.put(ParameterCatalog.KEY_PREFIX + name, value));
+        return settings;
+    }
+
+    /** The settings that nodes and gateways share: read level, logins and encryption. */
+    public static Map<String, String> connectionSettings(DesiredState desired) {
+        var spec = desired.spec();
+        var settings = new TreeMap<String, String>();
+        settings.put(
+                "omnisql.sql.default-read-level",
+                spec.consensus().defaultReadLevel().name());
         HbaEntry.of(desired).ifPresent(rules -> settings.put("omnisql.sql.hba-file", rules.path()));
         if (desired.encrypted()) {
             settings.putAll(NodeTls.settings(spec.tls()));
@@ -103,7 +110,7 @@ public final class NodeConfigMap {
     }
 
     /** The peer addresses of the first members, separated by commas. */
-    static String addresses(Names names, int members) {
+    public static String addresses(Names names, int members) {
         return IntStream.range(0, members)
                 .mapToObj(ordinal -> names.peerAddress(names.pod(ordinal)))
                 .collect(Collectors.joining(","));

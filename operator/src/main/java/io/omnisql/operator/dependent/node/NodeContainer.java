@@ -65,6 +65,13 @@ public final class NodeContainer {
                 readOnly("settings", "/etc/omnisql"),
                 readOnly("app-password", "/etc/omnisql-secrets/app"),
                 readOnly("admin-token", "/etc/omnisql-secrets/admin")));
+        mounts.addAll(connectionMounts(desired));
+        return mounts;
+    }
+
+    /** The mounts of {@link NodePod#connectionVolumes}. */
+    public static List<VolumeMount> connectionMounts(DesiredState desired) {
+        List<VolumeMount> mounts = new ArrayList<>();
         if (desired.encrypted()) {
             mounts.add(readOnly(NodePod.CERTIFICATE, NodeTls.FOLDER));
         } else {
@@ -89,7 +96,7 @@ public final class NodeContainer {
                 env("OMNISQL_PEER_ADDRESS", desired.names().peerAddress("$(POD_NAME)")),
                 env("OMNISQL_INSECURE", Boolean.toString(!desired.encrypted())),
                 env("OMNISQL_SQL_HOST", ANY_ADDRESS),
-                env("OMNISQL_HTTP_HOST", desired.spec().tls().asksClients() ? LOOPBACK : ANY_ADDRESS),
+                env("OMNISQL_HTTP_HOST", httpHost(desired)),
                 env("OMNISQL_PEER_HOST", ANY_ADDRESS),
                 env("OMNISQL_ADMIN_HOST", ANY_ADDRESS),
                 env("OMNISQL_ADMIN_PORT", Integer.toString(Ports.ADMIN)),
@@ -103,6 +110,11 @@ public final class NodeContainer {
             environment.add(env("OMNISQL_PEER_SECRET_FILE", PeerSecret.FOLDER + "/" + PeerSecret.SECRET));
         }
         return environment;
+    }
+
+    /** The address of the HTTP port. It checks no client certificates, so it stays in the pod if they are required. */
+    public static String httpHost(DesiredState desired) {
+        return desired.spec().tls().asksClients() ? LOOPBACK : ANY_ADDRESS;
     }
 
     /** An environment variable with a fixed value. */

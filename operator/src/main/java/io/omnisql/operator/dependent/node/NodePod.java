@@ -145,6 +145,21 @@ public final class NodePod {
         var volumes = new ArrayList<>(commonVolumes(names.settings(role), desired.resources(role)));
         volumes.add(secret("app-password", names.connection(), ConnectionSecret.PASSWORD));
         volumes.add(secret("admin-token", names.adminToken(), AdminTokenSecret.TOKEN));
+        volumes.addAll(connectionVolumes(desired));
+        if (desired.pooled()) {
+            volumes.add(folder(PoolerContainers.NAME, "Memory", "16Mi"));
+        }
+        if (desired.hasQueries()) {
+            volumes.add(QueryExporter.volume(desired));
+        }
+        StoreAccess.of(desired, role).forEach(store -> volumes.addAll(store.volumes()));
+        return volumes;
+    }
+
+    /** The Secrets with which a node or gateway authenticates itself, its peers and its clients. */
+    public static List<Volume> connectionVolumes(DesiredState desired) {
+        var names = desired.names();
+        List<Volume> volumes = new ArrayList<>();
         if (desired.encrypted()) {
             volumes.add(secret(
                     CERTIFICATE,
@@ -159,13 +174,6 @@ public final class NodePod {
         if (clients != null) {
             volumes.add(secret(CLIENT_AUTHORITIES, clients, CertificateSecret.AUTHORITIES));
         }
-        if (desired.pooled()) {
-            volumes.add(folder(PoolerContainers.NAME, "Memory", "16Mi"));
-        }
-        if (desired.hasQueries()) {
-            volumes.add(QueryExporter.volume(desired));
-        }
-        StoreAccess.of(desired, role).forEach(store -> volumes.addAll(store.volumes()));
         return volumes;
     }
 
@@ -178,13 +186,18 @@ public final class NodePod {
                         "shm",
                         "Memory",
                         SizedParameters.sharedMemory(resources.postgres().memory())),
-                new VolumeBuilder()
-                        .withName("settings")
-                        .withNewConfigMap()
-                        .withName(settings)
-                        .withDefaultMode(0444)
-                        .endConfigMap()
-                        .build());
+                settings(settings));
+    }
+
+    /** The volume {@code settings}, with the ConfigMap of this name. */
+    public static Volume settings(String configMap) {
+        return new VolumeBuilder()
+                .withName("settings")
+                .withNewConfigMap()
+                .withName(configMap)
+                .withDefaultMode(0444)
+                .endConfigMap()
+                .build();
     }
 
     /** An empty folder with a size limit. */
