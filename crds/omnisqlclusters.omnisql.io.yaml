@@ -602,6 +602,61 @@ spec:
                 maximum: 8.0
                 minimum: 0.0
                 type: "integer"
+              gateway:
+                description: "Gateways behind the Service NAME. Their clients keep\
+                  \ their connections when a member stops. If missing: none."
+                properties:
+                  image:
+                    description: "Image of the node for the gateways. If missing:\
+                      \ they begin with the members' image, and keep it when the members\
+                      \ are updated."
+                    minLength: 1
+                    type: "string"
+                  maxConnections:
+                    default: 500
+                    description: "Number of clients of each gateway."
+                    maximum: 10000.0
+                    minimum: 1.0
+                    type: "integer"
+                  replicas:
+                    default: 2
+                    description: "Number of gateways."
+                    maximum: 32.0
+                    minimum: 0.0
+                    type: "integer"
+                  resources:
+                    default: {}
+                    description: "Resource requests. The memory limit equals the request."
+                    properties:
+                      cpu:
+                        anyOf:
+                        - type: "integer"
+                        - type: "string"
+                        default: "100m"
+                        x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                        - message: "cpu must be a quantity that is not negative"
+                          rule: "type(self) == int ? self >= 0 : isQuantity(self)\
+                            \ && !self.startsWith('-')"
+                      memory:
+                        default: "640Mi"
+                        type: "string"
+                        x-kubernetes-validations:
+                        - message: "memory must be a quantity"
+                          rule: "isQuantity(self)"
+                    type: "object"
+                    x-kubernetes-validations:
+                    - message: "memory of a gateway must be at least 512Mi"
+                      rule: "!has(self.memory) || !isQuantity(self.memory) || quantity(self.memory).compareTo(quantity('512Mi'))\
+                        \ >= 0"
+                  stopTimeoutSeconds:
+                    default: 1800
+                    description: "How long a gateway that stops waits for its clients\
+                      \ to disconnect."
+                    maximum: 86400.0
+                    minimum: 1.0
+                    type: "integer"
+                type: "object"
               hibernate:
                 default: false
                 description: "Stops all pods. The volumes of the members stay."
@@ -2798,6 +2853,14 @@ spec:
                 \ tls.clientAuth Required"
               rule: "!has(self.bootstrap) || !has(self.bootstrap.fromImport) || self.tls.clientAuth\
                 \ == 'None' || has(self.bootstrap.fromImport.clientCertificateSecretName)"
+            - message: "gateways have no pooler: set pooler.enabled to false, or gateway.replicas\
+                \ to 0"
+              rule: "!has(self.gateway) || self.gateway.replicas == 0 || !self.pooler.enabled"
+            - message: "gateways cannot serve a standby cluster: set gateway.replicas\
+                \ to 0 until you set standby.promote"
+              rule: "!has(self.gateway) || self.gateway.replicas == 0 || !has(self.bootstrap)\
+                \ || !has(self.bootstrap.fromBackup) || !has(self.bootstrap.fromBackup.standby)\
+                \ || self.bootstrap.fromBackup.standby.promote"
             - message: "postgresql.parameters.shared_buffers must be at most half\
                 \ of resources.postgres.memory, also of that in readers: PostgreSQL\
                 \ needs the rest for its sessions"
@@ -2877,6 +2940,19 @@ spec:
                     type: "integer"
                   secretName:
                     type: "string"
+                type: "object"
+              gateway:
+                description: "Gateways. Missing if there are none."
+                properties:
+                  image:
+                    description: "Their wanted image."
+                    type: "string"
+                  readyReplicas:
+                    description: "Number of gateways that take new clients."
+                    type: "integer"
+                  replicas:
+                    description: "Number of wanted gateways."
+                    type: "integer"
                 type: "object"
               leader:
                 description: "Pod of the leader."

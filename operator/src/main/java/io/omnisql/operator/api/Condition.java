@@ -65,6 +65,9 @@ public record Condition(
     /** All wanted read replicas are ready and up to date. The condition is present only if the spec asks for read replicas. */
     public static final String READERS_READY = "ReadersReady";
 
+    /** All wanted gateways are ready and up to date. The condition is present only if the spec asks for gateways, or some still run. */
+    public static final String GATEWAYS_READY = "GatewaysReady";
+
     /**
      * The database roles are as the spec wants them. The condition is present only if the spec names roles or a superuser, or if the password of the first
      * role cannot be set.

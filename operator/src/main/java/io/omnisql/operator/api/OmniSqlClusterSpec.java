@@ -71,6 +71,14 @@ import org.jspecify.annotations.Nullable;
         value =
                 "!has(self.bootstrap) || !has(self.bootstrap.fromImport) || self.tls.clientAuth == 'None' || has(self.bootstrap.fromImport.clientCertificateSecretName)",
         message = "bootstrap.fromImport needs clientCertificateSecretName with tls.clientAuth Required")
+@ValidationRule(
+        value = OmniSqlClusterSpec.NO_GATEWAYS + " || !self.pooler.enabled",
+        message = "gateways have no pooler: set pooler.enabled to false, or gateway.replicas to 0")
+@ValidationRule(
+        value =
+                OmniSqlClusterSpec.NO_GATEWAYS
+                        + " || !has(self.bootstrap) || !has(self.bootstrap.fromBackup) || !has(self.bootstrap.fromBackup.standby) || self.bootstrap.fromBackup.standby.promote",
+        message = "gateways cannot serve a standby cluster: set gateway.replicas to 0 until you set standby.promote")
 public record OmniSqlClusterSpec(
         @SpecReplicas
         @Default("3")
@@ -137,6 +145,11 @@ public record OmniSqlClusterSpec(
 
         @Default("{}") @JsonPropertyDescription("Read replicas: nodes that answer reads but never vote.")
         ReadersSpec readers,
+
+        @JsonPropertyDescription(
+                "Gateways behind the Service NAME. Their clients keep their connections when a member stops. If missing: none.")
+        @Nullable
+        GatewaySpec gateway,
 
         @Default("{}")
         @JsonPropertyDescription("Resource requests of both containers. The memory limit equals the request.")
@@ -207,6 +220,9 @@ public record OmniSqlClusterSpec(
                 "Sidecars, volumes and variables for members and read replicas. After a change the pods are replaced one at a time.")
         @Nullable
         PodAdditions podAdditions) {
+
+    /** Whether the spec wants no gateways, for validation rules. */
+    static final String NO_GATEWAYS = "!has(self.gateway) || self.gateway.replicas == 0";
 
     /** The restore with which the cluster begins. */
     public Optional<BootstrapSpec.FromBackup> fromBackup() {

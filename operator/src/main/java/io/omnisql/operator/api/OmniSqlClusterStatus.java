@@ -54,6 +54,9 @@ public record OmniSqlClusterStatus(
         @JsonPropertyDescription("Read replicas. Missing if there are none.") @Nullable
         Readers readers,
 
+        @JsonPropertyDescription("Gateways. Missing if there are none.") @Nullable
+        Gateway gateway,
+
         @JsonPropertyDescription("Change that is in progress.") @Nullable
         String step,
 
@@ -75,7 +78,7 @@ public record OmniSqlClusterStatus(
     public static OmniSqlClusterStatus empty() {
         return new OmniSqlClusterStatus(
                 null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-                null, null);
+                null, null, null);
     }
 
     /** A copy with other conditions. */
@@ -125,11 +128,37 @@ public record OmniSqlClusterStatus(
                 nextMemberId,
                 members,
                 readers,
+                gateway,
                 step,
                 connection,
                 recovery,
                 backup,
                 other,
+                conditions);
+    }
+
+    /** A copy with another state of the gateways. */
+    public OmniSqlClusterStatus withGateway(Gateway other) {
+        return new OmniSqlClusterStatus(
+                observedGeneration,
+                phase,
+                ready,
+                replicas,
+                readyReplicas,
+                selector,
+                version,
+                clusterUid,
+                leader,
+                configurationId,
+                nextMemberId,
+                members,
+                readers,
+                other,
+                step,
+                connection,
+                recovery,
+                backup,
+                postgresql,
                 conditions);
     }
 
@@ -158,6 +187,7 @@ public record OmniSqlClusterStatus(
                 nextMemberId,
                 members,
                 newReaders,
+                gateway,
                 step,
                 connection,
                 newRecovery,
@@ -224,6 +254,18 @@ public record OmniSqlClusterStatus(
 
             @JsonPropertyDescription("Number of ready read replicas.")
             int readyReplicas) {}
+
+    /** The number of gateways. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Gateway(
+            @JsonPropertyDescription("Number of wanted gateways.")
+            int replicas,
+
+            @JsonPropertyDescription("Number of gateways that take new clients.")
+            int readyReplicas,
+
+            @JsonPropertyDescription("Their wanted image.") @Nullable
+            String image) {}
 
     /** The newest backup. The lag of the archive changes all the time, so it is only a metric. */
     @JsonInclude(JsonInclude.Include.NON_NULL)

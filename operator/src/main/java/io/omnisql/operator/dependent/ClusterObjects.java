@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.omnisql.operator.dependent.desired.DesiredState;
 import io.omnisql.operator.dependent.desired.Names;
 import io.omnisql.operator.dependent.desired.Role;
+import io.omnisql.operator.dependent.gateway.GatewayObjects;
 import io.omnisql.operator.dependent.network.ClientNetworkPolicy;
 import io.omnisql.operator.dependent.network.EgressNetworkPolicy;
 import io.omnisql.operator.dependent.network.MetricsNetworkPolicy;
@@ -37,7 +38,7 @@ public final class ClusterObjects {
 
     /** The objects that must exist. */
     public static List<HasMetadata> of(DesiredState desired) {
-        return Stream.<Optional<? extends HasMetadata>>of(
+        var ofNodes = Stream.<Optional<? extends HasMetadata>>of(
                         Optional.of(NodeServiceAccount.desired(desired)),
                         Optional.of(ConnectionSecret.desired(desired)),
                         Optional.of(AdminTokenSecret.desired(desired)),
@@ -62,13 +63,18 @@ public final class ClusterObjects {
                         ReaderConfigMap.desired(desired),
                         ReaderDisruptionBudget.desired(desired),
                         ReaderStatefulSet.desired(desired))
-                .<HasMetadata>flatMap(Optional::stream)
-                .toList();
+                .<HasMetadata>flatMap(Optional::stream);
+        return Stream.concat(ofNodes, GatewayObjects.of(desired).stream()).toList();
     }
 
     /** Whether only read replicas need the object. */
     public static boolean isForReaders(HasMetadata object) {
         return Role.READER.component().equals(object.getMetadata().getLabels().get(Names.COMPONENT));
+    }
+
+    /** Whether the object is a gateway, or only gateways need it. */
+    public static boolean isForGateways(HasMetadata object) {
+        return Names.GATEWAY.equals(object.getMetadata().getLabels().get(Names.SOFTWARE));
     }
 
     /** The Secrets that contain certificates or trusted authorities. */

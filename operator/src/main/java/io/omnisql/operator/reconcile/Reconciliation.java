@@ -2,6 +2,7 @@ package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.omnisql.operator.api.OmniSqlCluster;
 import io.omnisql.operator.dependent.ClusterObjects;
@@ -14,6 +15,7 @@ import io.omnisql.operator.dependent.network.MigrationNetworkPolicy;
 import io.omnisql.operator.dependent.network.ReadWriteFallback;
 import io.omnisql.operator.plan.backup.BackupReport;
 import io.omnisql.operator.plan.backup.StandbyPlan;
+import io.omnisql.operator.plan.gateway.GatewaysView;
 import io.omnisql.operator.plan.migration.MigrationView;
 import io.omnisql.operator.plan.model.Action;
 import io.omnisql.operator.plan.readers.ReadersPlan;
@@ -37,6 +39,7 @@ record Reconciliation(
         BackupReport backups,
         ParameterCheck parameters,
         UpgradeView upgrade,
+        GatewaysView gateways,
         Action step) {
 
     /** The wanted state. Each call issues the certificates that are due. */
@@ -56,7 +59,10 @@ record Reconciliation(
                 observation.credentials(),
                 readers(),
                 parts.certificates().after(CertificateHolder.of(cluster), observation.certificates()),
-                observation.view().leaderPod().orElse(null));
+                observation.view().leaderPod().orElse(null),
+                gateways.needObjects()
+                        ? new DesiredState.Gateways(gateways.wanted(), gateways.image(), gateways.ready() > 0)
+                        : null);
     }
 
     List<HasMetadata> wantedObjects(DesiredState desired) {
@@ -136,7 +142,7 @@ record Reconciliation(
         boolean isReplaced = podSet != null && podSet.otherClass(); // Its volume claim template cannot be changed.
         boolean withPods = mayRun && !isReplaced && pods().isPresent();
         return (!withPods && object instanceof StatefulSet)
-                || (!mayRun && object instanceof ConfigMap)
+                || (!mayRun && (object instanceof ConfigMap || object instanceof Deployment))
                 || awaitsSecret(object);
     }
 

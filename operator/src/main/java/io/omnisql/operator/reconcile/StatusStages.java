@@ -5,6 +5,7 @@ import io.omnisql.operator.dependent.node.NodeConfigMap;
 import io.omnisql.operator.plan.backup.BackupStatus;
 import io.omnisql.operator.plan.backup.RestoreStatus;
 import io.omnisql.operator.plan.backup.StandbyPlan;
+import io.omnisql.operator.plan.gateway.GatewaysStatus;
 import io.omnisql.operator.plan.migration.MigrationStatus;
 import io.omnisql.operator.plan.model.Action;
 import io.omnisql.operator.plan.model.PodView;
@@ -38,6 +39,7 @@ record StatusStages(
         var status = withPrimary(ofMembers());
         status = MigrationStatus.in(status, observation.view(), planned.migration(), context);
         status = ReadersStatus.in(status, observation.view(), observation.readers(), context);
+        status = GatewaysStatus.in(status, planned.gateways(), context);
         status = StandbyPlan.in(withRestore(status), planned.step(), observation.readinessOf(0), context);
         status = obstacles.in(status);
         status = new UpgradeProgress(planned.upgrade(), outcome.action(), context).in(status);

@@ -1,6 +1,7 @@
 package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.omnisql.operator.api.BootstrapSpec;
@@ -14,6 +15,7 @@ import io.omnisql.operator.reconcile.admin.NodeAdminClient;
 import io.omnisql.operator.reconcile.observe.BackupObserver;
 import io.omnisql.operator.reconcile.observe.ClusterObserver;
 import io.omnisql.operator.reconcile.observe.FenceObserver;
+import io.omnisql.operator.reconcile.observe.GatewayObserver;
 import io.omnisql.operator.reconcile.observe.MigrationObserver;
 import io.omnisql.operator.reconcile.observe.ParameterCheck;
 import io.omnisql.operator.reconcile.observe.UpgradeObserver;
@@ -26,10 +28,12 @@ final class StepPlanner {
     private final MigrationObserver migrations;
     private final BackupObserver backups;
     private final UpgradeObserver upgrades;
+    private final GatewayObserver gateways;
     private final NodeAdminClient admin;
 
     StepPlanner(KubernetesClient client, NodeAdminClient admin, ClusterObserver observer, ReleaseImages images) {
         this.upgrades = new UpgradeObserver(client, admin, images);
+        this.gateways = new GatewayObserver(client, images);
         this.observer = observer;
         this.admin = admin;
         this.migrations = new MigrationObserver(admin);
@@ -57,6 +61,7 @@ final class StepPlanner {
                 backups.observe(cluster, observation),
                 parameters,
                 upgrade,
+                gateways.observe(cluster, context.getSecondaryResourcesAsStream(Pod.class)),
                 UpgradePlan.before(parameters.before(step), upgrade, observation.readers()));
     }
 }

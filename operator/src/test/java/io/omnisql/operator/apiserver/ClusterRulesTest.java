@@ -134,6 +134,9 @@ class ClusterRulesTest {
             {replicas: 4, storage: {size: 1Gi}}                                                  | replicas must be odd
             {replicas: 11, storage: {size: 1Gi}}                                                 | less than or equal to 9
             {replicas: 0, storage: {size: 1Gi}}                                                  | greater than or equal to 1
+            {storage: {size: 1Gi}, gateway: {}, pooler: {enabled: true}}                         | set pooler.enabled to false
+            {storage: {size: 1Gi}, gateway: {resources: {memory: 64Mi}}}                         | at least 512Mi
+            {storage: {size: 1Gi}, gateway: {}, bootstrap: {fromBackup: {store: {location: 's3://b', workloadIdentity: true}, standby: {}}}} | until you set standby.promote
             {replicas: 3}                                                                        | Required value
             {storage: {size: banana}}                                                            | size must be a quantity
             {storage: {size: 1Mi}}                                                               | at least 256Mi

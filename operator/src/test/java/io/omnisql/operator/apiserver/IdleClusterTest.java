@@ -32,7 +32,7 @@ class IdleClusterTest {
     @BeforeAll
     void createCluster() {
         operator.apply(
-                "{replicas: 3, storage: {size: 1Gi, autoGrow: {limit: 5Gi}, claimMetadata: {labels: {a: b}}}, resources: {node: {cpu: 1}}, readers: {replicas: 2}}");
+                "{replicas: 3, storage: {size: 1Gi, autoGrow: {limit: 5Gi}, claimMetadata: {labels: {a: b}}}, resources: {node: {cpu: 1}}, readers: {replicas: 2}, gateway: {}}");
         operator.awaitReady(3);
         operator.awaitStatus(status -> RunningOperator.holds(status, Condition.READERS_READY, Condition.TRUE));
         awaitReconciliations(1); // The reconciliation after the bootstrap may still write.

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterObjectsTest {
     static DesiredState desired(OmniSqlCluster cluster, boolean initialized) {
         int replicas = cluster.getSpec().replicas();
+        var gateway = cluster.getSpec().gateway();
         return new DesiredState(
                 cluster,
                 AcceptedParameters.of(cluster),
@@ -56,7 +57,8 @@ class ClusterObjectsTest {
                 new Credentials("owners-password", "admins-token", "peers-secret"),
                 readers(cluster),
                 tls(cluster),
-                initialized ? cluster.getMetadata().getName() + "-0" : null);
+                initialized ? cluster.getMetadata().getName() + "-0" : null,
+                gateway == null ? null : new DesiredState.Gateways(gateway.replicas(), "omnisql/node:dev", true));
     }
 
     private static DesiredState withPassword(String password) {
@@ -73,7 +75,8 @@ class ClusterObjectsTest {
                 new Credentials(password, "admins-token", "peers-secret"),
                 desired.readers(),
                 desired.tls(),
-                desired.leader());
+                desired.leader(),
+                null);
     }
 
     private static @Nullable Readers readers(OmniSqlCluster cluster) {
@@ -205,7 +208,8 @@ class ClusterObjectsTest {
                 new Credentials("owners-password", "admins-token", "peers-secret"),
                 new Readers(readers, "10Gi", serving),
                 tls(cluster),
-                "orders-0");
+                "orders-0",
+                null);
     }
 
     private static Map<String, HasMetadata> byName(DesiredState desired) {
@@ -278,7 +282,8 @@ class ClusterObjectsTest {
                 now.credentials(),
                 null,
                 new TlsMaterial(null, new Keyed("other", "other-key"), "others", since, since),
-                now.leader());
+                now.leader(),
+                null);
 
         assertThat(only(renewed, StatefulSet.class)).isEqualTo(only(now, StatefulSet.class));
     }
@@ -452,6 +457,7 @@ class ClusterObjectsTest {
                 3,
                 true,
                 new Credentials("a", "b", "c"),
+                null,
                 null,
                 null,
                 null);

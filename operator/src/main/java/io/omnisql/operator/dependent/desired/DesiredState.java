@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param readers the read replicas; null if they need no objects
  * @param tls certificates; null if nodes do not encrypt or no certificate is available yet
  * @param leader pod of the leader; null while none is known and healthy
+ * @param gateways null if they need no objects
  */
 public record DesiredState(
         OmniSqlCluster cluster,
@@ -35,7 +36,8 @@ public record DesiredState(
         Credentials credentials,
         @Nullable Readers readers,
         @Nullable TlsMaterial tls,
-        @Nullable String leader) {
+        @Nullable String leader,
+        @Nullable Gateways gateways) {
     /** Default images of a release. */
     public record ReleaseImages(String node, String postgres) {
         /** The image in the spec, or else that of the release. */
@@ -69,6 +71,14 @@ public record DesiredState(
      * @param serving at least one read replica is ready
      */
     public record Readers(int pods, String claimSize, boolean serving) {}
+
+    /**
+     * The gateways.
+     *
+     * @param pods wanted number; 0 while the last ones stop
+     * @param serving at least one of the wanted gateways is ready
+     */
+    public record Gateways(int pods, String image, boolean serving) {}
 
     /** Secrets that are generated once. */
     public record Credentials(String ownerPassword, String adminToken, String peerSecret) {
@@ -121,6 +131,11 @@ public record DesiredState(
         return readers != null && readers.serving() && readers.pods() > 0;
     }
 
+    /** Whether the Service for clients selects the gateways. */
+    public boolean servesAtGateways() {
+        return gateways != null && gateways.serving();
+    }
+
     /** The names of the cluster's objects. */
     public Names names() {
         return Names.of(cluster);
@@ -134,6 +149,11 @@ public record DesiredState(
     /** Metadata of an object for nodes of this role. Kubernetes deletes it with the cluster. */
     public ObjectMeta owned(String name, Role role) {
         return Metadata.owned(cluster, name, names().labels(role));
+    }
+
+    /** Metadata of an object that only the gateways need. Kubernetes deletes it with the cluster. */
+    public ObjectMeta ofGateways() {
+        return Metadata.owned(cluster, names().gateways(), names().gatewayLabels());
     }
 
     /** Metadata of an object that is kept or deleted together with the volumes. */

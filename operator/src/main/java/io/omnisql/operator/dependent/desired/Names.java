@@ -27,6 +27,12 @@ public record Names(String namespace, String cluster) {
     /** Label with the role of a node. */
     public static final String COMPONENT = "app.kubernetes.io/component";
 
+    /** Value of the label {@link #SOFTWARE} for nodes. It is also their job in Prometheus. */
+    public static final String NODE = "omnisql";
+
+    /** Value of the label {@link #SOFTWARE} for gateways. It differs, so that no Service, alert or command takes them for nodes. */
+    public static final String GATEWAY = "omnisql-gateway";
+
     /** Host name for port forwarding. */
     static final String LOCALHOST = "localhost";
 
@@ -46,6 +52,23 @@ public record Names(String namespace, String cluster) {
     /** The StatefulSet, and the PodDisruptionBudget, of the read replicas. */
     public String readers() {
         return cluster + "-readers";
+    }
+
+    /** Every object that only the gateways need. */
+    public String gateways() {
+        return cluster + "-gateways";
+    }
+
+    /** Labels that select the pods of the gateways. */
+    public Map<String, String> gatewaySelector() {
+        return new TreeMap<>(Map.of(SOFTWARE, GATEWAY, INSTANCE, cluster, COMPONENT, "gateway"));
+    }
+
+    /** Labels of the gateways' objects. */
+    public Map<String, String> gatewayLabels() {
+        var labels = gatewaySelector();
+        labels.put(MANAGED_BY, OPERATOR);
+        return labels;
     }
 
     /** The Service for local reads. */
@@ -175,7 +198,7 @@ public record Names(String namespace, String cluster) {
 
     /** Labels that the pods of all nodes have, including read replicas. */
     public Map<String, String> everyNode() {
-        return new TreeMap<>(Map.of(SOFTWARE, "omnisql", INSTANCE, cluster));
+        return new TreeMap<>(Map.of(SOFTWARE, NODE, INSTANCE, cluster));
     }
 
     /** The selector in the text format of the scale subresource. */
@@ -185,7 +208,7 @@ public record Names(String namespace, String cluster) {
                 .collect(Collectors.joining(","));
     }
 
-    /** Labels of every object except those of the read replicas. */
+    /** Labels of every object except those of the read replicas and the gateways. */
     public Map<String, String> labels() {
         return labels(Role.MEMBER);
     }

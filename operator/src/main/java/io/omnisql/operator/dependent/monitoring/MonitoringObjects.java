@@ -63,7 +63,7 @@ public final class MonitoringObjects {
         }
         var spec = sorted(Map.of(
                 "selector",
-                Map.of("matchLabels", desired.names().everyNode()),
+                selector(desired),
                 "jobLabel",
                 Names.SOFTWARE,
                 "podTargetLabels",
@@ -73,6 +73,18 @@ public final class MonitoringObjects {
                         ? List.of(endpoint, queries(desired.names(), endpoint, instance))
                         : List.of(endpoint)));
         return resource(desired, POD_MONITOR, desired.spec().monitoring().podMonitor(), spec);
+    }
+
+    /** Gateways have another name of the software, and so another job. */
+    private static Map<String, Object> selector(DesiredState desired) {
+        var names = desired.names();
+        if (desired.gateways() == null) {
+            return Map.of("matchLabels", names.everyNode());
+        }
+        var software =
+                sorted(Map.of("key", Names.SOFTWARE, "operator", "In", "values", List.of(Names.NODE, Names.GATEWAY)));
+        return sorted(
+                Map.of("matchLabels", Map.of(Names.INSTANCE, names.cluster()), "matchExpressions", List.of(software)));
     }
 
     /** The endpoint for metrics from queries. It has its own job, so that a slow query raises no alert about a node. */

@@ -25,7 +25,7 @@ public final class ClientNetworkPolicy {
     }
 
     /** The spec of a cluster that has become a group does not name the routers. */
-    private static List<NetworkPolicyPeer> clients(DesiredState desired) {
+    static List<NetworkPolicyPeer> clients(DesiredState desired) {
         var metadata = desired.cluster().getMetadata();
         var routers = Optional.ofNullable(metadata.getLabels().get(ShardedNames.DATABASE))
                 .map(database ->
@@ -36,7 +36,7 @@ public final class ClientNetworkPolicy {
         return Stream.concat(named.stream(), routers.stream()).distinct().toList();
     }
 
-    private static List<NetworkPolicyPort> ports(DesiredState desired) {
+    static List<NetworkPolicyPort> ports(DesiredState desired) {
         var ports = new ArrayList<>(List.of(NetworkRules.tcp(Ports.SQL)));
         if (!desired.spec().tls().asksClients()) {
             ports.add(NetworkRules.tcp(Ports.HTTP));

@@ -16,7 +16,7 @@ public final class LastResortServices {
     public static HasMetadata leadTo(String pod, DesiredState desired, HasMetadata object) {
         var names = desired.names();
         String name = object.getMetadata().getName();
-        boolean selectsMembers = name.equals(names.cluster())
+        boolean selectsMembers = (name.equals(names.cluster()) && !desired.servesAtGateways())
                 || name.equals(names.readWrite())
                 || (name.equals(names.readOnly()) && !desired.readsAtReaders());
         if (!(object instanceof Service service) || !selectsMembers) {

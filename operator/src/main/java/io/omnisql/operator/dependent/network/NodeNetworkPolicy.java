@@ -1,13 +1,14 @@
 package io.omnisql.operator.dependent.network;
 
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyIngressRule;
 import io.omnisql.operator.dependent.desired.DesiredState;
 import io.omnisql.operator.dependent.desired.Ports;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Nodes accept connections from their peers and the operator, and connect only to their peers and to DNS. Other connections need
+ * Nodes accept connections from their peers, their gateways and the operator, and connect only to their peers and to DNS. Other connections need
  * another policy, such as the one for clients.
  */
 public final class NodeNetworkPolicy {
@@ -38,6 +39,7 @@ public final class NodeNetworkPolicy {
                 .withFrom(operator)
                 .withPorts(NetworkRules.tcp(Ports.ADMIN))
                 .endIngress()
+                .addAllToIngress(fromGateways(desired))
                 .addNewEgress()
                 .withTo(peers)
                 .withPorts(betweenPeers)
@@ -45,5 +47,13 @@ public final class NodeNetworkPolicy {
                 .addAllToEgress(NetworkRules.dns())
                 .endSpec()
                 .build());
+    }
+
+    private static List<NetworkPolicyIngressRule> fromGateways(DesiredState desired) {
+        return desired.gateways() == null
+                ? List.of()
+                : List.of(new NetworkPolicyIngressRule(
+                        List.of(NetworkRules.pods(desired.names().gatewaySelector())),
+                        List.of(NetworkRules.tcp(Ports.PEER))));
     }
 }

@@ -14,7 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Service for reads and writes. It selects all ready members, because each accepts both. A change of the leader does not affect it.
+ * The Service for reads and writes. It selects the gateways while one is ready, and otherwise all ready members, because each accepts
+ * both. A change of the leader does not affect it.
  */
 public final class SqlService {
     private SqlService() {}
@@ -24,7 +25,8 @@ public final class SqlService {
         var names = desired.names();
         var ports = new ArrayList<>(ports(desired));
         ports.addAll(PeerService.poolerPorts(desired));
-        return of(desired.owned(names.cluster()), desired.spec().services().client(), names.selector(), ports);
+        var pods = desired.servesAtGateways() ? names.gatewaySelector() : names.selector();
+        return of(desired.owned(names.cluster()), desired.spec().services().client(), pods, ports);
     }
 
     /** A Service for clients that selects the pods with these labels. */

@@ -54,6 +54,9 @@ public final class AdoptedCluster {
         if (cluster.tls().mode() != TlsSpec.Mode.Operator || cluster.tls().asksClients()) {
             return Optional.of("needs tls.mode Operator and tls.clientAuth None");
         }
+        if (cluster.gateway() != null && cluster.gateway().replicas() > 0) {
+            return Optional.of("has gateways, which cannot serve a group. Remove spec.gateway");
+        }
         // The API server has checked that the nodes of a group start with the template's parameters.
         return own.owner().equals(template.postgresql().owner())
                         && own.parameters().equals(template.postgresql().parameters())

@@ -44,6 +44,7 @@ public final class StatusPlan {
                 voters.map(known -> known.configuration().nextMemberId()).orElse(previous.nextMemberId()),
                 members(view),
                 null,
+                null,
                 action instanceof Action.Idle ? null : action.why(),
                 context.connection(),
                 RecoveryRecord.after(view),

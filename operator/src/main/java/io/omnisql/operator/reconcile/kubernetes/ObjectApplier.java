@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
@@ -44,7 +45,8 @@ public final class ObjectApplier {
             EndpointSlice.class,
             PodDisruptionBudget.class,
             NetworkPolicy.class,
-            StatefulSet.class);
+            StatefulSet.class,
+            Deployment.class);
 
     private static final Logger LOG = Logger.getLogger(ObjectApplier.class);
 
@@ -59,7 +61,7 @@ public final class ObjectApplier {
      *
      * @param changed at least one object was changed
      * @param foreign kinds and names of foreign objects that have wanted names, except those of a former cluster of the same name
-     * @param blocked no object was changed because of a conflict; if false, conflicts affect only the objects of read replicas
+     * @param blocked no object was changed because of a conflict; if false, conflicts affect only the objects of read replicas or gateways
      * @param missed the wanted objects that were refused, or that need a refused one
      */
     public record Applied(boolean changed, List<String> foreign, boolean blocked, List<HasMetadata> missed) {
@@ -90,8 +92,7 @@ public final class ObjectApplier {
             List<HasMetadata> wanted, Predicate<HasMetadata> unchanged, Context<?> context, Refusals refusals) {
         var applied = applyUnlessForeign(wanted, unchanged, context, refusals);
         if (!applied.blocked()) {
-            boolean keepsOldPods = applied.missed().stream().anyMatch(Prerequisites::hasPods);
-            new ObjectRemover(client, context, refusals).removeAllBut(wanted, keepsOldPods);
+            new ObjectRemover(client, context, refusals).removeAllBut(wanted, applied);
         }
         return applied;
     }
@@ -106,23 +107,29 @@ public final class ObjectApplier {
         List<String> foreign = new ArrayList<>();
         boolean blocked = false;
         boolean readersBlocked = false;
+        boolean gatewaysBlocked = false;
         for (HasMetadata object : wanted) {
             List<HasMetadata> found = unchanged.test(object) ? List.of() : foreign(object, context);
             found.stream()
                     .filter(other -> !Ownership.isOfFormer(other, context.getPrimaryResource()))
                     .forEach(other -> foreign.add(
                             other.getKind() + " " + other.getMetadata().getName()));
-            readersBlocked |= !found.isEmpty();
-            blocked |= !found.isEmpty() && !ClusterObjects.isForReaders(object);
+            if (!found.isEmpty()) {
+                readersBlocked |= ClusterObjects.isForReaders(object);
+                gatewaysBlocked |= ClusterObjects.isForGateways(object);
+                blocked |= !ClusterObjects.isForReaders(object) && !ClusterObjects.isForGateways(object);
+            }
         }
         if (blocked) {
             return new Applied(false, foreign, true, List.of());
         }
-        var free = readersBlocked
-                ? wanted.stream()
-                        .filter(object -> !ClusterObjects.isForReaders(object))
-                        .toList()
-                : wanted;
+        var free = new ArrayList<>(wanted);
+        if (readersBlocked) {
+            free.removeIf(ClusterObjects::isForReaders);
+        }
+        if (gatewaysBlocked) {
+            free.removeIf(ClusterObjects::isForGateways);
+        }
         return applyEach(free, unchanged, foreign, context, refusals);
     }
 

@@ -3,10 +3,13 @@ package io.omnisql.operator.reconcile.kubernetes;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.omnisql.operator.dependent.ClusterObjects;
 import io.omnisql.operator.dependent.Prerequisites;
 import io.omnisql.operator.dependent.desired.Names;
 import java.util.Comparator;
@@ -25,17 +28,21 @@ final class ObjectRemover {
     }
 
     /**
-     * Deletes the owned objects except the wanted ones.
-     *
-     * @param keepsOldPods a pod template is outdated, so what its pods may need stays
+     * Deletes the owned objects except the wanted ones. While a pod template is outdated, what its pods may need stays. Gateways stay while
+     * the Service may still select them, and routers always.
      */
-    void removeAllBut(List<HasMetadata> wanted, boolean keepsOldPods) {
+    void removeAllBut(List<HasMetadata> wanted, ObjectApplier.Applied applied) {
+        boolean keepsOldPods = applied.missed().stream().anyMatch(Prerequisites::hasPods);
+        boolean keepsGateways = applied.misses(
+                Service.class, Names.of(context.getPrimaryResource()).cluster());
         var surplus = ObjectApplier.KINDS.stream()
                 .<HasMetadata>flatMap(context::getSecondaryResourcesAsStream)
                 .filter(this::isOwned)
                 .filter(existing -> wanted.stream().noneMatch(object -> isSame(object, existing)))
                 .filter(existing -> !keepsOldPods || !servesPods(existing))
                 .filter(existing -> !(existing instanceof StatefulSet podSet) || isEmpty(podSet))
+                .filter(existing ->
+                        !(existing instanceof Deployment) || (ClusterObjects.isForGateways(existing) && !keepsGateways))
                 .toList();
         surplus.stream().filter(object -> !(object instanceof NetworkPolicy)).forEach(this::remove);
         removePolicies(surplus.stream().filter(NetworkPolicy.class::isInstance).toList());

@@ -44,6 +44,7 @@ class MonitoringObjectsTest {
                 new Credentials("owner", "admin", "peers"),
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -34,6 +34,7 @@ class ImmutableFieldsTest {
                 new Credentials("owner", "admin", "peers"),
                 new Readers(cluster.getSpec().readers().replicas(), "2Gi", true),
                 null,
+                null,
                 null);
     }
 

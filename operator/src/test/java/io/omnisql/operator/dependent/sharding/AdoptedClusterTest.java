@@ -35,6 +35,7 @@ class AdoptedClusterTest {
             schemas: [{name: sales}] | must not list
             databases: [{name: omnisql}] | must not list
             bootstrap: {fromBackup: {store: {location: "s3://b"}, standby: {}}} | standby
+            gateway: {} | Remove spec.gateway
             """)
     void clusterThatChangesWithoutTheRoutersIsRefused(String field, String cause) {
         assertThat(obstacle(cluster(field), "", "")).contains(cause);

@@ -70,6 +70,7 @@ class RouterObjectsTest {
                 credentials,
                 null,
                 null,
+                null,
                 null);
     }
 
