@@ -6,6 +6,7 @@ metadata:
 data:
   write.sh: |
     # One row after the other, none twice: whose outcome is unknown is not repeated.
+    [ -z "$KEEP_CONNECTION" ] || exec bash /load/session.sh $1
     row=0
     last=$(date +%s%3N)
     while [ ! -e /tmp/end ]; do
@@ -20,6 +21,31 @@ data:
         sed 's/^/failed /' /tmp/e$1
       fi
       [ -z "$THINK_SECONDS" ] || sleep "$THINK_SECONDS"
+    done
+    echo "ended $1"
+  session.sh: |
+    # The same in one connection. Every second writer uses transaction blocks. An error ends psql, and the writer connects again.
+    trap '' PIPE
+    row=0
+    last=$(date +%s%3N)
+    while [ ! -e /tmp/end ]; do
+      coproc psql -q -v ON_ERROR_STOP=1 -v VERBOSITY=verbose 2>/tmp/e$1
+      exec 3>&"${COPROC[1]}" 4<&"${COPROC[0]}"
+      while [ ! -e /tmp/end ]; do
+        row=$((row + 1))
+        echo "try $1-$row"
+        sql="INSERT INTO written (what) VALUES ('$1-$row');"
+        [ $(($1 % 2)) = 1 ] || sql="BEGIN; $sql COMMIT;"
+        printf '%s\n\\echo done\n' "$sql" >&3
+        read -r <&4 || { echo "failed row $1-$row"; sed 's/^/failed /' /tmp/e$1; break; }
+        now=$(date +%s%3N)
+        echo "ok $1-$row"
+        echo "gap $((now - last))"
+        last=$now
+        sleep 0.02
+      done
+      printf '\\q\n' >&3 2>/dev/null
+      wait
     done
     echo "ended $1"
 ---

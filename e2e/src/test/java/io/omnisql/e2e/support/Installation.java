@@ -146,6 +146,11 @@ public final class Installation implements AutoCloseable {
         return new NodePods(client, namespace, cluster, READER);
     }
 
+    /** The pods of the gateways. */
+    public NodePods gateways() {
+        return new NodePods(client, namespace, cluster, "gateway");
+    }
+
     /** The volumes of the read replicas. */
     public Volumes readerVolumes() {
         return new Volumes(client, namespace, cluster, READER);
@@ -424,7 +429,7 @@ public final class Installation implements AutoCloseable {
     /** Returns a description of the cluster for the log of a failed test. */
     public String description() {
         var description = new StringBuilder(Operator.log(client));
-        for (Pod pod : Stream.of(nodes(), readers())
+        for (Pod pod : Stream.of(nodes(), readers(), gateways())
                 .flatMap(pods -> pods.list().stream())
                 .toList()) {
             String name = pod.getMetadata().getName();

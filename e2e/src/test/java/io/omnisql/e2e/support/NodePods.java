@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** The pods of the members or of the read replicas. */
+/** The pods of the members, of the read replicas or of the gateways. */
 public final class NodePods {
     private static final Duration ANOTHER_MAX = Duration.ofMinutes(4);
     private static final Duration GONE_MAX = Duration.ofMinutes(3);
