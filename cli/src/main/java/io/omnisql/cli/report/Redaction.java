@@ -14,8 +14,10 @@ final class Redaction {
     /** The first group of each match stays, and the rest is masked. */
     private static final List<Pattern> RULES = Stream.of(
                     // PostgreSQL's lines with statements or values. It indents their further lines with a tab.
-                    "((?:STATEMENT|DETAIL|CONTEXT|QUERY): {2}|\\b(?:statement|plan|(?:execute|parse|bind) \\S{1,80}):\\s).*+(?:\\n\\t.*+)*+",
-                    "(at or near |invalid input [^:\\n]{0,80}: )\".*",
+                    "(?d)((?:STATEMENT|DETAIL|HINT|CONTEXT|QUERY): {2}|\\b(?:statement|plan|(?:execute|parse|bind) \\S{1,80}):\\s).*+(?:\\n\\t.*+)*+",
+                    // The same in its JSON lines.
+                    "(\"(?:statement|detail|hint|context|internal_query)\":\")(?:[^\"\\\\]++|\\\\.)*+",
+                    "(?d)(at or near |invalid input [^:\\n]{0,80}: )\\\\?\".*+(?:\\n\\t.*+)*+",
                     "(?s)(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----).*?(?:-----END [A-Z ]{0,20}PRIVATE KEY-----|\\z)",
                     "(?i)(\\bpassword\\s+)(?:E?'|\\$\\w*\\$).*",
                     "(?i)(\\b(?:Bearer|Basic) )[\\w.~+/=-]{8,}",
