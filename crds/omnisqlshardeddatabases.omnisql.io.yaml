@@ -464,6 +464,29 @@ spec:
                         description: "Name of the Secret for the image registry."
                         type: "string"
                     type: "object"
+                  logging:
+                    default: {}
+                    description: "Logs of the nodes."
+                    properties:
+                      clientData:
+                        default: true
+                        description: "Whether PostgreSQL's log has the errors of statements,\
+                          \ the details of messages and bound values."
+                        type: "boolean"
+                      format:
+                        default: "json"
+                        enum:
+                        - "json"
+                        - "text"
+                        type: "string"
+                      level:
+                        default: "INFO"
+                        enum:
+                        - "DEBUG"
+                        - "INFO"
+                        - "WARN"
+                        type: "string"
+                    type: "object"
                   monitoring:
                     default: {}
                     description: "Objects for the Prometheus operator, and your own\
@@ -692,9 +715,11 @@ spec:
                             \ 'join_collapse_limit', 'lc_monetary', 'lc_numeric',\
                             \ 'lc_time', 'lo_compat_privileges', 'lock_timeout', 'log_autoanalyze_min_duration',\
                             \ 'log_autovacuum_min_duration', 'log_checkpoints', 'log_connections',\
-                            \ 'log_disconnections', 'log_duration', 'log_executor_stats',\
-                            \ 'log_line_prefix', 'log_lock_failures', 'log_lock_waits',\
-                            \ 'log_min_duration_sample', 'log_min_duration_statement',\
+                            \ 'log_destination', 'log_disconnections', 'log_duration',\
+                            \ 'log_error_verbosity', 'log_executor_stats', 'log_line_prefix',\
+                            \ 'log_lock_failures', 'log_lock_waits', 'log_min_duration_sample',\
+                            \ 'log_min_duration_statement', 'log_min_error_statement',\
+                            \ 'log_min_messages', 'log_parameter_max_length', 'log_parameter_max_length_on_error',\
                             \ 'log_parser_stats', 'log_planner_stats', 'log_recovery_conflict_waits',\
                             \ 'log_replication_commands', 'log_startup_progress_interval',\
                             \ 'log_statement', 'log_statement_sample_rate', 'log_statement_stats',\
@@ -787,9 +812,11 @@ spec:
                             \ 'join_collapse_limit', 'lc_monetary', 'lc_numeric',\
                             \ 'lc_time', 'lo_compat_privileges', 'lock_timeout', 'log_autoanalyze_min_duration',\
                             \ 'log_autovacuum_min_duration', 'log_checkpoints', 'log_connections',\
-                            \ 'log_disconnections', 'log_duration', 'log_executor_stats',\
-                            \ 'log_line_prefix', 'log_lock_failures', 'log_lock_waits',\
-                            \ 'log_min_duration_sample', 'log_min_duration_statement',\
+                            \ 'log_destination', 'log_disconnections', 'log_duration',\
+                            \ 'log_error_verbosity', 'log_executor_stats', 'log_line_prefix',\
+                            \ 'log_lock_failures', 'log_lock_waits', 'log_min_duration_sample',\
+                            \ 'log_min_duration_statement', 'log_min_error_statement',\
+                            \ 'log_min_messages', 'log_parameter_max_length', 'log_parameter_max_length_on_error',\
                             \ 'log_parser_stats', 'log_planner_stats', 'log_recovery_conflict_waits',\
                             \ 'log_replication_commands', 'log_startup_progress_interval',\
                             \ 'log_statement', 'log_statement_sample_rate', 'log_statement_stats',\
@@ -890,9 +917,11 @@ spec:
                             \ 'join_collapse_limit', 'lc_monetary', 'lc_numeric',\
                             \ 'lc_time', 'lo_compat_privileges', 'lock_timeout', 'log_autoanalyze_min_duration',\
                             \ 'log_autovacuum_min_duration', 'log_checkpoints', 'log_connections',\
-                            \ 'log_disconnections', 'log_duration', 'log_executor_stats',\
-                            \ 'log_line_prefix', 'log_lock_failures', 'log_lock_waits',\
-                            \ 'log_min_duration_sample', 'log_min_duration_statement',\
+                            \ 'log_destination', 'log_disconnections', 'log_duration',\
+                            \ 'log_error_verbosity', 'log_executor_stats', 'log_line_prefix',\
+                            \ 'log_lock_failures', 'log_lock_waits', 'log_min_duration_sample',\
+                            \ 'log_min_duration_statement', 'log_min_error_statement',\
+                            \ 'log_min_messages', 'log_parameter_max_length', 'log_parameter_max_length_on_error',\
                             \ 'log_parser_stats', 'log_planner_stats', 'log_recovery_conflict_waits',\
                             \ 'log_replication_commands', 'log_startup_progress_interval',\
                             \ 'log_statement', 'log_statement_sample_rate', 'log_statement_stats',\

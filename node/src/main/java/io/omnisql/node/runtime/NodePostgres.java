@@ -18,7 +18,11 @@ import java.util.Optional;
 
 /** Creates the node's PostgreSQL, with its files in {@code folder}. */
 record NodePostgres(
-        NodeConfig.Postgres config, Installation installation, Map<String, String> parameters, Path folder) {
+        NodeConfig.Postgres config,
+        Installation installation,
+        Map<String, String> parameters,
+        Path folder,
+        boolean logsClientData) {
 
     /** Throws {@link IllegalArgumentException} with the key's name if a setting that PostgreSQL needs is missing or wrong. */
     static void check(NodeConfig.Postgres config) {
@@ -88,7 +92,8 @@ record NodePostgres(
                 sockets,
                 Limits.CLIENTS_MAX + Limits.UNAUTHENTICATED_MAX,
                 all,
-                QuotedParameters.of(config.parameters()));
+                QuotedParameters.of(config.parameters()),
+                logsClientData);
         return switch (config.mode()) {
             case EMBEDDED -> PostgresServer.embedded(settings, binaries());
             case EXTERNAL ->

@@ -174,7 +174,12 @@ final class NodeUpgrade implements UpgradeHost, AutoCloseable {
     }
 
     private NodePostgres postgres(Installation installation) {
-        return new NodePostgres(parts.config().postgres(), installation, parameters(), folder().resolve("postgresql"));
+        return new NodePostgres(
+                parts.config().postgres(),
+                installation,
+                parameters(),
+                folder().resolve("postgresql"),
+                parts.config().logging().clientData());
     }
 
     @Override

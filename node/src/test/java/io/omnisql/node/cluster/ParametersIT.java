@@ -155,6 +155,8 @@ class ParametersIT {
         TestNode follower = cluster.followers().getFirst();
         try (Connection client = connect(follower)) {
             execute(client, "CREATE TABLE logged ()", "SET omnisql.read_level = local", "SELECT '[local]' FROM logged");
+            assertThatThrownBy(() -> execute(client, "INSERT INTO logged SELECT WHERE 1 / 0 = 470"))
+                    .isInstanceOf(SQLException.class);
         }
         assertThatThrownBy(() -> follower.connect("nobody", DATABASE, Map.of())).isInstanceOf(SQLException.class);
         assertThat(leader.order(
@@ -164,6 +166,7 @@ class ParametersIT {
                 .isEqualTo(200);
 
         awaitLine(postgresLog(leader), "app@127.0.0.1:LOG: .*CREATE TABLE logged");
+        awaitLine(postgresLog(leader), "ERROR:  division by zero\n.*app@127.0.0.1:STATEMENT: .* = 470");
         awaitLine(postgresLog(follower), "app@127.0.0.1:LOG: .*SELECT '\\[local]' FROM logged");
         awaitLine(follower.logFile(), "Connection authenticated: host=127.0.0.1 port=\\d+ user=app database=omnisql");
         awaitLine(follower.logFile(), "Connection closed: host=127.0.0.1 port=\\d+ user=app");

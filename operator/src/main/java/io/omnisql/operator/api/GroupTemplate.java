@@ -5,6 +5,7 @@ import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.ValidationRule;
 import io.omnisql.operator.api.OmniSqlClusterSpec.Consensus;
 import io.omnisql.operator.api.OmniSqlClusterSpec.Images;
+import io.omnisql.operator.api.OmniSqlClusterSpec.Logging;
 import io.omnisql.operator.api.OmniSqlClusterSpec.PostgreSql;
 import io.omnisql.operator.api.OmniSqlClusterSpec.Resources;
 import io.omnisql.operator.api.StorageSpec.Retention;
@@ -41,6 +42,7 @@ public record GroupTemplate(
         SchedulingSpec scheduling,
         PodUser podUser,
         MonitoringSpec monitoring,
+        Logging logging,
         @Nullable BackupSpec backup,
         @Nullable ServiceAccountSpec serviceAccount,
         @Nullable MetadataSpec podMetadata) {
@@ -57,6 +59,7 @@ public record GroupTemplate(
                 spec.scheduling(),
                 spec.podUser(),
                 spec.monitoring(),
+                spec.logging(),
                 spec.backup(),
                 spec.serviceAccount(),
                 spec.podMetadata());
@@ -77,6 +80,7 @@ public record GroupTemplate(
                 scheduling,
                 podUser,
                 monitoring,
+                logging,
                 backup == null ? null : inFolder(backup, "group-" + number),
                 serviceAccount,
                 podMetadata);

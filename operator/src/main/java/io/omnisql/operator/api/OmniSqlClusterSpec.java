@@ -417,7 +417,13 @@ public record OmniSqlClusterSpec(
 
     /** Settings of the log. */
     public record Logging(
-            @Default("json") Format format, @Default("INFO") Level level) {
+            @Default("json") Format format,
+            @Default("INFO") Level level,
+
+            @Default("true")
+            @JsonPropertyDescription(
+                    "Whether PostgreSQL's log has the errors of statements, the details of messages and bound values.")
+            Boolean clientData) {
         /** Format of a log line. */
         public enum Format {
             /** One JSON object per line. */

@@ -136,6 +136,19 @@ class ClusterObjectsTest {
     }
 
     @Test
+    void nodesKeepClientDataOutOfTheLogOnRequest() {
+        var cluster = SampleCluster.ofYaml("""
+                apiVersion: omnisql.io/v1alpha1
+                kind: OmniSqlCluster
+                metadata: {name: orders}
+                spec: {storage: {size: 10Gi}, logging: {clientData: false}}
+                """);
+
+        assertThat(Serialization.asJson(NodePod.template(desired(cluster, true))))
+                .contains("{\"name\":\"OMNISQL_LOGGING_CLIENT_DATA\",\"value\":\"false\"}");
+    }
+
+    @Test
     void podsNameNoUserIfThePlatformAssignsIt() {
         var cluster = SampleCluster.ofYaml("""
                 apiVersion: omnisql.io/v1alpha1

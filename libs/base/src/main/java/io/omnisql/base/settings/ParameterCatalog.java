@@ -52,8 +52,9 @@ public final class ParameterCatalog {
             enable_tidscan file_extend_method from_collapse_limit geqo geqo_effort geqo_generations geqo_pool_size geqo_seed
             geqo_selection_bias geqo_threshold hash_mem_multiplier io_combine_limit jit jit_above_cost jit_inline_above_cost
             jit_optimize_above_cost join_collapse_limit lo_compat_privileges log_autovacuum_min_duration log_checkpoints
-            log_connections log_disconnections log_duration log_executor_stats log_line_prefix log_lock_waits
-            log_min_duration_sample log_min_duration_statement log_parser_stats log_planner_stats log_recovery_conflict_waits
+            log_connections log_destination log_disconnections log_duration log_error_verbosity log_executor_stats log_line_prefix
+            log_lock_waits log_min_duration_sample log_min_duration_statement log_min_error_statement log_min_messages
+            log_parameter_max_length log_parameter_max_length_on_error log_parser_stats log_planner_stats log_recovery_conflict_waits
             log_replication_commands log_startup_progress_interval log_statement log_statement_sample_rate log_statement_stats
             log_temp_files log_timezone log_transaction_sample_rate logical_decoding_work_mem maintenance_io_concurrency
             maintenance_work_mem max_parallel_apply_workers_per_subscription max_parallel_maintenance_workers max_parallel_workers

@@ -10,29 +10,20 @@ public final class CrashReport {
     /** A request needs some time to exhaust the memory or the disk. A shorter one is not suspected without evidence. */
     public static final Duration SUSPECT_AFTER = Duration.ofSeconds(1);
 
-    private static final String MAIN_PROCESS = "<postmaster>";
-    private static final int LINE_CHARS_MAX = 1_000;
-
     /** The exit codes 0 and 1 are no crash. */
     private static final Pattern CRASH =
             Pattern.compile("\\(PID (\\d{1,9})\\) (?:was terminated by signal|exited with exit code (?![01]$))");
 
     private record Crash(int processId, boolean isParallelWorker) {}
 
-    private String unfinishedLine = "";
     private volatile @Nullable Crash first;
 
-    /** Takes the next part of the log, cut anywhere. */
-    synchronized void read(String text) {
-        String[] lines = (unfinishedLine + text).split("\n", -1);
-        for (int i = 0; i < lines.length - 1 && first == null; i++) {
-            Matcher crash = CRASH.matcher(lines[i]);
-            if (lines[i].startsWith(MAIN_PROCESS) && crash.find()) {
-                first = new Crash(Integer.parseInt(crash.group(1)), lines[i].contains("\"parallel worker\""));
-            }
+    /** Takes a message of the main process. */
+    synchronized void note(String line) {
+        Matcher crash = CRASH.matcher(line);
+        if (first == null && crash.find()) {
+            first = new Crash(Integer.parseInt(crash.group(1)), line.contains("\"parallel worker\""));
         }
-        String last = lines[lines.length - 1];
-        unfinishedLine = last.substring(0, Math.min(last.length(), LINE_CHARS_MAX));
     }
 
     /** Forgets the server's previous run. */

@@ -1,27 +1,29 @@
 package io.omnisql.postgres.server;
 
+import io.omnisql.postgres.log.LogFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Appends PostgreSQL's log to {@code postgresql.log}. A full file replaces the previous one, {@code postgresql.1.log}. */
+/** Appends PostgreSQL's log to {@code postgresql.log} or {@code .json}. A full file replaces the previous one, {@code postgresql.1.*}. */
 final class LogFile implements ServerLog.Sink {
     private static final long BYTES_MAX = 32L << 20;
 
-    private final Path file;
+    private final Path folder;
 
     LogFile(Path folder) throws IOException {
         Folders.createPrivate(folder);
-        this.file = folder.resolve("postgresql.log");
+        this.folder = folder;
     }
 
     @Override
-    public void write(byte[] lines) throws IOException {
+    public void write(byte[] lines, LogFormat format) throws IOException {
+        Path file = folder.resolve("postgresql" + format.extension());
         Files.write(file, lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         if (Files.size(file) > BYTES_MAX) {
-            Files.move(file, file.resolveSibling("postgresql.1.log"), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(file, folder.resolve("postgresql.1" + format.extension()), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 }

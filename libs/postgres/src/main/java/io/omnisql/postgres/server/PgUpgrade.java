@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -70,7 +69,7 @@ public record PgUpgrade(
         next.kill();
         next.files().deleteAll();
         next.initialise();
-        next.writeSettings(Map.of());
+        next.writeSettings(LogParameters.UNFILTERED);
     }
 
     /**

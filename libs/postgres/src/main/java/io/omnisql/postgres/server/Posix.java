@@ -19,6 +19,9 @@ public final class Posix {
     static final int SIGSTOP = 19;
 
     private static final int READ_ONLY = 0;
+    private static final int READ_AND_WRITE = 2;
+    private static final int F_SETPIPE_SZ = 1031;
+    private static final int F_GETPIPE_SZ = 1032;
     private static final int POSIX_FADV_DONTNEED = 4;
     private static final int OWNER_READS_AND_WRITES = 0600;
     private static final int OTHERS_RIGHTS = 0077;
@@ -96,6 +99,23 @@ public final class Posix {
             }
         } catch (Throwable e) { // The functions report errors by their results.
             throw new IllegalStateException("posix_fadvise cannot be called", e);
+        }
+    }
+
+    /** Asks for room for so many bytes in a named pipe that is open. Returns the room that it has then; -1 if that is unknown. */
+    static int enlargePipe(Path path, int bytes) {
+        try (Arena arena = Arena.ofConfined()) {
+            MethodHandle fcntl = function("fcntl", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
+            int descriptor = (int) OPEN.invokeExact(arena.allocateFrom(path.toString()), READ_AND_WRITE);
+            if (descriptor < 0) {
+                return -1;
+            }
+            int _ = (int) fcntl.invokeExact(descriptor, F_SETPIPE_SZ, bytes);
+            int room = (int) fcntl.invokeExact(descriptor, F_GETPIPE_SZ, 0);
+            close(descriptor);
+            return room;
+        } catch (Throwable e) { // The functions report errors by their results.
+            throw new IllegalStateException("fcntl cannot be called", e);
         }
     }
 

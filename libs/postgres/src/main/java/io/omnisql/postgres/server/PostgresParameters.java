@@ -3,6 +3,7 @@ package io.omnisql.postgres.server;
 import io.omnisql.base.settings.ParameterCatalog;
 import io.omnisql.base.settings.ParameterValue;
 import io.omnisql.base.settings.PostgresVersion;
+import io.omnisql.postgres.log.TextFormat;
 import io.omnisql.postgres.scram.ScramVerifier;
 import java.util.Comparator;
 import java.util.List;
@@ -31,6 +32,8 @@ public final class PostgresParameters {
     private static final int LOGIN_SECONDS_MAX = 5;
     private static final String ON = "(?i)on|true|yes|1";
     private static final Rule BOOLEAN = matching(ON + "|off|false|no|0", "on or off");
+    private static final Rule LOG_LEVEL =
+            matching("(?i)debug[1-5]|info|notice|warning|error|log|fatal|panic", "a level such as warning");
 
     /** The values that the node reads itself, or cannot run with. */
     private static final Map<String, Rule> RULES = new TreeMap<>(Map.ofEntries(
@@ -39,7 +42,11 @@ public final class PostgresParameters {
             Map.entry("scram_iterations", upTo(ScramVerifier.ITERATIONS_MAX)),
             Map.entry(ClientLog.CONNECTIONS, BOOLEAN),
             Map.entry(ClientLog.DISCONNECTIONS, BOOLEAN),
-            Map.entry("log_line_prefix", new Rule(ServerLog::allowsPrefix, "a shorter prefix")),
+            Map.entry(LogParameters.PREFIX, new Rule(TextFormat::isShort, "a shorter prefix")),
+            Map.entry(LogParameters.DESTINATION, matching("(?i)stderr|jsonlog", "stderr or jsonlog")),
+            Map.entry(LogParameters.VERBOSITY, matching("(?i)terse|default|verbose", "terse, default or verbose")),
+            Map.entry(LogParameters.LEVEL, LOG_LEVEL),
+            Map.entry(LogParameters.STATEMENT_LEVEL, LOG_LEVEL),
             Map.entry(
                     "transaction_timeout",
                     new Rule(PostgresParameters::outlastsLogin, "0, or a whole number of at least 5s")),

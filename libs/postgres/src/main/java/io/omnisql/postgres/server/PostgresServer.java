@@ -68,16 +68,18 @@ public final class PostgresServer implements AutoCloseable {
      * @param clientConnectionsMax maximum number of client sessions; the node's own sessions are additional
      * @param parameters PostgreSQL settings that override the node's values
      * @param quoted the form in which they count if PostgreSQL refuses them without their quotes
+     * @param logsClientData whether the log has the errors of statements, the additions to messages and bound values
      */
     public record Settings(
             Path folder,
             Path socketFolder,
             int clientConnectionsMax,
             Map<String, String> parameters,
-            QuotedParameters quoted) {
-        /** With parameters that have only one form. */
+            QuotedParameters quoted,
+            boolean logsClientData) {
+        /** With parameters that have only one form, and without clients' data in the log. */
         public Settings(Path folder, Path socketFolder, int clientConnectionsMax, Map<String, String> parameters) {
-            this(folder, socketFolder, clientConnectionsMax, parameters, QuotedParameters.NONE);
+            this(folder, socketFolder, clientConnectionsMax, parameters, QuotedParameters.NONE, false);
         }
     }
 
@@ -92,15 +94,15 @@ public final class PostgresServer implements AutoCloseable {
                 chosen.socketFolder.toAbsolutePath(),
                 chosen.clientConnectionsMax,
                 programs instanceof SidecarPrograms,
+                chosen.logsClientData,
                 Map.copyOf(chosen.parameters));
         this.limits = new ReplayLimits(programs.version(), files, settings.values());
         if (socket(PORT).toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
             throw new IOException("The path of PostgreSQL's socket is longer than 107 bytes: " + socket(PORT));
         }
         this.queries = new QueryPool(socket(PORT), Names.SUPERUSER, Names.MAINTENANCE_DATABASE, Superuser.SETTINGS);
-        this.log = ServerLog.start(programs.logPipe(), programs.logSink());
+        this.log = ServerLog.start(programs.logPipe(), programs.logSink(), settings.log());
         this.check = new ConfigurationCheck(settings.socketFolder().resolve("check"));
-        log.clients().configure(settings.chosen());
     }
 
     /** A PostgreSQL that runs as a child process of the node. */
@@ -210,7 +212,7 @@ public final class PostgresServer implements AutoCloseable {
     public Optional<String> objectionTo(Map<String, String> parameters, Duration timeout) throws IOException {
         try (PostgresSession session = session(timeout)) {
             session.deadline(timeout);
-            return check.run(session, settings.with(parameters).text(Map.of()));
+            return check.run(session, settings.with(parameters).text(LogParameters.UNFILTERED));
         }
     }
 
@@ -222,7 +224,7 @@ public final class PostgresServer implements AutoCloseable {
                 changed.writeParameters(writtenOverrides);
                 settings = changed;
             }
-            log.clients().configure(parameters);
+            log.configure(settings.log());
             session.deadline(timeout);
             session.execute("SELECT pg_reload_conf()");
         }

@@ -2,16 +2,25 @@ package io.omnisql.postgres.server;
 
 import io.omnisql.base.concurrent.Idleness;
 import io.omnisql.base.concurrent.Timers;
+import io.omnisql.postgres.log.CancelledWaits;
+import io.omnisql.postgres.log.LogFilter;
+import io.omnisql.postgres.log.LogFormat;
+import io.omnisql.postgres.log.LogMessage;
+import io.omnisql.postgres.log.LogParser;
+import io.omnisql.postgres.log.Secrets;
+import java.io.ByteArrayOutputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 
 /**
@@ -19,75 +28,73 @@ import org.jboss.logging.Logger;
  * that warning before the commit becomes visible, whatever the client has set. So a session cannot have seen such a commit while the
  * count is unchanged. Thread-safe.
  *
- * <p>The count does not depend on the {@link LogFilter}, which gets the lines afterwards.
+ * <p>The count and the {@link LogFindings} come from all that is read. Only then are messages filtered, or dropped in a flood.
  */
 public final class ServerLog implements AutoCloseable {
-    /** The start of log_line_prefix. */
-    static final String PREFIX = LogFilter.PREFIX;
-
-    static final String CUT_SHORT = "wait for synchronous replication";
-
     private static final Logger LOG = Logger.getLogger(ServerLog.class);
+    private static final Duration BUSY_POLL = Duration.ofMillis(1);
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration IDLE_POLL = Duration.ofMillis(500);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
-    private static final int READ_BYTES = 64 << 10;
-    private static final int UNWRITTEN_CHARS_MAX = 1 << 20;
-    private static final int LINE_CHARS_MAX = 64 << 10;
+    private static final Duration WARNING_PAUSE = Duration.ofSeconds(10);
+    private static final int UNWRITTEN_BYTES_MAX = 8 << 20;
 
-    /** A pipe takes 4,096 bytes in one piece. The rest is for the node's prefix and the warning. */
-    private static final int PREFIX_BYTES_MAX = 3_500;
+    /** Only a full pipe tears messages. But an event loop may have to parse all that it holds. */
+    private static final int PIPE_BYTES = 512 << 10;
 
-    private static final int ESCAPE_BYTES_MAX = 128;
-    private static final Pattern ESCAPE = Pattern.compile("%-?(\\d*)");
+    /** After so many bytes in one read, a process may be waiting for room in the pipe. */
+    private static final int BUSY_BYTES = 16 << 10;
 
     private final RandomAccessFile pipe;
     private final FileInputStream in;
     private final Sink sink;
     private final ClientLog clients = new ClientLog();
-    private final LogFilter filter = new LogFilter(clients);
-    private final CrashReport crashes = new CrashReport();
+    private final LogFindings findings = new LogFindings();
     private final Idleness idleness = new Idleness();
+    private final AtomicLong dropped = new AtomicLong();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread reader =
             Thread.ofPlatform().name("postgres-log").daemon().unstarted(this::run);
+    private volatile LogParameters parameters;
     private volatile boolean isReading;
     private volatile long waitsCutShort;
+    private volatile long busyUntilNanos = System.nanoTime();
 
     // Guarded by this.
-    private final byte[] buffer = new byte[READ_BYTES];
-    private final StringBuilder unwritten = new StringBuilder();
-    private String tail = "";
+    private final CancelledWaits cancelledWaits = new CancelledWaits();
+    private final LogParser parser;
+    private final List<LogMessage> unwritten = new ArrayList<>();
+    private int unwrittenBytes;
 
-    // Guarded by the sink.
-    private String unfinishedLine = "";
+    /** Only the reading thread uses it. */
+    private long quietUntilNanos = System.nanoTime();
 
     /** Stores or prints complete lines. */
     @FunctionalInterface
     interface Sink {
-        void write(byte[] lines) throws IOException;
+        void write(byte[] lines, LogFormat format) throws IOException;
     }
 
-    private ServerLog(Path pipePath, Sink sink) throws IOException {
+    private ServerLog(Path pipePath, Sink sink, LogParameters parameters) throws IOException {
         this.pipe = Posix.openPipe(pipePath);
         this.in = new FileInputStream(pipe.getFD());
+        this.parser = new LogParser(Posix.enlargePipe(pipePath, PIPE_BYTES), this::accept);
         this.sink = sink;
+        this.parameters = parameters;
+        clients.configure(parameters.chosen());
     }
 
     /** Creates the pipe if necessary and starts to read it. */
-    static ServerLog start(Path pipe, Sink sink) throws IOException {
-        var log = new ServerLog(pipe, sink);
+    static ServerLog start(Path pipe, Sink sink, LogParameters parameters) throws IOException {
+        var log = new ServerLog(pipe, sink, parameters);
         log.reader.start();
         return log;
     }
 
-    /** Whether the warning reaches the pipe in one piece with this log_line_prefix, so that no other process can write into its words. */
-    static boolean allowsPrefix(String prefix) {
-        double escapeBytes = ESCAPE.matcher(prefix)
-                .results()
-                .mapToDouble(escape -> Math.max(ESCAPE_BYTES_MAX, Double.parseDouble("0" + escape.group(1))))
-                .sum();
-        return prefix.getBytes(StandardCharsets.UTF_8).length + escapeBytes <= PREFIX_BYTES_MAX;
+    /** Applies to all messages that are not written yet. */
+    void configure(LogParameters changed) {
+        parameters = changed;
+        clients.configure(changed.chosen());
     }
 
     /** The log of clients' connections and addresses. */
@@ -98,95 +105,116 @@ public final class ServerLog implements AutoCloseable {
     /** A number that has changed whenever a wait was cut short before the call. Does not wait for a disk or for PostgreSQL. */
     public long waitsCutShort() throws IOException {
         // In this order: bytes leave the pipe, and the count rises, only while the flag is set.
-        return in.available() == 0 && !isReading ? waitsCutShort : read();
+        if (in.available() > 0 || isReading) {
+            read();
+        }
+        return waitsCutShort;
     }
 
-    private synchronized long read() throws IOException {
+    /** Takes at most what the pipe can hold. */
+    private synchronized void read() throws IOException {
+        String text;
         isReading = true;
         try {
-            for (int left = in.available(); left > 0; ) {
-                int count = in.read(buffer, 0, Math.min(left, buffer.length));
-                left -= count;
-                idleness.end();
-                String text = new String(buffer, 0, count, StandardCharsets.ISO_8859_1);
-                crashes.read(text);
-                String searched = tail + text;
-                waitsCutShort = waitsCutShort + (searched.contains(CUT_SHORT) ? 1 : 0);
-                tail = searched.substring(Math.max(0, searched.length() - CUT_SHORT.length() + 1));
-                unwritten.append(unwritten.length() < UNWRITTEN_CHARS_MAX ? text : "");
-            }
-            return waitsCutShort;
+            var bytes = new byte[in.available()];
+            text = new String(bytes, 0, in.readNBytes(bytes, 0, bytes.length), StandardCharsets.ISO_8859_1);
+            waitsCutShort = waitsCutShort + (!text.isEmpty() && cancelledWaits.read(text) ? 1 : 0);
         } finally {
             isReading = false;
         }
+        if (!text.isEmpty()) {
+            idleness.end();
+            busyUntilNanos = text.length() < BUSY_BYTES ? busyUntilNanos : System.nanoTime() + POLL.toNanos();
+            parser.read(text);
+        }
     }
 
-    private synchronized String takeUnwritten() throws IOException {
-        long _ = read();
-        String text = unwritten.toString();
-        unwritten.setLength(0);
-        return text;
+    private synchronized void accept(LogMessage message) {
+        findings.note(message);
+        if (unwrittenBytes < UNWRITTEN_BYTES_MAX && !message.mayBeMixed()) {
+            unwritten.add(message);
+            unwrittenBytes += message.bytes();
+        } else {
+            dropped.incrementAndGet();
+        }
+    }
+
+    private LogFindings currentFindings() throws IOException {
+        read();
+        return findings;
     }
 
     /** The last message with which PostgreSQL ended a process; empty if there was none. */
     String lastFailure() throws IOException {
-        passOn();
-        return filter.lastFailure();
+        return Secrets.removedFrom(currentFindings().lastFailure());
+    }
+
+    /** The last message with which the WAL receiver has ended since the server's start; empty if there was none. */
+    public String lastReceiverFailure() throws IOException {
+        return currentFindings().lastReceiverFailure();
     }
 
     /** Why the server has ended. */
     String endCause() throws IOException {
-        passOn();
-        String endCause = filter.endCause();
+        String endCause = currentFindings().endCause();
         return endCause.isEmpty() ? "It has logged no error, and may have been killed or stopped" : endCause;
     }
 
     /** Whether the server has ended with an error that another copy of its data could prevent. */
     public boolean endPointsToData() throws IOException {
-        passOn();
-        return filter.endPointsToData();
+        return currentFindings().endPointsToData();
     }
 
     /** Forgets the failures of the server's previous run. */
-    void restart() throws IOException {
-        passOn();
-        filter.forgetFailures();
-        crashes.clear();
+    synchronized void restart() throws IOException {
+        read();
+        parser.restart();
+        findings.restart();
     }
 
     /** What PostgreSQL has logged about a crash before the call. Does not wait for a disk or for PostgreSQL. */
     public CrashReport crashReport() throws IOException {
-        long _ = read();
-        return crashes;
+        return currentFindings().crashes();
     }
 
     /** A standby's attempts to get WAL, as far as the log has been read. Does not block. */
     public WalRetries walRetries() {
-        return filter.walRetries();
+        return findings.walRetries();
     }
 
-    /** The listener gets each message that points to damaged files. It must not block, and a client can fake the message. */
+    /** The listener gets each message that points to damaged files. It must not block. A foreign server can be the message's source. */
     public void onCorruption(Consumer<String> listener) {
-        filter.onCorruption(listener);
+        findings.onCorruption(listener);
     }
 
     private void passOn() throws IOException {
-        synchronized (sink) {
-            write(unfinishedLine + takeUnwritten());
+        List<LogMessage> messages;
+        synchronized (this) {
+            read();
+            messages = List.copyOf(unwritten);
+            unwritten.clear();
+            unwrittenBytes = 0;
+        }
+        if (!messages.isEmpty()) {
+            write(messages);
+        }
+        if (dropped.get() > 0 && System.nanoTime() - quietUntilNanos >= 0) {
+            quietUntilNanos = System.nanoTime() + WARNING_PAUSE.toNanos();
+            LOG.warnf(
+                    "PostgreSQL logs faster than its log is written, so messages are lost: count=%d",
+                    dropped.getAndSet(0));
         }
     }
 
-    private void write(String text) {
-        int complete = text.lastIndexOf('\n') + 1;
-        unfinishedLine = text.substring(Math.max(complete, text.length() - LINE_CHARS_MAX));
-        var kept = new StringBuilder();
-        text.substring(0, complete)
-                .lines()
-                .forEach(line -> filter.pass(line)
-                        .ifPresent(logged -> kept.append(logged).append('\n')));
+    private void write(List<LogMessage> messages) {
+        LogParameters current = parameters;
+        LogFilter filter = current.filter(clients);
+        LogFormat format = current.format();
+        var lines = new ByteArrayOutputStream();
+        messages.forEach(message -> filter.apply(message).map(format::lines).ifPresent(lines::writeBytes));
         try {
-            if (!kept.isEmpty()) {
-                sink.write(kept.toString().getBytes(StandardCharsets.ISO_8859_1));
+            if (lines.size() > 0) {
+                sink.write(lines.toByteArray(), format);
             }
         } catch (IOException fullDisk) {
             LOG.debugf("Lines of PostgreSQL's log are lost: cause=%s", fullDisk.getMessage());
@@ -194,7 +222,10 @@ public final class ServerLog implements AutoCloseable {
     }
 
     private Duration pause() throws IOException {
-        return in.available() > 0 ? Duration.ZERO : idleness.isIdle() ? Timers.atMost(IDLE_POLL) : POLL;
+        if (in.available() > 0) {
+            return Duration.ZERO;
+        }
+        return System.nanoTime() - busyUntilNanos < 0 ? BUSY_POLL : idleness.isIdle() ? Timers.atMost(IDLE_POLL) : POLL;
     }
 
     private void run() {

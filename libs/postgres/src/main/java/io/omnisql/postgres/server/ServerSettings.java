@@ -23,6 +23,7 @@ record ServerSettings(
         Path socketFolder,
         int clientConnectionsMax,
         boolean isSmall,
+        boolean logsClientData,
         Map<String, String> chosen) {
     /** Number of the node's own sessions, in addition to those of clients. */
     private static final int INTERNAL_SESSIONS = 64;
@@ -50,15 +51,20 @@ record ServerSettings(
     }
 
     ServerSettings with(Map<String, String> parameters) {
-        return new ServerSettings(version, files, socketFolder, clientConnectionsMax, isSmall, Map.copyOf(parameters));
+        return new ServerSettings(
+                version, files, socketFolder, clientConnectionsMax, isSmall, logsClientData, Map.copyOf(parameters));
+    }
+
+    LogParameters log() {
+        return new LogParameters(chosen, logsClientData);
     }
 
     /** The node's and the administrator's settings. */
     Map<String, String> values() {
-        var values = new LinkedHashMap<String, String>();
+        Map<String, String> ofLog = log().ofServer();
+        var values = new LinkedHashMap<>(ofLog); // First, so that the objections to other values have a header.
         putGeneral(values);
         putReplication(values);
-        putLogging(values);
         values.putAll(chosen);
         if (hasLogicalWal()) { // The anchor takes no slot away from clients.
             values.put(SLOTS, Integer.toString(Integer.parseInt(chosen.getOrDefault(SLOTS, SLOTS_DEFAULT)) + 1));
@@ -71,7 +77,7 @@ record ServerSettings(
         int clients = PostgresParameters.connectionsMax(chosen).orElse(clientConnectionsMax);
         values.put(PostgresParameters.CONNECTIONS, Integer.toString(clients + INTERNAL_SESSIONS));
         values.keySet().removeAll(APPLIED_BY_THE_NODE);
-        values.put("log_line_prefix", ServerLog.PREFIX + values.getOrDefault("log_line_prefix", "%m [%p] "));
+        values.putAll(ofLog);
         return values;
     }
 
@@ -130,6 +136,7 @@ record ServerSettings(
         values.put("allow_alter_system", "off");
         values.put("jit", "off");
         values.put("timezone", "UTC");
+        values.put("log_timezone", "UTC");
         values.put("datestyle", "ISO, MDY");
         values.put("default_text_search_config", "pg_catalog.english");
     }
@@ -147,25 +154,13 @@ record ServerSettings(
         values.put("hot_standby_feedback", "on");
     }
 
-    /** {@link ServerLog} depends on these. */
-    private static void putLogging(Map<String, String> values) {
-        values.put("logging_collector", "off");
-        values.put("log_destination", "stderr");
-        values.put("log_min_messages", "warning");
-        values.put("lc_messages", "C");
-        // Without statement and context a warning is short, so one atomic write puts it into the pipe.
-        values.put("log_min_error_statement", "panic");
-        values.put("log_error_verbosity", "terse");
-        values.put("log_timezone", "UTC");
-        // Parameters of the node's own statements contain secrets.
-        values.put("log_parameter_max_length", "0");
-        values.put("log_parameter_max_length_on_error", "0");
-    }
-
     private static String lines(Map<String, String> values) {
         return values.entrySet().stream()
                 .map(entry -> entry.getKey() + " = '"
-                        + entry.getValue().replace("\\", "\\\\").replace("'", "''") + "'\n")
+                        + entry.getValue()
+                                .replace("\\", "\\\\")
+                                .replace("'", "''")
+                                .replace("\n", "\\n") + "'\n")
                 .collect(Collectors.joining("", "# Written by the node at every start.\n", ""));
     }
 }

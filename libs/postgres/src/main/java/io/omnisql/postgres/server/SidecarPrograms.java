@@ -62,7 +62,7 @@ final class SidecarPrograms implements Programs {
 
     @Override
     public ServerLog.Sink logSink() {
-        return output::write;
+        return (lines, _) -> output.write(lines);
     }
 
     @Override

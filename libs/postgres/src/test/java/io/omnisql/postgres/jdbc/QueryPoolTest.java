@@ -103,7 +103,7 @@ class QueryPoolTest {
         }
 
         try (PostgresSession own = postgres.server().session("logged", SOON)) {
-            assertThat(own.single("SHOW log_parameter_max_length")).isEqualTo("0");
+            assertThat(own.single("SHOW log_parameter_max_length")).isEqualTo("-1");
             assertThat(own.single("SHOW max_stack_depth")).isEqualTo("1MB");
         }
     }

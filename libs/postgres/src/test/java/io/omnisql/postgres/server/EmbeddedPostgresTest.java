@@ -192,16 +192,25 @@ class EmbeddedPostgresTest {
     }
 
     @Test
-    void logKeepsEventsAndDropsTheErrorsOfClients() throws IOException {
-        try (var postgres = TestPostgres.start();
-                PostgresSession session = postgres.session()) {
-            assertThatThrownBy(() -> session.execute("SELECT E'secret\\nsecret too'::int"))
-                    .isInstanceOf(PostgresError.class);
-            session.execute("CHECKPOINT");
+    void logWithoutClientDataKeepsEventsAndDropsErrorsDetailsAndValues() throws IOException {
+        var parameters = Map.of("log_min_duration_statement", "0", "log_parameter_max_length", "-1");
+        try (var postgres = TestPostgres.start(parameters, false);
+                PostgresSession own = postgres.session()) {
+            own.execute("CREATE ROLE shop LOGIN");
+            try (var client =
+                    PostgresSession.open(postgres.server().socketAddress(), "shop", "postgres", Map.of(), SOON)) {
+                client.execute("SET log_parameter_max_length_on_error = -1");
+                assertThat(client.single("SELECT $1::text", "secret")).isEqualTo("secret");
+                assertThatThrownBy(() -> client.execute("SELECT E'secret\\nsecret wraparound'::int"))
+                        .isInstanceOf(PostgresError.class);
+                assertThatThrownBy(() -> client.execute("DO $$ BEGIN RAISE 'secret' USING ERRCODE = 'XX000'; END $$"))
+                        .isInstanceOf(PostgresError.class);
+            }
+            own.execute("CHECKPOINT");
 
             Path log = postgres.folder().resolve("log/postgresql.log");
             await().atMost(SOON).untilAsserted(() -> assertThat(log).content().contains("checkpoint complete"));
-            assertThat(log).content().doesNotContain("secret");
+            assertThat(log).content().contains("SELECT $1::text").doesNotContain("secret");
         }
     }
 

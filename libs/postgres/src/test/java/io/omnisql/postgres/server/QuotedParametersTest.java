@@ -31,7 +31,7 @@ class QuotedParametersTest {
     private static String searchPathAfterStart(Map<String, String> given) throws IOException {
         Path folder = postgres.folder();
         var settings = new PostgresServer.Settings(
-                folder, folder.resolve("s"), 10, PostgresParameters.checked(given), QuotedParameters.of(given));
+                folder, folder.resolve("s"), 10, PostgresParameters.checked(given), QuotedParameters.of(given), true);
         try (PostgresServer server = PostgresServer.embedded(settings, TestPostgres.binaries())) {
             try {
                 server.startPrimary();

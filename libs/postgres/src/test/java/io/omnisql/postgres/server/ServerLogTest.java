@@ -3,11 +3,14 @@ package io.omnisql.postgres.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.omnisql.postgres.log.TestLog;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -20,10 +23,51 @@ class ServerLogTest {
 
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
 
+    private static ServerLog start(Path pipe, ServerLog.Sink sink) throws IOException {
+        ServerLog log = ServerLog.start(pipe, sink, new LogParameters(Map.of(), true));
+        log.restart();
+        return log;
+    }
+
+    @Test
+    void floodBehindASlowDiskHidesNoCrash(@TempDir Path folder) throws Exception {
+        Path pipe = folder.resolve("pipe");
+        var disk = new Semaphore(0);
+        try (ServerLog log = start(pipe, (_, _) -> disk.acquireUninterruptibly())) {
+            Files.writeString(pipe, LINE);
+            await().atMost(WAIT_MAX).until(disk::hasQueuedThreads);
+            for (int i = 0; i < 1_000; i++) {
+                Files.writeString(pipe, TestLog.part(7, "ERROR", "x".repeat(10_000)));
+                assertThat(log.crashReport().isKnown()).isFalse();
+            }
+
+            Files.writeString(
+                    pipe, TestLog.part(1, "postmaster", "LOG", "server process (PID 7) was terminated by signal 9"));
+
+            assertThat(log.crashReport().suspects(7, Duration.ZERO, false)).isTrue();
+            assertThat(log.endCause()).contains("signal 9");
+            disk.release(2);
+        }
+    }
+
+    @Test
+    void failureWithoutAHeaderCountsOnlyBeforeTheSettingsAreRead(@TempDir Path folder) throws Exception {
+        Path pipe = folder.resolve("pipe");
+        String failure = "2030-01-01 00:00:00.000 GMT [1] FATAL:  could not open file\n";
+        try (ServerLog log = start(pipe, (_, _) -> {})) {
+            Files.writeString(pipe, failure);
+            assertThat(log.endCause()).isEqualTo("FATAL:  could not open file");
+
+            log.restart();
+            Files.writeString(pipe, TestLog.part(1, "postmaster", "LOG", "ready") + failure);
+            assertThat(log.endPointsToData()).isFalse();
+        }
+    }
+
     @Test
     void closeWritesTheLastLinesAndMayBeRepeated(@TempDir Path folder) throws Exception {
         Path pipe = folder.resolve("pipe");
-        ServerLog log = ServerLog.start(pipe, written::write);
+        ServerLog log = start(pipe, (lines, _) -> written.write(lines));
         Files.writeString(pipe, LINE);
 
         log.close();
@@ -37,7 +81,7 @@ class ServerLogTest {
     void closeWaitsForAWriteInProgress(@TempDir Path folder) throws Exception {
         Path pipe = folder.resolve("pipe");
         var disk = new Semaphore(0);
-        ServerLog log = ServerLog.start(pipe, lines -> {
+        ServerLog log = start(pipe, (lines, _) -> {
             disk.acquireUninterruptibly();
             written.write(lines);
         });

@@ -51,9 +51,9 @@ public final class TestPostgres implements AutoCloseable {
     private final Path folder;
     private final PostgresServer server;
 
-    private TestPostgres(Path folder, Map<String, String> parameters) throws IOException {
+    private TestPostgres(Path folder, PostgresServer server) {
         this.folder = folder;
-        this.server = open(folder, parameters);
+        this.server = server;
     }
 
     /** Starts a primary with the settings of the node. Its commits wait for the node, except in {@link #session}. */
@@ -63,9 +63,13 @@ public final class TestPostgres implements AutoCloseable {
 
     /** Starts a primary with additional settings. */
     public static TestPostgres start(Map<String, String> parameters) throws IOException {
+        return start(parameters, true);
+    }
+
+    static TestPostgres start(Map<String, String> parameters, boolean logsClientData) throws IOException {
         Path folder = Files.createTempDirectory("omnisql-pg-");
         copy(template().resolve("pgdata"), folder.resolve("pgdata"));
-        var postgres = new TestPostgres(folder, parameters);
+        var postgres = new TestPostgres(folder, open(folder, parameters, logsClientData));
         postgres.restart();
         return postgres;
     }
@@ -74,7 +78,7 @@ public final class TestPostgres implements AutoCloseable {
     TestPostgres copy() throws IOException {
         Path other = Files.createTempDirectory("omnisql-pg-");
         copy(folder.resolve("pgdata"), other.resolve("pgdata"));
-        return new TestPostgres(other, Map.of());
+        return new TestPostgres(other, open(other, Map.of()));
     }
 
     /** The server's programs of {@link #VERSION}. */
@@ -87,7 +91,18 @@ public final class TestPostgres implements AutoCloseable {
 
     /** Another server on the same folder, as after a restart of the node. */
     static PostgresServer open(Path folder, Map<String, String> parameters) throws IOException {
-        var settings = new PostgresServer.Settings(folder, PostgresServer.defaultSocketFolder(folder), 100, parameters);
+        return open(folder, parameters, true);
+    }
+
+    private static PostgresServer open(Path folder, Map<String, String> parameters, boolean logsClientData)
+            throws IOException {
+        var settings = new PostgresServer.Settings(
+                folder,
+                PostgresServer.defaultSocketFolder(folder),
+                100,
+                parameters,
+                QuotedParameters.NONE,
+                logsClientData);
         return PostgresServer.embedded(settings, binaries());
     }
 

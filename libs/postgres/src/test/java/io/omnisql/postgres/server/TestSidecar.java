@@ -103,7 +103,9 @@ public final class TestSidecar implements AutoCloseable {
     /** The node's end of this container, for a node that expects this version. */
     PostgresServer server(PostgresVersion version) throws IOException {
         return PostgresServer.sidecar(
-                new PostgresServer.Settings(dataFolder(), socketFolder(), 100, Map.of()), controlFolder(), version);
+                new PostgresServer.Settings(dataFolder(), socketFolder(), 100, Map.of(), QuotedParameters.NONE, true),
+                controlFolder(),
+                version);
     }
 
     /** Returns the output of the entrypoint. */

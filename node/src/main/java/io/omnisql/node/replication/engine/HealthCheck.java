@@ -155,7 +155,7 @@ final class HealthCheck {
         try {
             return source != null
                     && !source.isConnected()
-                    && server.lastFailure().contains(SOURCE_UNREACHABLE);
+                    && server.log().lastReceiverFailure().contains(SOURCE_UNREACHABLE);
         } catch (IOException e) {
             LOG.debugf("PostgreSQL's log could not be read: cause=%s", e.getMessage());
             return false;

@@ -78,7 +78,7 @@ public interface NodeConfig {
     /** The initial members and contents of a new cluster. */
     Bootstrap bootstrap();
 
-    /** Format of the process's log output. */
+    /** Format of the process's log output, and the contents of PostgreSQL's. */
     Logging logging();
 
     /** Whether other machines may reach this node without encryption. */
@@ -317,6 +317,10 @@ public interface NodeConfig {
         /** Whether each line is a JSON object. */
         @WithDefault("false")
         boolean json();
+
+        /** Whether PostgreSQL's log has the errors of statements, the details of messages and bound values. They can contain clients' data. */
+        @WithDefault("true")
+        boolean clientData();
     }
 
     /** Timing. */

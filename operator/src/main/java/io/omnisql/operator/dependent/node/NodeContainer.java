@@ -106,6 +106,9 @@ public final class NodeContainer {
                 env("OMNISQL_NODE_STOP_DELAY", "5s"),
                 env("OMNISQL_LOGGING_JSON", Boolean.toString(logging.format() == Logging.Format.json)),
                 env("QUARKUS_LOG_LEVEL", logging.level().name())));
+        if (!logging.clientData()) { // Only then, so that a new operator replaces no pods for it.
+            environment.add(env("OMNISQL_LOGGING_CLIENT_DATA", "false"));
+        }
         if (!desired.encrypted()) {
             environment.add(env("OMNISQL_PEER_SECRET_FILE", PeerSecret.FOLDER + "/" + PeerSecret.SECRET));
         }

@@ -1,0 +1,111 @@
+package io.omnisql.postgres.log;
+
+import io.omnisql.postgres.log.LogMessage.Part;
+import io.omnisql.postgres.sql.Dialect;
+import io.omnisql.postgres.sql.Lexer;
+import io.omnisql.postgres.sql.Lexer.Token;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Removes passwords, verifiers and the routers' tokens from messages. A password can be anywhere in code that builds a statement, so a
+ * statement that mentions one loses all its strings and comments. Its other words stay, so that no comment can hide it.
+ */
+public final class Secrets {
+    private static final String MASK = "********";
+
+    private static final Pattern VERIFIER = Pattern.compile("SCRAM-SHA-256\\$[\\w+/=:$]+|\\bmd5\\p{XDigit}{32}\\b");
+    private static final Pattern IN_URI = Pattern.compile("(://[^\\s:/@]{0,128}+:)[^\\s@]{1,512}+@");
+    private static final String KEYWORD = "(?i)(?:password|identified by)\\b";
+
+    /** The word before a string, a comment, a placeholder of format() or a value of a connection string. */
+    private static final Pattern BEFORE_VALUE =
+            Pattern.compile(KEYWORD + "\"?\\s*+(?:(?:e|u&)?['\\\\]|\\$(?!\\d)|%|/\\*|--|[=:](?!\\s*+\\$\\d))");
+
+    /** There the word is followed by a password also if its quotes are wrong. */
+    private static final Pattern ABOUT_ROLE = Pattern.compile("(?i)\\b(?:create|alter)\\s++(?:role|user|group)\\b");
+
+    private static final Pattern NEXT_WORD =
+            Pattern.compile("(" + KEYWORD + "\\s*+)(?!(?i)null\\b)(?:\"[^\"]*+)?[^\\s;,)]++");
+    private static final Pattern FROM_FIRST_VALUE = Pattern.compile("(?s)(" + KEYWORD + "|(?=['$])).++");
+
+    /** The routers bind tokens and clients' statements to statements on their own schema. */
+    private static final Pattern OWN_SCHEMA = Pattern.compile("\\bomnisql(?:_shard)?\\.");
+
+    private static final Pattern QUOTED_VALUES =
+            Pattern.compile("(?s)(\\b[Pp]arameters: (?=\\$1 = )|portal .{0,80}parameter \\$\\d+ = | at or near ).++");
+    private static final Pattern BEFORE_STATEMENT =
+            Pattern.compile("(?s)(?:duration: \\S+ ms  )?(?:statement|(?:parse|bind|execute) .{0,200}?): ");
+    private static final Pattern SIDE_OF_DEADLOCK = Pattern.compile("(?=\nProcess \\d+: )");
+
+    private Secrets() {}
+
+    static LogMessage removedFrom(LogMessage message) {
+        boolean hasPassword = message.parts().stream().anyMatch(part -> mentionsPassword(part.text()));
+        boolean hasHarmlessValues = !hasPassword
+                && message.parts().stream().anyMatch(part -> startOfStatement(part) >= 0)
+                && message.parts().stream().noneMatch(Secrets::isOwnStatement);
+        return message.map(part -> {
+            String text = part.text();
+            int start = startOfStatement(part);
+            if (start < 0) {
+                return part.withText(removedFrom(hasHarmlessValues ? text : masked(QUOTED_VALUES, text, "")));
+            }
+            return part.withText(
+                    withoutKnownForms(hasPassword ? text.substring(0, start) + outline(text.substring(start)) : text));
+        });
+    }
+
+    /** For a text that is no SQL, but may quote some. If it mentions a password, it ends before the first string. */
+    public static String removedFrom(String text) {
+        return withoutKnownForms(SIDE_OF_DEADLOCK
+                .splitAsStream(text)
+                .map(side -> mentionsPassword(side) ? masked(FROM_FIRST_VALUE, side, " ") : side)
+                .collect(Collectors.joining()));
+    }
+
+    private static boolean mentionsPassword(String text) {
+        return BEFORE_VALUE.matcher(text).find()
+                || (ABOUT_ROLE.matcher(text).find() && NEXT_WORD.matcher(text).find());
+    }
+
+    private static boolean isOwnStatement(Part part) {
+        return startOfStatement(part) >= 0 && OWN_SCHEMA.matcher(part.text()).find();
+    }
+
+    /** Where the SQL begins with which the part ends; -1 if there is none. */
+    private static int startOfStatement(Part part) {
+        Matcher before = BEFORE_STATEMENT.matcher(part.text());
+        return switch (part.label()) {
+            case LogMessage.STATEMENT, "QUERY" -> 0;
+            case "LOG" -> before.lookingAt() ? before.end() : -1;
+            default -> -1;
+        };
+    }
+
+    private static String outline(String sql) {
+        var lexer = new Lexer(sql.getBytes(StandardCharsets.ISO_8859_1), Dialect.STANDARD);
+        var kept = new StringBuilder();
+        for (int end = 0; lexer.next() != Token.END; end = lexer.end()) {
+            String gap = sql.substring(end, lexer.start());
+            kept.append(gap.isBlank() ? gap : " ")
+                    .append(
+                            lexer.token() == Token.STRING
+                                    ? "'" + MASK + "'"
+                                    : sql.substring(lexer.start(), lexer.end()));
+        }
+        return ABOUT_ROLE.matcher(kept).find()
+                ? NEXT_WORD.matcher(kept).replaceAll("$1'" + MASK + "'")
+                : kept.toString();
+    }
+
+    private static String masked(Pattern rest, String text, String gap) {
+        return rest.matcher(text).replaceFirst("$1" + gap + MASK);
+    }
+
+    private static String withoutKnownForms(String text) {
+        return IN_URI.matcher(VERIFIER.matcher(text).replaceAll(MASK)).replaceAll("$1" + MASK + "@");
+    }
+}
