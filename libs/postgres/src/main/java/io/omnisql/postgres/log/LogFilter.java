@@ -43,13 +43,14 @@ public record LogFilter(
             + "|fastpath function call: (?=\"pg_logical_emit_message\")"
             + "|(?:statement|(?:parse|bind|execute) <unnamed>): (?=\\w+ /\\* omnisql:node \\*/$))");
 
-    /** By this error the node aborts a client's transaction. */
-    private static final String ABORT = "portal \"omnisql:node\" does not exist";
+    /** The node causes these to abort a client's transaction and to group commits. Analysers would count them as errors. */
+    private static final Pattern ROUTINE =
+            Pattern.compile("portal \"omnisql:node\" does not exist|parameter \"commit_delay\" changed to \"\\d+\"");
 
     /** Returns the message as it is printed; empty if it is dropped. */
     public Optional<LogMessage> apply(LogMessage message) {
         boolean isTerse = !hasClientData || message.header().role().equals(ownRole);
-        if (isBelowLevel(message) || message.text().equals(ABORT) || (isTerse && isOrdinary(message))) {
+        if (isBelowLevel(message) || ROUTINE.matcher(message.text()).matches() || (isTerse && isOrdinary(message))) {
             return Optional.empty();
         }
         boolean isOfNode = message.severity().equals("LOG")

@@ -189,6 +189,16 @@ class LogContentsTest {
         }
     }
 
+    @Test
+    void tuningOfTheNodeIsNoChangeOfAParameter() throws IOException {
+        try (var client = clientWith(Map.of())) {
+            postgres.server().tune(new PrimaryTuning(Duration.ofMillis(1), false), SOON);
+            await().atMost(SOON).pollInterval(POLL).until(() -> "1000".equals(client.single("SHOW commit_delay")));
+
+            assertThat(logged("log")).doesNotContain("commit_delay");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"stderr", "jsonlog"})
     void mostTalkativeSettingsShowNoSecret(String destination) throws IOException {
