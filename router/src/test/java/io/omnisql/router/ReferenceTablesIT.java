@@ -143,6 +143,18 @@ class ReferenceTablesIT {
     }
 
     @Test
+    void uniqueIndexMayHaveAnOptionalColumnOrAnExpression() throws Exception {
+        router.execute(
+                "CREATE TABLE person (id int PRIMARY KEY, email text UNIQUE); INSERT INTO person VALUES (1, 'a'), (2, NULL)",
+                "CALL omnisql.share_table('person')",
+                "UPDATE person SET email = 'b' WHERE id = 2",
+                "CREATE UNIQUE INDEX ON unit (lower(code))",
+                "DELETE FROM unit WHERE code = 's'");
+        assertThat(inBoth("SELECT email FROM person UNION ALL SELECT code FROM unit"))
+                .containsExactlyInAnyOrder("a", "b", "kg", "m");
+    }
+
+    @Test
     void onlyARouterCanWrite() throws Exception {
         for (int group = 1; group <= 2; group++) {
             try (Connection direct = database.group(group).connect(1, "linearizable")) {

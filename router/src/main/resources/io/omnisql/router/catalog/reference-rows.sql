@@ -132,7 +132,8 @@ DECLARE
     condition text;
 BEGIN
     relation := table_name::regclass;
-    SELECT string_agg(format('t.%1$I OPERATOR(%2$s.=) ($1::%3$s).%1$I AND ', attname, opcnamespace::regnamespace, name), '') INTO condition
+    SELECT string_agg(format('t.%1$I OPERATOR(%2$s.=) ($1::%3$s).%1$I AND ', attname, opcnamespace::regnamespace, name), '')
+           FILTER (WHERE attname IS NOT NULL) INTO condition
     FROM pg_index, unnest(indkey::smallint[], indclass::oid[]) AS keys (number, class) JOIN pg_opclass o ON o.oid = class
     LEFT JOIN pg_attribute ON (attrelid, attnum) = (relation, number) AND attnotnull
     WHERE indrelid = relation AND indisunique AND indpred IS NULL
