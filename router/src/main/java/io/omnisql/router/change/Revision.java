@@ -52,6 +52,7 @@ public final class Revision {
                 "code-blocks.sql",
                 "definitions.sql",
                 "idempotency-keys.sql",
+                "range-checks.sql",
                 "reference-rows.sql",
                 "reference-tables.sql",
                 "revised.sql",

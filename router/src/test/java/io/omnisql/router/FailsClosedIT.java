@@ -1,0 +1,84 @@
+package io.omnisql.router;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnisql.testkit.TestCluster;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * What depends on the server or the range gives the answer of one PostgreSQL, or 0A000. Keys from 100 to 199 are in group 2, and the two other
+ * ranges in group 1.
+ */
+@Tag("long")
+class FailsClosedIT {
+    private static final String SCHEMA = """
+            CREATE TABLE item (key int, n int);
+            CREATE TABLE project (key int, origin text, twice int GENERATED ALWAYS AS (2 * key) STORED);
+            INSERT INTO project VALUES (1, 'old');
+            CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.origin := current_user; RETURN NEW; END';
+            CREATE TRIGGER stamp BEFORE INSERT ON project FOR EACH ROW EXECUTE FUNCTION stamp();
+            INSERT INTO item VALUES (1, 1), (150, 2);
+            CALL omnisql.shard_table('item', 'key', '{100,200}')""";
+
+    private static final List<String> TABLES = List.of("project");
+
+    @SuppressWarnings("NullAway.Init")
+    private static TestRouter router;
+
+    @BeforeAll
+    static void start() throws Exception {
+        router = SharedDatabase.empty().router();
+        router.execute(SCHEMA);
+        for (String table : TABLES) {
+            router.execute("CALL omnisql.shard_table('" + table + "', 'key', together_with => 'item')");
+        }
+    }
+
+    /** The groups may still be rolling back the previous test. */
+    private static Connection connect() throws SQLException {
+        return router.connect(Map.of("options", "-c lock_timeout=2min"));
+    }
+
+    /** The outcome of the last statement is its rows, the number of rows that it has written, or its SQLSTATE. */
+    private static void assertOutcome(String script, String outcome) throws SQLException {
+        List<String> statements = List.of(script.split("; ", -1));
+        try (Connection client = connect();
+                Statement last = client.createStatement()) {
+            for (String sql : statements.subList(0, statements.size() - 1)) {
+                TestCluster.execute(client, sql);
+            }
+            try {
+                assertThat(
+                                statements.getLast().matches("SELECT .*|.* RETURNING .*")
+                                        ? String.join(" ", TestCluster.query(client, statements.getLast()))
+                                        : Integer.toString(last.executeUpdate(statements.getLast())))
+                        .as(script)
+                        .isEqualTo(outcome);
+            } catch (SQLException e) {
+                assertThat(e.getSQLState()).as("%s: %s", script, e.getMessage()).isEqualTo(outcome);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            BEGIN; ALTER TABLE ONLY item ADD UNIQUE (key, n)                                                           => 0A000
+            BEGIN; CREATE UNIQUE INDEX ON ONLY item (key)                                                              => 0A000
+            BEGIN; ALTER TABLE ONLY project DISABLE TRIGGER stamp                                                      => 0A000
+            BEGIN; ALTER TABLE ONLY project ALTER twice SET EXPRESSION AS (key)                                        => 0A000
+            BEGIN; ALTER TABLE item ADD UNIQUE (key, n); INSERT INTO item VALUES (150, 2)                              => 23505
+            BEGIN; ALTER TABLE project DISABLE TRIGGER stamp; INSERT INTO project VALUES (150, 'own') RETURNING origin => own
+            BEGIN; ALTER TABLE ONLY item ALTER n SET DEFAULT 7; INSERT INTO item VALUES (150) RETURNING n              => 7
+            """)
+    void definitionThatMissesTheRangesIsRefused(String script, String outcome) throws SQLException {
+        assertOutcome(script, outcome);
+    }
+}
