@@ -25,10 +25,20 @@ class FailsClosedIT {
             INSERT INTO project VALUES (1, 'old');
             CREATE FUNCTION stamp() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.origin := current_user; RETURN NEW; END';
             CREATE TRIGGER stamp BEFORE INSERT ON project FOR EACH ROW EXECUTE FUNCTION stamp();
+            CREATE TABLE entry (key int); CREATE TABLE note (key int); CREATE TABLE late (key int); CREATE TABLE secret (n int);
+            ALTER TABLE secret ENABLE ROW LEVEL SECURITY; INSERT INTO secret VALUES (1);
+            CREATE FUNCTION guarded(query text, OUT result text) LANGUAGE plpgsql
+              AS 'BEGIN EXECUTE query INTO result; EXCEPTION WHEN assert_failure THEN result := ''caught''; END';
+            CREATE FUNCTION book(key int) RETURNS boolean LANGUAGE plpgsql AS 'BEGIN INSERT INTO entry VALUES (key); ASSERT key > 0; RETURN true;
+              EXCEPTION WHEN assert_failure THEN RETURN false; END';
+            CREATE FUNCTION book_next() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM book(NEW.key + 100); RETURN NEW; END';
+            CREATE TRIGGER book_next BEFORE INSERT ON note FOR EACH ROW EXECUTE FUNCTION book_next();
+            CREATE CONSTRAINT TRIGGER book_next AFTER INSERT ON late INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION book_next();
+            CREATE FUNCTION run(command text) RETURNS void LANGUAGE plpgsql AS 'BEGIN EXECUTE command; END';
             INSERT INTO item VALUES (1, 1), (150, 2);
             CALL omnisql.shard_table('item', 'key', '{100,200}')""";
 
-    private static final List<String> TABLES = List.of("project");
+    private static final List<String> TABLES = List.of("project", "entry", "note");
 
     @SuppressWarnings("NullAway.Init")
     private static TestRouter router;
@@ -79,6 +89,24 @@ class FailsClosedIT {
             BEGIN; ALTER TABLE ONLY item ALTER n SET DEFAULT 7; INSERT INTO item VALUES (150) RETURNING n              => 7
             """)
     void definitionThatMissesTheRangesIsRefused(String script, String outcome) throws SQLException {
+        assertOutcome(script, outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            SELECT guarded('SELECT sum(n) FROM item')                                                       => 3
+            SET client_min_messages = error; SELECT guarded('SELECT n FROM item WHERE key = 150')           => 2
+            SELECT book(2), book(152); SELECT key FROM entry WHERE key IN (2, 152) ORDER BY 1               => 2 152
+            BEGIN; SELECT book(3); SELECT book(153); SELECT key FROM entry WHERE key IN (3, 153) ORDER BY 1 => 3 153
+            SELECT book(-1)                                                                                 => f
+            SELECT guarded('TABLE secret') FROM item                                                        => 0A000
+            SET omnisql.shard_key = 150; SELECT guarded('TABLE secret')                                     => 0A000
+            SELECT guarded('TRUNCATE item')                                                                 => 0A000
+            INSERT INTO note VALUES (4)                                                                     => 0A000
+            INSERT INTO late VALUES (5)                                                                     => 0A000
+            SELECT run('SELECT bo' || 'ok(156)')                                                            => 40003
+            """)
+    void handlerCannotHideARefusal(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
     }
 }

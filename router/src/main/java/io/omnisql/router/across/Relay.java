@@ -459,7 +459,7 @@ final class Relay {
                             "Delete the row, and insert it with the new key.")
                     .error()));
         }
-        return hasOldMap ? own(error) : error;
+        return hasOldMap || Refusal.isOfGuard(error) ? own(error) : error;
     }
 
     private Buffer own(Buffer error) {

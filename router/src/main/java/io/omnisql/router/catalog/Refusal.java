@@ -29,6 +29,12 @@ public record Refusal(int owner, long version) {
                 : null;
     }
 
+    /** Whether an ErrorResponse comes from any guard, also one that names no other group. */
+    public static boolean isOfGuard(Buffer error) {
+        return BackendMessage.sqlState(error).equals(STATE)
+                && BackendMessage.field(error, 's').startsWith("omnisql_");
+    }
+
     /** The error for a statement that cannot be tried elsewhere. */
     public static SqlFailure unsupported(String message) {
         return Sql.unsupported(

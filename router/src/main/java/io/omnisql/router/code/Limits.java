@@ -21,6 +21,9 @@ public final class Limits {
             if (reach.has(Feature.DEFINITION)) {
                 checkHandlerOfDefinitions(definition, reach.code());
             }
+            if (reach.has(Feature.CATCH_GUARDS)) {
+                checkHandlerInCommit(definition, reach.code());
+            }
             if (!hasShardKey) {
                 checkWithoutShardKey(definition, reach.code());
             }
@@ -77,15 +80,26 @@ public final class Limits {
         }
     }
 
+    /** The router learns of a caught refusal only with the answer, which for a commit is too late. */
+    private static void checkHandlerInCommit(Definition definition, SchemaCode code) {
+        if (definition.isTrigger()
+                && definition.usage().has(Feature.DEFERRED)
+                && code.closure(definition, _ -> true).stream()
+                        .anyMatch(each -> each.usage().has(Feature.CATCH_GUARDS))) {
+            throw refusal(
+                    definition,
+                    "has an EXCEPTION clause that could hide a refusal during the commit",
+                    "Catch neither assert_failure nor plpgsql_error in a deferrable trigger.");
+        }
+    }
+
     /** A handler must not hide an error of DDL that one PostgreSQL would have run. */
     private static void checkHandlerOfDefinitions(Definition handler, SchemaCode code) {
         Usage usage = handler.usage();
-        boolean hidesGuards = usage.has(Feature.CATCH_GUARDS);
-        if ((hidesGuards || usage.has(Feature.CATCH_ALL) || usage.has(Feature.CATCH_PARTITIONING))
+        if ((usage.has(Feature.CATCH_ALL) || usage.has(Feature.CATCH_PARTITIONING))
                 && code.closure(handler, _ -> true).stream()
                         .map(Definition::usage)
-                        .anyMatch(each ->
-                                hidesGuards ? each.has(Feature.DEFINITION) : code.mayDefineShardedTable(each))) {
+                        .anyMatch(code::mayDefineShardedTable)) {
             throw refusal(
                     handler,
                     "has an EXCEPTION clause that could hide the refusal of its DDL",

@@ -81,7 +81,9 @@ final class Direct {
             return across.run(request, shared.catalog().refresh());
         }
         // A procedure must not commit a part of its work before a guard refuses the rest.
-        if (outline.traits().kind() == Kind.OTHER && !hasShardKey) {
+        // Nor must a statement whose handler has caught the refusal.
+        if ((outline.traits().kind() == Kind.OTHER && !hasShardKey)
+                || blocks.reachOf(request).has(Feature.CATCH_GUARDS)) {
             blocks.beginImplicit();
         }
         String key = key(request);

@@ -7,7 +7,6 @@ import io.omnisql.router.catalog.Refusal;
 import io.omnisql.router.reference.Permit;
 import io.omnisql.router.transaction.Transaction;
 import io.vertx.core.buffer.Buffer;
-import java.util.Objects;
 
 /** The errors that a client gets in place of internal ones. */
 final class ClientErrors {
@@ -20,15 +19,7 @@ final class ClientErrors {
             return BackendMessage.error(Refusal.unsupported(error.message() + ", which it cannot reach from here")
                     .error());
         }
-        if (error.sqlState().equals(Refusal.STATE)
-                && BackendMessage.field(message, 's').equals("omnisql_engine")) {
-            return BackendMessage.error(new SqlError(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    error.message(),
-                    error.detail(),
-                    Objects.requireNonNullElse(error.hint(), "Name one shard key, or set omnisql.shard_key.")));
-        }
-        if (Permit.isMissing(error)) {
+        if (Refusal.isOfGuard(message) || Permit.isMissing(error)) {
             return BackendMessage.error(
                     new SqlError(SqlState.FEATURE_NOT_SUPPORTED, error.message(), null, error.hint()));
         }

@@ -39,14 +39,15 @@ public final class Backend implements ServerConnection, Closeable {
 
     private final Dialer dialer;
     private final Channel channel;
+    private final Answers answers;
     private Greeting greeting = new Greeting(new CancelKey(0, 0), Buffer.buffer());
-    private char status = 'I';
     private String tag = "";
     private volatile boolean isClosed;
 
     private Backend(Dialer dialer) throws IOException {
         this.dialer = dialer;
         this.channel = dialer.dial();
+        this.answers = new Answers(channel);
     }
 
     /** Logs in; a server that asks for a password gets the proof of the secret. */
@@ -79,14 +80,14 @@ public final class Backend implements ServerConnection, Closeable {
         return false;
     }
 
-    /** The connection, for the message that {@link #next} has announced. */
+    /** The connection, for the message that {@link #next} has announced, unless that is a notice or an error. */
     public Channel channel() {
         return channel;
     }
 
     /** The status of the last ReadyForQuery: I, T or E. */
     public char status() {
-        return status;
+        return answers.status();
     }
 
     /** The tag of the last command that {@link #finish} has read. */
@@ -120,13 +121,7 @@ public final class Backend implements ServerConnection, Closeable {
     /** Returns the type of the next message without sending, for a second thread. */
     public char receive() throws IOException {
         try {
-            char type = channel.next();
-            if (type == 'Z') {
-                status = channel.message()
-                        .getString(Frames.HEADER_BYTES, Frames.HEADER_BYTES + 1)
-                        .charAt(0);
-            }
-            return type;
+            return answers.next();
         } catch (IOException e) {
             close();
             throw e;
@@ -149,7 +144,7 @@ public final class Backend implements ServerConnection, Closeable {
     @Override
     public Buffer message() throws IOException {
         try {
-            return channel.message();
+            return answers.message();
         } catch (IOException e) {
             close();
             throw e;
@@ -218,7 +213,7 @@ public final class Backend implements ServerConnection, Closeable {
     /** Ends the transaction, if there is one. A session that does not answer is closed, which has the same effect. */
     public void rollBack() {
         try {
-            if (!isClosed && status != 'I') {
+            if (!isClosed && status() != 'I') {
                 execute("ROLLBACK");
             }
         } catch (IOException | SqlFailure e) {

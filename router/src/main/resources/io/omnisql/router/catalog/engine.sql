@@ -17,8 +17,8 @@ $$;
 -- A replaced table stays, because something may still refer to it. It must not answer, as in guards.sql.
 CREATE FUNCTION omnisql.unreachable(name text) RETURNS boolean LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  RAISE assert_failure USING MESSAGE = format('table %s cannot be used in this way across groups', name), SCHEMA = 'omnisql_engine',
-    DETAIL = 'It has row-level security, or is reached through a rule or a view that uses ONLY.';
+  RETURN omnisql.raise_refusal(format('table %s cannot be used in this way across groups', name),
+    'It has row-level security, or is reached through a rule or a view that uses ONLY. Name one shard key, or set omnisql.shard_key.');
 END $$;
 
 CREATE FUNCTION omnisql.refuse_write() RETURNS trigger LANGUAGE plpgsql AS $$

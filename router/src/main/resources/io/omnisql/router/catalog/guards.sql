@@ -8,13 +8,6 @@
 -- omnisql_shard.range        the range of the session's omnisql.shard_key
 -- omnisql_shard.guards_code  on while the statement in all groups is a client's
 
--- WHEN OTHERS does not catch this condition.
-CREATE FUNCTION omnisql.refuse(owner int) RETURNS boolean LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-  RAISE assert_failure USING MESSAGE = format('the statement needs rows of group %s', owner), HINT = 'Connect to a router.',
-    SCHEMA = 'omnisql_shard', TABLE = (SELECT version FROM omnisql.identity), COLUMN = owner;
-END $$;
-
 -- A snapshot from before the end of a move would miss rows of the moved range. The first test is only the quicker one.
 CREATE FUNCTION omnisql.arrived(partition oid, move xid8) RETURNS boolean LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN

@@ -56,7 +56,7 @@ BEGIN
     RETURN omnisql.require_copy_permit();
 END $$;
 
--- The guard for writing. As in omnisql.refuse, WHEN OTHERS does not catch its error. Permit knows the message.
+-- The guard for writing. Permit knows the message.
 CREATE OR REPLACE FUNCTION omnisql.check_permit() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     stack text;
@@ -68,8 +68,8 @@ BEGIN
         WHERE current_setting('omnisql_shard.mode', true) IS DISTINCT FROM 'schema' OR stack ~ '\n';
     ELSIF NOT EXISTS (SELECT FROM omnisql.permit WHERE transaction = pg_current_xact_id() AND (purpose = 'WRITE' OR pg_trigger_depth() = 1)) THEN
         PERFORM omnisql.refuse(1) FROM omnisql.identity WHERE number <> 1;
-        RAISE assert_failure USING MESSAGE = format('this write would not reach the copies of reference table %s', tg_relid::regclass),
-            HINT = 'Send it to a router of the current release, as a statement of its own.';
+        PERFORM omnisql.raise_refusal(format('this write would not reach the copies of reference table %s', tg_relid::regclass),
+                                      'Send it to a router of the current release, as a statement of its own.', 'omnisql_permit');
     ELSIF EXISTS (SELECT FROM omnisql.permit WHERE purpose = 'COPY') THEN
         ignored := omnisql.require_copy_permit(); -- PERFORM would be a further statement.
     END IF;

@@ -1,5 +1,12 @@
 -- The functions that a router replaces in a group of an earlier revision. They must also work with earlier routers.
 
+-- The answer to a statement that needs rows of this other group, for Refusal.
+CREATE OR REPLACE FUNCTION omnisql.refuse(owner int) RETURNS boolean LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  RETURN omnisql.raise_refusal(format('the statement needs rows of group %s', owner), 'Connect to a router.', 'omnisql_shard',
+                               (SELECT version FROM omnisql.identity)::text, owner::text);
+END $$;
+
 -- The guard of a table whose rows another group has. A session with a shard key passes it, as long as its range is here. So does a statement
 -- in all groups, with its check of a foreign key, but not the code that it calls.
 CREATE OR REPLACE FUNCTION omnisql.elsewhere(table_id bigint, owner int) RETURNS boolean
