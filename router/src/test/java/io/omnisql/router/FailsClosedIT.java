@@ -35,6 +35,13 @@ class FailsClosedIT {
             CREATE TRIGGER book_next BEFORE INSERT ON note FOR EACH ROW EXECUTE FUNCTION book_next();
             CREATE CONSTRAINT TRIGGER book_next AFTER INSERT ON late INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION book_next();
             CREATE FUNCTION run(command text) RETURNS void LANGUAGE plpgsql AS 'BEGIN EXECUTE command; END';
+            CREATE ROLE visitor; GRANT visitor TO CURRENT_USER;
+            CREATE FUNCTION total() RETURNS bigint SECURITY DEFINER LANGUAGE sql AS 'SELECT sum(n) FROM item';
+            CREATE FUNCTION total_or_zero() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN total(); EXCEPTION WHEN OTHERS THEN RETURN 0; END';
+            CREATE FUNCTION open_projects(a int, b int) RETURNS void LANGUAGE sql AS 'INSERT INTO project VALUES (a), (b)';
+            CREATE FUNCTION open_in_tokyo(a int, b int) RETURNS text SET TimeZone = 'Asia/Tokyo' LANGUAGE sql AS 'SELECT open_projects(a, b); SELECT ''done''';
+            CREATE FUNCTION open_as_owner(a int, b int) RETURNS text SECURITY DEFINER LANGUAGE sql AS 'SELECT open_projects(a, b); SELECT ''done''';
+            CREATE FUNCTION add_as_owner() RETURNS int SECURITY DEFINER LANGUAGE sql AS 'INSERT INTO item VALUES (2), (151); SELECT 2';
             INSERT INTO item VALUES (1, 1), (150, 2);
             CALL omnisql.shard_table('item', 'key', '{100,200}')""";
 
@@ -107,6 +114,21 @@ class FailsClosedIT {
             SELECT run('SELECT bo' || 'ok(156)')                                                            => 40003
             """)
     void handlerCannotHideARefusal(String script, String outcome) throws SQLException {
+        assertOutcome(script, outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            SET ROLE visitor; SELECT total_or_zero()  => 0A000
+            SET ROLE visitor; SELECT total()          => 0A000
+            SET ROLE visitor; SELECT sum(n) FROM item => 42501
+            SELECT total_or_zero()                    => 3
+            BEGIN; SELECT open_in_tokyo(2, 150)       => 0A000
+            BEGIN; SELECT open_as_owner(2, 150)       => 0A000
+            BEGIN; SELECT open_as_owner(150, 151)     => done
+            BEGIN; SELECT add_as_owner()              => 2
+            """)
+    void functionKeepsItsRoleAndSettingsOrIsRefused(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
     }
 }

@@ -152,7 +152,7 @@ public final class Across implements AutoCloseable {
                             || HeldCursors.isDeclaredBy(request.outline())) { // The answer may look complete.
                         client.takeBack(start);
                     }
-                    throw explained(e);
+                    throw explained(e, blocks.reachOf(request));
                 }
                 if (!client.takeBack(start) || blocks.isOpen() || !deadline.pause()) {
                     shared.catalog().refresh();
@@ -385,8 +385,11 @@ public final class Across implements AutoCloseable {
     }
 
     /** A group has analysed the statement already. So if the router's PostgreSQL finds fault with it, it cannot work across groups. */
-    private RuntimeException explained(Rejected rejected) {
+    private RuntimeException explained(Rejected rejected, Reach reach) {
         SqlError error = rejected.error();
+        if (relay.hasFailed() && error.sqlState().equals(SqlState.INSUFFICIENT_PRIVILEGE) && reach.mayActAsOwner()) {
+            return Relay.lacksPrivilege(error);
+        }
         boolean isOwn = !relay.hasFailed()
                 && (error.sqlState().matches("42...|0A000")
                         || error.message().matches("foreign table .* does not allow .*"));

@@ -6,6 +6,7 @@ import io.omnisql.postgres.protocol.BackendMessage;
 import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
 import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.Refusal;
@@ -459,7 +460,20 @@ final class Relay {
                             "Delete the row, and insert it with the new key.")
                     .error()));
         }
+        if (SqlState.INSUFFICIENT_PRIVILEGE.equals(fields.get('C'))) {
+            ownError = BackendMessage.error(
+                    lacksPrivilege(BackendMessage.toError(error)).error());
+        }
         return hasOldMap || Refusal.isOfGuard(error) ? own(error) : error;
+    }
+
+    /** The groups check the client's role, where one PostgreSQL may check the owner of a view or a function, or need no privilege. */
+    static SqlFailure lacksPrivilege(SqlError denial) {
+        return new SqlFailure(new SqlError(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "across groups, a role needs its own privileges on all tables and sequences",
+                denial.message(),
+                "Grant them, or send one statement for each shard key."));
     }
 
     private Buffer own(Buffer error) {

@@ -27,13 +27,15 @@ record Definition(
         DEFAULT,
         /** A trigger that PostgreSQL runs at the end of the statement. */
         AFTER_TRIGGER,
-        /** Any other trigger, a rule, or the action of a foreign key. */
-        TRIGGER
+        /** Any other trigger, or a rule. */
+        TRIGGER,
+        /** The action of a foreign key. */
+        FOREIGN_KEY
     }
 
     /** Whether it runs in the group of the row, also in a statement across groups. */
     boolean isTrigger() {
-        return kind == Kind.TRIGGER || kind == Kind.AFTER_TRIGGER || kind == Kind.CHECK;
+        return kind == Kind.TRIGGER || kind == Kind.AFTER_TRIGGER || kind == Kind.FOREIGN_KEY || kind == Kind.CHECK;
     }
 
     /** Whether it comes from {@code implicit-code.sql}. */

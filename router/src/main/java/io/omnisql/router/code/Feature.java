@@ -56,6 +56,8 @@ public enum Feature {
     EXPLAINED_DEFINITION,
     /** CREATE of a temporary object. */
     TEMPORARY,
+    /** A function that is SECURITY DEFINER or has a SET clause. */
+    OWN_CONTEXT,
     /** WHEN OTHERS. */
     CATCH_ALL,
     /** A handler that names an error which DDL can get only because its table is partitioned. */

@@ -183,6 +183,7 @@ public final class Limits {
             }
         }
         checkAfterTriggers(reach, called);
+        called.forEach(definition -> checkContext(definition, reach.code()));
     }
 
     /** The copies of a reference table change only after the statement, so its later steps in other groups would miss that. */
@@ -206,6 +207,20 @@ public final class Limits {
         refuse(covered, Feature.WRITE, "a write under WHEN OTHERS");
         refuse(covered, Feature.GROUP_BY, "GROUP BY under WHEN OTHERS");
         refuse(covered, Feature.DYNAMIC, "EXECUTE under WHEN OTHERS");
+    }
+
+    /** The groups run triggers with the role and the settings of the session. */
+    private static void checkContext(Definition function, SchemaCode code) {
+        if (function.usage().has(Feature.OWN_CONTEXT)) {
+            for (Definition fired : code.closure(function, _ -> true)) {
+                if (fired.isTrigger() && fired.kind() != Definition.Kind.FOREIGN_KEY) {
+                    throw refusal(
+                            fired,
+                            "would miss the role and the SET clauses of " + function.title() + " across groups",
+                            ONE_KEY);
+                }
+            }
+        }
     }
 
     /** A group runs an AFTER trigger when it has written a row or a range, so the trigger would see only a part of the statement. */

@@ -56,6 +56,13 @@ public final class Reach {
         return called().stream().anyMatch(each -> each.kind() == Definition.Kind.EXPRESSION);
     }
 
+    /** Whether the statement may use tables with the privileges of a view's or a function's owner. */
+    public boolean mayActAsOwner() {
+        return called().stream()
+                .anyMatch(each ->
+                        each.kind() == Definition.Kind.VIEW || each.usage().has(Feature.OWN_CONTEXT));
+    }
+
     /** Whether it may change what currval and lastval return. */
     public boolean mayAdvanceSequence() {
         return mayAdvanceSequence(features);

@@ -41,8 +41,8 @@ public final class SchemaCode {
             "SELECT relname FROM omnisql.reference_table JOIN pg_catalog.pg_class ON oid = relation";
 
     /** These matter only together with other features. */
-    private static final Set<Feature> HANDLERS =
-            Set.of(Feature.CATCH_ALL, Feature.CATCH_PARTITIONING, Feature.CATCH_GUARDS);
+    private static final Set<Feature> HARMLESS_ALONE =
+            Set.of(Feature.CATCH_ALL, Feature.CATCH_PARTITIONING, Feature.CATCH_GUARDS, Feature.OWN_CONTEXT);
 
     private final Map<Reference, List<Definition>> definitions;
     private final Set<Reference> implicitUses = new HashSet<>();
@@ -145,7 +145,7 @@ public final class SchemaCode {
     private boolean onlyComputes(Definition definition) {
         return closure(definition, _ -> true).stream()
                 .map(Definition::usage)
-                .allMatch(usage -> HANDLERS.containsAll(usage.features())
+                .allMatch(usage -> HARMLESS_ALONE.containsAll(usage.features())
                         && usage.references().stream().noneMatch(reference -> reference.use() == Use.READ));
     }
 

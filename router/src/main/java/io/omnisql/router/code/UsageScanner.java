@@ -385,6 +385,7 @@ final class UsageScanner {
             case "temp", "temporary" -> mark(Feature.TEMPORARY, BEFORE_TEMPORARY.contains(previous));
             case "cursor" -> mark(Feature.DEFERRED, AFTER_CURSOR.contains(next));
             case "deferrable" -> mark(Feature.DEFERRED, previous.equals(";"));
+            case "omnisql_own_context" -> mark(Feature.OWN_CONTEXT);
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
             case "others" -> mark(Feature.CATCH_ALL, previous.equals("when") || previous.equals("or"));

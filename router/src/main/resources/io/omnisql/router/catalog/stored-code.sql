@@ -8,7 +8,8 @@ WITH scope AS (
 ), scoped_relation AS (
   SELECT oid FROM pg_class WHERE oid >= 16384 AND relnamespace IN (TABLE scope)
 ), routine AS NOT MATERIALIZED (
-  SELECT oid, proname, pronamespace, coalesce(pg_get_function_sqlbody(oid), prosrc) AS body
+  SELECT oid, proname, pronamespace, coalesce(pg_get_function_sqlbody(oid), prosrc) AS body,
+         CASE WHEN prosecdef OR proconfig IS NOT NULL THEN 'omnisql_own_context;' END AS traits
   FROM pg_proc WHERE oid >= 16384 AND pronamespace IN (SELECT oid FROM pg_namespace WHERE nspname NOT IN ('omnisql', 'omnisql_ranges', 'pg_omnisql'))
 ), called (class, caller, call) AS (
   SELECT classid, objid, format('%I()', proname) FROM routine JOIN pg_depend ON refclassid = 'pg_proc'::regclass AND refobjid = oid
@@ -35,17 +36,17 @@ WITH scope AS (
   -- The bits of tgtype: 1 ROW, 2 BEFORE, 4 INSERT, 8 DELETE, 16 UPDATE, 64 INSTEAD OF. The last kind runs where its view does.
   SELECT concat_ws(' ', CASE WHEN tgtype & 4 > 0 THEN 'INSERT' END, CASE WHEN tgtype & 8 > 0 THEN 'DELETE' END, CASE WHEN tgtype & 16 > 0 THEN 'UPDATE' END),
          tgrelid, CASE WHEN tgtype & 64 > 0 THEN 'EXPRESSION' WHEN tgtype & 2 > 0 OR tginitdeferred THEN 'TRIGGER' ELSE 'AFTER_TRIGGER' END,
-         format('trigger %I of', tgname), concat(CASE WHEN tgdeferrable THEN 'DEFERRABLE;' END, body),
+         format('trigger %I of', tgname), concat(CASE WHEN tgdeferrable THEN 'DEFERRABLE;' END, traits, body),
          tgtype & 1 > 0 AND omnisql.with_table_variables(proname, body) IS NULL
   FROM pg_trigger JOIN routine ON routine.oid = tgfoid WHERE tgenabled IN ('O', 'A') AND tgtype & (4 | 8 | 16) > 0
     AND (SELECT relnamespace FROM pg_class WHERE oid = tgrelid) IN (TABLE scope)
   UNION ALL
-  SELECT event, confrelid, 'TRIGGER', 'a foreign key to',
+  SELECT event, confrelid, 'FOREIGN_KEY', 'a foreign key to',
          concat(CASE WHEN event = 'DELETE' AND action = 'c' THEN 'DELETE FROM ' ELSE 'UPDATE ' END, conrelid::regclass), false
   FROM pg_constraint, LATERAL (VALUES ('DELETE', confdeltype), ('UPDATE', confupdtype)) AS actions (event, action)
   WHERE contype = 'f' AND action IN ('c', 'n', 'd')
 )
-SELECT 'CALL', proname, 'EXPRESSION', format('function %I', proname), body, false FROM routine WHERE pronamespace IN (TABLE scope)
+SELECT 'CALL', proname, 'EXPRESSION', format('function %I', proname), concat(traits, body), false FROM routine WHERE pronamespace IN (TABLE scope)
 UNION ALL
 SELECT 'CALL', proname, 'EXPRESSION', format('aggregate %I', proname), call, false
 FROM called JOIN pg_proc ON (tableoid, oid) = (class, caller) WHERE prokind = 'a' AND pronamespace IN (TABLE scope)
