@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.omnisql.testkit.TestCluster;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,10 +46,13 @@ class FailsClosedIT {
             CREATE FUNCTION open_in_tokyo(a int, b int) RETURNS text SET TimeZone = 'Asia/Tokyo' LANGUAGE sql AS 'SELECT open_projects(a, b); SELECT ''done''';
             CREATE FUNCTION open_as_owner(a int, b int) RETURNS text SECURITY DEFINER LANGUAGE sql AS 'SELECT open_projects(a, b); SELECT ''done''';
             CREATE FUNCTION add_as_owner() RETURNS int SECURITY DEFINER LANGUAGE sql AS 'INSERT INTO item VALUES (2), (151); SELECT 2';
+            CREATE TABLE reading (key int);
+            CREATE FUNCTION warn() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE WARNING ''dropped %'', NEW.key; RETURN NULL; END';
+            CREATE TRIGGER warn BEFORE INSERT ON reading FOR EACH ROW EXECUTE FUNCTION warn();
             INSERT INTO item VALUES (1, 1), (150, 2);
             CALL omnisql.shard_table('item', 'key', '{100,200}')""";
 
-    private static final List<String> TABLES = List.of("project", "entry", "note");
+    private static final List<String> TABLES = List.of("project", "entry", "note", "reading");
 
     @SuppressWarnings("NullAway.Init")
     private static TestRouter router;
@@ -130,5 +137,26 @@ class FailsClosedIT {
             """)
     void functionKeepsItsRoleAndSettingsOrIsRefused(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
+    }
+
+    @Test
+    void clientGetsTheNoticesOfAllGroupsOnceAndUpToALimit() throws SQLException {
+        assertThat(warningsOf("INSERT INTO reading VALUES (1), (150), (250)"))
+                .containsExactlyInAnyOrder("dropped 1", "dropped 150", "dropped 250");
+        assertThat(warningsOf("INSERT INTO reading SELECT generate_series(100, 3000)"))
+                .hasSizeBetween(1000, 2900)
+                .last()
+                .asString()
+                .contains("omitted");
+    }
+
+    private static List<String> warningsOf(String sql) throws SQLException {
+        try (Connection client = connect();
+                Statement statement = client.createStatement()) {
+            statement.execute(sql);
+            return Stream.iterate(statement.getWarnings(), Objects::nonNull, SQLWarning::getNextWarning)
+                    .map(SQLWarning::getMessage)
+                    .toList();
+        }
     }
 }

@@ -86,7 +86,7 @@ public final class Across implements AutoCloseable {
         this.settings = settings;
         this.blocks = blocks;
         this.client = client;
-        this.relay = new Relay(shared.barrier());
+        this.relay = new Relay(shared.barrier(), client);
     }
 
     /** Runs a request, first with this layout. Returns the session that has run it. */

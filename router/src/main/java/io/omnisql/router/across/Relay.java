@@ -58,7 +58,8 @@ final class Relay {
             Map<String, String> settings,
             OwnWrites writes,
             StatementSnapshot snapshot,
-            Map<String, Target> prepared) {}
+            Map<String, Target> prepared,
+            Notices notices) {}
 
     /** Changes statements of postgres_fdw. */
     interface Rewrite {
@@ -67,6 +68,7 @@ final class Relay {
     }
 
     private final CommitBarrier barrier;
+    private final Channel client;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable Activity activity;
     private final Map<Target, Long> transactionsOfSessions = new WeakHashMap<>();
@@ -80,8 +82,9 @@ final class Relay {
     private volatile @Nullable Buffer ownError;
     private volatile Map<Character, String> groupError = Map.of();
 
-    Relay(CommitBarrier barrier) {
+    Relay(CommitBarrier barrier, Channel client) {
         this.barrier = barrier;
+        this.client = client;
     }
 
     /** Runs something in the router's PostgreSQL, and meanwhile accepts its statements. */
@@ -92,7 +95,7 @@ final class Relay {
             StatementSnapshot snapshot,
             Work work)
             throws IOException {
-        var current = new Activity(transaction, settings, writes, snapshot, new HashMap<>());
+        var current = new Activity(transaction, settings, writes, snapshot, new HashMap<>(), new Notices());
         rewrite = null;
         hasFailed = false;
         hasOldMap = false;
@@ -105,6 +108,7 @@ final class Relay {
             set(null);
             writes.close();
             current.prepared.forEach((name, target) -> target.closeLater('S', name));
+            current.notices.passTo(client);
         }
         Buffer caught = ownError;
         if (caught != null) { // A function of the client has caught it, and gone on with a wrong result.
@@ -433,7 +437,9 @@ final class Relay {
                 scan.passRow(backend, fdw);
             } else if (type == 'C' && isOfOneRow) {
                 complete = backend.message();
-            } else if (type != 'S' && type != 'A' && type != 'N') {
+            } else if (type == 'N') {
+                activity().notices.add(backend.message());
+            } else if (type != 'S' && type != 'A') {
                 backend.channel().passTo(fdw);
             }
         }
