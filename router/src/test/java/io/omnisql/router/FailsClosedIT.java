@@ -159,4 +159,16 @@ class FailsClosedIT {
                     .toList();
         }
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            UPDATE project SET key = 250 WHERE key = 1                                                                               => 0A000
+            BEGIN; ALTER TABLE project DISABLE TRIGGER USER; ALTER TABLE project ENABLE TRIGGER stamp; UPDATE project SET key = 250 WHERE key = 1 => 0A000
+            BEGIN; UPDATE project SET key = 2 WHERE key = 1 RETURNING origin                                                         => old
+            BEGIN; UPDATE item SET key = 250 WHERE key = 1                                                                           => 1
+            BEGIN; CREATE OR REPLACE TRIGGER stamp BEFORE UPDATE ON project FOR EACH ROW EXECUTE FUNCTION stamp(); UPDATE project SET key = 250 WHERE key = 1 => 1
+            """)
+    void newKeyThatTriggersWouldTakeForAnInsertIsRefused(String script, String outcome) throws SQLException {
+        assertOutcome(script, outcome);
+    }
 }

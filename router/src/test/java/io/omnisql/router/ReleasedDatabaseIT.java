@@ -2,6 +2,7 @@ package io.omnisql.router;
 
 import static io.omnisql.router.TestDatabase.stateOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.testkit.ReleaseBuild;
 import io.omnisql.testkit.TestCluster;
@@ -45,6 +46,8 @@ class ReleasedDatabaseIT {
                         .containsExactly("0", "400");
             }
             current.execute("DELETE FROM account WHERE balance = 0");
+            assertThatThrownBy(() -> current.execute("UPDATE account SET id = -1 WHERE id = 201"))
+                    .hasMessageContaining("its triggers would not see an update");
             assertThat(current.query(ROWS)).hasSize(601).isEqualTo(rows);
             current.execute(
                     "ALTER TABLE payment ADD code text DEFAULT 'EUR' REFERENCES currency",

@@ -17,3 +17,30 @@ BEGIN
       WHERE inhparent = d.adrelid AND pg_get_expr(adbin, adrelid) <> pg_get_expr(d.adbin, d.adrelid))
   ) AS missed (owner, object) ON owner = relation;
 END $$;
+
+-- PostgreSQL moves a row to another partition as a DELETE and an INSERT, and fires the triggers of those.
+CREATE OR REPLACE FUNCTION omnisql.check_new_key() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET extra_float_digits = 3 AS $$
+DECLARE
+  stays boolean;
+BEGIN
+  EXECUTE format('SELECT %s FROM (SELECT ($1).*) AS changed', pg_get_partition_constraintdef(tg_relid)) INTO stays USING NEW;
+  PERFORM omnisql.unsupported(format('a row of table %s cannot move to another range, because its triggers would not see an update',
+                                     pg_partition_root(tg_relid)), 'Delete the row, and insert it with the new key.') WHERE NOT stays;
+  RETURN NEW;
+END $$;
+
+-- Gives that check to the tables with other row triggers than BEFORE UPDATE. By its name it fires after those, which can change the key.
+CREATE OR REPLACE FUNCTION omnisql.guard_keys() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+  PERFORM omnisql.run_all(ARRAY(
+    SELECT format(CASE WHEN is_needed THEN 'CREATE OR REPLACE TRIGGER "~omnisql_key" BEFORE UPDATE ON %s FOR EACH ROW'
+                                           ' WHEN (OLD.%2$I <> NEW.%2$I) EXECUTE FUNCTION omnisql.check_new_key()'
+                       ELSE 'DROP TRIGGER "~omnisql_key" ON %s' END, relation, attname)
+    FROM omnisql.sharded_table JOIN pg_attribute ON (attrelid, attnum) = (relation, key) AND atttypid < 16384
+    LEFT JOIN pg_trigger own ON (own.tgrelid, own.tgname) = (relation, '~omnisql_key'),
+    -- The bits of tgtype: 1 ROW, 2 BEFORE, 16 UPDATE.
+    LATERAL (SELECT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = relation AND NOT tgisinternal AND tgenabled IN ('O', 'A')
+                                                     AND tgtype & 1 = 1 AND tgtype <> 1 | 2 | 16)) AS triggers (is_needed)
+    WHERE CASE WHEN is_needed THEN own.tgenabled IS DISTINCT FROM 'O' ELSE own.oid IS NOT NULL END ORDER BY id));
+END $$;
+SELECT omnisql.guard_keys();

@@ -125,6 +125,7 @@ BEGIN
     SELECT format('ALTER TABLE ONLY %s ENABLE TRIGGER %I', tgrelid::regclass, tgname)
     FROM pg_trigger WHERE tgfoid = 'omnisql.refuse_write'::regproc AND tgenabled <> 'O'));
   PERFORM omnisql.check_ranges();
+  PERFORM omnisql.guard_keys();
   PERFORM omnisql.guard_materialized_views();
   PERFORM omnisql.adapt_triggers();
   PERFORM omnisql.copy_rights();
