@@ -116,6 +116,8 @@ class NoWrongAnswerIT {
                 "SET array_nulls = off; INSERT INTO item VALUES (1, 0, ARRAY[NULL]), (150, 0, NULL)",
                 "DELETE FROM ONLY item WHERE key = 1",
                 "SELECT count(*) FROM ONLY (public.item)",
+                "SELECT n FROM unnest(ARRAY[1]) WITH ORDINALITY AS w (id, place), ONLY item WHERE key = 150",
+                "INSERT INTO child OVERRIDING USER VALUE VALUES (1, 0), (150, 0)",
                 "ALTER TABLE chain ADD items bigint DEFAULT counted()",
                 "CALL omnisql.shard_table('\"Factor\"', 'n', '{5}')",
                 "SELECT write_and_count()",

@@ -10,6 +10,8 @@ public enum Feature {
     ONLY,
     /** SKIP LOCKED or NOWAIT. */
     NO_WAIT,
+    /** OVERRIDING USER VALUE. */
+    IGNORED_IDENTITY,
     /** A system catalog, the state of a sequence, or the size of a relation. */
     CATALOG,
     /** A trigger's variable for its table, outside of RAISE and pg_partition_root. */

@@ -174,6 +174,7 @@ public final class Limits {
         refuse(called, Feature.ONLY, "ONLY");
         refuse(called.subList(1, called.size()), Feature.NO_WAIT, "SKIP LOCKED or NOWAIT");
         refuse(called, Feature.CATALOG, "catalogs, sizes or the state of a sequence");
+        refuse(called, Feature.IGNORED_IDENTITY, "OVERRIDING USER VALUE");
         refuse(called, Feature.NOTIFY, "NOTIFY");
         refuse(called, Feature.TABLE_LOCK, "LOCK");
         refuse(reach.all(), Feature.LAST_VALUE, "currval or lastval");

@@ -30,6 +30,7 @@ final class UsageScanner {
     private static final Set<String> BEFORE_ALTERED = Set.of("alter", "index", "sequence", "if", "exists");
     private static final Set<String> AFTER_CURSOR = Set.of("for", "is", "with", "without", "(");
     private static final Set<String> CHANNEL_COMMANDS = Set.of("listen", "unlisten", "notify");
+    private static final Set<String> BEFORE_OTHER_ONLY = Set.of("row", "rows", "read", "as");
     private static final Set<String> BEFORE_TEMPORARY = Set.of("create", "replace", "local", "global");
     private static final Set<String> TEMPORARY = Set.of("temp", "temporary", "local", "global");
     private static final Set<String> SHARED_OBJECTS =
@@ -332,10 +333,16 @@ final class UsageScanner {
                 }
             }
             case "only" -> {
-                isOnly = expected != null;
+                isOnly = expected != null || (!isInString && !BEFORE_OTHER_ONLY.contains(previous));
                 mark(Feature.ONLY, isOnly);
+                expected = isOnly && expected == null ? Use.READ : expected;
             }
-            case "select", "values", "with", "where", "set", "order", "returning", "loop" -> endTables();
+            case "with" -> {
+                if (!next.equals("ordinality") && !next.equals("time")) {
+                    endTables();
+                }
+            }
+            case "select", "values", "where", "set", "order", "returning", "loop" -> endTables();
             case "group" -> {
                 mark(Feature.GROUP_BY, next.equals("by"));
                 endTables();
@@ -386,6 +393,7 @@ final class UsageScanner {
             case "cursor" -> mark(Feature.DEFERRED, AFTER_CURSOR.contains(next));
             case "deferrable" -> mark(Feature.DEFERRED, previous.equals(";"));
             case "omnisql_own_context" -> mark(Feature.OWN_CONTEXT);
+            case "overriding" -> mark(Feature.IGNORED_IDENTITY, next.equals("user"));
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
             case "others" -> mark(Feature.CATCH_ALL, previous.equals("when") || previous.equals("or"));

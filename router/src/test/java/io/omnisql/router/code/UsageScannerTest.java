@@ -36,6 +36,8 @@ class UsageScannerTest {
             INSERT INTO a VALUES (1) ON CONFLICT (x) DO UPDATE SET y = 1                 | UPDATE | a
             MERGE INTO a USING b ON true WHEN MATCHED THEN DELETE                        | DELETE | a
             SELECT FROM ONLY (s.a), b FETCH FIRST ROW ONLY                               | ONLY   | a
+            SELECT FROM unnest(x) WITH ORDINALITY AS w (id, n), a                        | READ   | a
+            SELECT FROM a AS values, ONLY b                                              | ONLY   | b
             DO 'BEGIN EXECUTE ''DELETE FROM a''; END'                                    | DELETE | a
             SELECT 'FROM a' /* FROM b */ FROM c                                          | READ   | c
             """)
