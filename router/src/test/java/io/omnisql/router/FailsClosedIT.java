@@ -49,6 +49,10 @@ class FailsClosedIT {
             CREATE TABLE reading (key int);
             CREATE FUNCTION warn() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE WARNING ''dropped %'', NEW.key; RETURN NULL; END';
             CREATE TRIGGER warn BEFORE INSERT ON reading FOR EACH ROW EXECUTE FUNCTION warn();
+            CREATE VIEW masked AS SELECT key, CASE WHEN has_table_privilege('item', 'UPDATE') THEN n ELSE 0 END AS n FROM item;
+            GRANT SELECT ON masked TO visitor;
+            CREATE FUNCTION place() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN current_database(); EXCEPTION WHEN OTHERS THEN RETURN NULL; END';
+            CREATE FUNCTION shout(n int) RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN concat(1 / (n - 1), ''!''); EXCEPTION WHEN OTHERS THEN RETURN ''?''; END';
             INSERT INTO item VALUES (1, 1), (150, 2);
             CALL omnisql.shard_table('item', 'key', '{100,200}')""";
 
@@ -169,6 +173,24 @@ class FailsClosedIT {
             BEGIN; CREATE OR REPLACE TRIGGER stamp BEFORE UPDATE ON project FOR EACH ROW EXECUTE FUNCTION stamp(); UPDATE project SET key = 250 WHERE key = 1 => 1
             """)
     void newKeyThatTriggersWouldTakeForAnInsertIsRefused(String script, String outcome) throws SQLException {
+        assertOutcome(script, outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            BEGIN; GRANT SELECT ON item TO visitor; SET ROLE visitor; SELECT n FROM masked WHERE key = 150               => 0
+            BEGIN; GRANT SELECT ON item TO visitor; SET ROLE visitor; SELECT sum(n) FROM masked                          => 0A000
+            SELECT pg_snapshot_xmin(pg_current_snapshot()) FROM item                                                     => 0A000
+            SELECT obj_description('item'::regclass) FROM item                                                           => 0A000
+            SELECT pg_logical_emit_message(false, 'sum', sum(n)::text) FROM item                                         => 0A000
+            SELECT pg_current_xact_id_if_assigned() FROM item                                                            => 0A000
+            SELECT current_catalog FROM item                                                                             => 0A000
+            SELECT place() FROM item                                                                                     => 0A000
+            SELECT shout(n) FROM item ORDER BY key                                                                       => ? 1!
+            SELECT json_agg(format('%s', n) ORDER BY key) FROM item WHERE random() < 2 AND gen_random_uuid() IS NOT NULL => ["1", "2"]
+            SELECT DISTINCT concat(current_user, pg_typeof(n), to_char(age(now(), now()), 'DD')) FROM (TABLE item) AS i  => appinteger00
+            """)
+    void onlyFunctionsThatAreTheSameOnEveryServerRunAcrossGroups(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
     }
 }

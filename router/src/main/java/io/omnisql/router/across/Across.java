@@ -36,6 +36,7 @@ import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.CopyIn;
 import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Rejected;
+import io.omnisql.router.wire.Row;
 import io.omnisql.router.wire.Sql;
 import io.omnisql.router.wire.Work;
 import io.vertx.core.buffer.Buffer;
@@ -55,6 +56,8 @@ public final class Across implements AutoCloseable {
     private static final int REWRITES_MAX = 3;
     private static final int NO_CURSOR = Integer.MAX_VALUE;
     private static final String FIND_CURSOR = "SELECT FROM pg_catalog.pg_cursors WHERE name = $1";
+    private static final String SERVER_FUNCTIONS =
+            "SELECT name FROM omnisql.server_function WHERE name = ANY ($1::pg_catalog.name[])";
 
     /** The error of {@code omnisql.check_not_rewritten}. */
     static final String REWRITTEN = "a table was rewritten during the statement";
@@ -252,6 +255,7 @@ public final class Across implements AutoCloseable {
             cursorDepth = NO_CURSOR;
         }
         relay.listenTo(engine);
+        checkCallsUnderHandlers(engine.backend(), blocks.reachOf(request));
         try (var pushdown = new Pushdown(shared, targets, relay, copy, request, forGroups)) {
             blocks.codeSettings()
                     .follow(
@@ -344,11 +348,21 @@ public final class Across implements AutoCloseable {
         }
     }
 
+    /** The router's PostgreSQL refuses a function with an ordinary error, which a handler would hide. */
+    private static void checkCallsUnderHandlers(Backend engine, Reach reach) throws IOException {
+        List<String> names =
+                reach.callsUnderHandlers().stream().map(Messages::utf8).toList();
+        List<Row> refused = names.isEmpty() ? List.of() : engine.query(SERVER_FUNCTIONS, Sql.array(names));
+        if (!refused.isEmpty()) {
+            throw Sql.unsupported(
+                    "function " + refused.getFirst().text(0) + " cannot be used across groups",
+                    "Send one statement for each shard key.");
+        }
+    }
+
     /** What a client's code has changed in the router's PostgreSQL itself would be lost. */
     private static void checkUnchanged(Backend engine) throws IOException {
-        if (engine.execute("SELECT pg_catalog.pg_current_xact_id_if_assigned() IS NOT NULL")
-                .getFirst()
-                .flag(0)) {
+        if (engine.execute("SELECT omnisql.has_written()").getFirst().flag(0)) {
             engine.rollBack();
             throw Sql.unsupported(
                     "code that runs across groups cannot change roles or lock tables",

@@ -12,7 +12,7 @@ public enum Feature {
     NO_WAIT,
     /** OVERRIDING USER VALUE. */
     IGNORED_IDENTITY,
-    /** A system catalog, the state of a sequence, or the size of a relation. */
+    /** A system catalog, the database's name, the state of a sequence, or the size of a relation. */
     CATALOG,
     /** A trigger's variable for its table, outside of RAISE and pg_partition_root. */
     TRIGGER_TABLE,
@@ -64,6 +64,8 @@ public enum Feature {
     CATCH_ALL,
     /** A handler that names an error which DDL can get only because its table is partitioned. */
     CATCH_PARTITIONING,
+    /** A handler that names the error for a missing privilege. */
+    CATCH_DENIAL,
     /** A handler that names the error of the guards. */
     CATCH_GUARDS,
     GROUP_BY,
@@ -72,5 +74,13 @@ public enum Feature {
     /** EXECUTE of a computed text, which may name any table. */
     DYNAMIC,
     /** Such an EXECUTE in stored code, whose caller may give the whole command. */
-    COMPUTED_COMMAND
+    COMPUTED_COMMAND;
+
+    /** Whether it matters only together with a table or another feature. */
+    boolean isHarmlessAlone() {
+        return switch (this) {
+            case CATCH_ALL, CATCH_PARTITIONING, CATCH_DENIAL, CATCH_GUARDS, OWN_CONTEXT -> true;
+            default -> false;
+        };
+    }
 }

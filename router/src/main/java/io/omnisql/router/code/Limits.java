@@ -178,11 +178,7 @@ public final class Limits {
         refuse(called, Feature.NOTIFY, "NOTIFY");
         refuse(called, Feature.TABLE_LOCK, "LOCK");
         refuse(reach.all(), Feature.LAST_VALUE, "currval or lastval");
-        for (Definition definition : called) {
-            if (definition.usage().has(Feature.CATCH_ALL)) {
-                checkHandler(reach.code().closure(definition, each -> !each.isTrigger()));
-            }
-        }
+        checkHandlers(reach.underHandlers());
         checkAfterTriggers(reach, called);
         called.forEach(definition -> checkContext(definition, reach.code()));
     }
@@ -204,10 +200,10 @@ public final class Limits {
     }
 
     /** The router's PostgreSQL refuses some of these statements, and the handler would hide that. */
-    private static void checkHandler(List<Definition> covered) {
-        refuse(covered, Feature.WRITE, "a write under WHEN OTHERS");
-        refuse(covered, Feature.GROUP_BY, "GROUP BY under WHEN OTHERS");
-        refuse(covered, Feature.DYNAMIC, "EXECUTE under WHEN OTHERS");
+    private static void checkHandlers(List<Definition> covered) {
+        refuse(covered, Feature.WRITE, "a write under a handler such as WHEN OTHERS");
+        refuse(covered, Feature.GROUP_BY, "GROUP BY under a handler such as WHEN OTHERS");
+        refuse(covered, Feature.DYNAMIC, "EXECUTE under a handler such as WHEN OTHERS");
     }
 
     /** The groups run triggers with the role and the settings of the session. */

@@ -12,6 +12,9 @@ public final class Reach {
     private static final Set<Feature> DRAWING =
             EnumSet.of(Feature.SHARDED_DEFAULT, Feature.NEXT_VALUE, Feature.SET_VALUE, Feature.DYNAMIC);
 
+    private static final Set<Feature> BROAD_HANDLERS =
+            EnumSet.of(Feature.CATCH_ALL, Feature.CATCH_PARTITIONING, Feature.CATCH_DENIAL);
+
     private final SchemaCode code;
     private final List<Definition> all;
     private final boolean mayWriteReferenceTable;
@@ -168,6 +171,23 @@ public final class Reach {
                                 .filter(each -> each.usage().has(Feature.CATCH_ALL))
                                 .flatMap(handler -> code.closure(handler, _ -> true).stream())
                                 .anyMatch(each -> each.usage().has(Feature.NEXT_VALUE)));
+    }
+
+    /** The raw names of the functions that it calls where a handler could catch an error of the router's PostgreSQL. */
+    public Set<String> callsUnderHandlers() {
+        return underHandlers().stream()
+                .flatMap(each -> each.usage().references().stream())
+                .filter(reference -> reference.use() == Reference.Use.CALL)
+                .map(Reference::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** The part of {@link #called} whose errors of that kind a handler could catch. */
+    List<Definition> underHandlers() {
+        return called().stream()
+                .filter(each -> !Collections.disjoint(each.usage().features(), BROAD_HANDLERS))
+                .flatMap(handler -> code.closure(handler, each -> !each.isTrigger()).stream())
+                .toList();
     }
 
     List<Definition> all() {

@@ -40,10 +40,6 @@ public final class SchemaCode {
     private static final String REFERENCE_TABLES =
             "SELECT relname FROM omnisql.reference_table JOIN pg_catalog.pg_class ON oid = relation";
 
-    /** These matter only together with other features. */
-    private static final Set<Feature> HARMLESS_ALONE =
-            Set.of(Feature.CATCH_ALL, Feature.CATCH_PARTITIONING, Feature.CATCH_GUARDS, Feature.OWN_CONTEXT);
-
     private final Map<Reference, List<Definition>> definitions;
     private final Set<Reference> implicitUses = new HashSet<>();
     private final Set<String> shardedTables;
@@ -145,7 +141,7 @@ public final class SchemaCode {
     private boolean onlyComputes(Definition definition) {
         return closure(definition, _ -> true).stream()
                 .map(Definition::usage)
-                .allMatch(usage -> HARMLESS_ALONE.containsAll(usage.features())
+                .allMatch(usage -> usage.features().stream().allMatch(Feature::isHarmlessAlone)
                         && usage.references().stream().noneMatch(reference -> reference.use() == Use.READ));
     }
 

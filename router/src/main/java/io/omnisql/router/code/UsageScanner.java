@@ -262,6 +262,7 @@ final class UsageScanner {
     private void condition(String condition) {
         switch (isCode ? condition : "") {
             case "assert_failure", "P0004", "plpgsql_error", "P0000" -> mark(Feature.CATCH_GUARDS);
+            case "insufficient_privilege", "42501" -> mark(Feature.CATCH_DENIAL);
             case "feature_not_supported",
                     "0A000",
                     "wrong_object_type",
@@ -394,6 +395,7 @@ final class UsageScanner {
             case "deferrable" -> mark(Feature.DEFERRED, previous.equals(";"));
             case "omnisql_own_context" -> mark(Feature.OWN_CONTEXT);
             case "overriding" -> mark(Feature.IGNORED_IDENTITY, next.equals("user"));
+            case "current_catalog" -> mark(Feature.CATALOG);
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
             case "others" -> mark(Feature.CATCH_ALL, previous.equals("when") || previous.equals("or"));
@@ -429,6 +431,7 @@ final class UsageScanner {
     }
 
     private void call(String function) {
+        refer(Use.CALL, function);
         switch (function) {
             case "nextval" -> sequence(Feature.NEXT_VALUE, Use.DRAW);
             case "currval", "lastval" -> sequence(Feature.LAST_VALUE, Use.RECALL);
@@ -443,7 +446,6 @@ final class UsageScanner {
                 boolean isLock = function.startsWith("pg_advisory_") || function.startsWith("pg_try_advisory_");
                 mark(Feature.FIRST_GROUP, isLock || function.startsWith("lo_"));
                 mark(Feature.SESSION_LOCK, isLock && function.contains("advisory_lock"));
-                refer(Use.CALL, function);
             }
         }
     }

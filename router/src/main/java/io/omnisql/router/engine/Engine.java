@@ -116,9 +116,13 @@ public final class Engine {
         try (Backend schema = openSystem(SCHEMA_DATABASE);
                 Backend settings = openSystem(Names.DATABASE)) {
             schema.execute(Scripts.read(
-                    "common.sql", "common-revised.sql", "engine.sql", "engine-references.sql", "analysis.sql"));
-            settings.execute(Scripts.read("common.sql", "common-revised.sql", "engine.sql", "commands.sql")
-                    + "SELECT omnisql.seal()");
+                    "common.sql",
+                    "common-revised.sql",
+                    "engine.sql",
+                    "engine-functions.sql",
+                    "engine-references.sql",
+                    "analysis.sql"));
+            settings.execute(Scripts.read("common.sql", "common-revised.sql", "engine.sql", "commands.sql"));
         }
     }
 
@@ -376,7 +380,7 @@ public final class Engine {
                     session.execute("SELECT omnisql.rebind()");
                 }
             }
-            system.execute("SELECT omnisql.seal()");
+            system.execute("SELECT omnisql.seal(ARRAY(SELECT id FROM omnisql.server_function))");
         }
     }
 

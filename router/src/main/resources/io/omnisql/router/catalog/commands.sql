@@ -29,3 +29,7 @@ LANGUAGE plpgsql AS $$ BEGIN CALL omnisql.command('remove_group', ARRAY[group_nu
 
 CREATE PROCEDURE omnisql.create_restore_point(name text)
 LANGUAGE plpgsql AS $$ BEGIN CALL omnisql.command('create_restore_point', ARRAY[name]); END $$;
+
+-- A client's set_config runs here too. What its arguments would change here would not reach the groups.
+SELECT omnisql.seal(ARRAY(SELECT oid FROM pg_proc WHERE pronamespace = 'pg_catalog'::regnamespace
+  AND proname ~ '^((next|set|curr|last)val|lo_.*|loread|lowrite|pg_(try_)?advisory_.*|pg_notify|pg_current_xact_id|txid_current)$'));

@@ -49,8 +49,10 @@ END $$;
 -- Sequences stay with the replaced table, so pg_get_serial_sequence would not find them.
 CREATE TABLE omnisql.replaced (successor regclass PRIMARY KEY, original regclass NOT NULL);
 GRANT SELECT ON omnisql.replaced TO PUBLIC;
+CREATE FUNCTION omnisql.sequence_of(relation regclass, column_name text) RETURNS text STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp
+RETURN pg_catalog.pg_get_serial_sequence(coalesce((SELECT original FROM omnisql.replaced WHERE successor = relation), relation)::text, column_name);
 CREATE FUNCTION omnisql.pg_get_serial_sequence(table_name text, column_name text) RETURNS text STABLE STRICT
-RETURN pg_catalog.pg_get_serial_sequence(coalesce((SELECT original::text FROM omnisql.replaced WHERE successor = table_name::regclass), table_name), column_name);
+RETURN omnisql.sequence_of(table_name::regclass, column_name);
 
 -- The definitions of views and functions that are bound to the replaced tables. Their owners execute them again.
 CREATE TABLE omnisql.dependent (owner name NOT NULL, definition text NOT NULL);
@@ -159,14 +161,9 @@ BEGIN
     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'm')) AS t;
 END $$;
 
--- What a statement would change or ask here would not be that of the groups.
-CREATE FUNCTION omnisql.seal() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+-- Refuses these functions and all DDL from now on.
+CREATE FUNCTION omnisql.seal(functions oid[]) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-  PERFORM omnisql.run_all(ARRAY(
-    SELECT format('REVOKE ALL ON FUNCTION %s FROM PUBLIC', oid::regprocedure) FROM pg_proc
-    WHERE pronamespace = 'pg_catalog'::regnamespace
-      AND proname ~ '^((next|set|curr|last)val|lo_.*|loread|lowrite|pg_(try_)?advisory_.*|pg_notify|pg_current_xact_id|txid_current)$'
-    UNION ALL
-    SELECT format('REVOKE ALL ON FUNCTION current_database FROM PUBLIC') WHERE current_database() <> 'omnisql'));
+  EXECUTE format('REVOKE ALL ON FUNCTION %s FROM PUBLIC', array_to_string(functions::regprocedure[], ', '));
   CREATE EVENT TRIGGER omnisql_sealed ON ddl_command_start EXECUTE FUNCTION omnisql.refuse_definition();
 END $$;

@@ -51,8 +51,9 @@ class LimitsTest {
             LOCK t                                                             | LOCK
             SELECT lastval()                                                   | lastval
             BEGIN DELETE FROM t; EXCEPTION WHEN unique_violation THEN END      |
-            BEGIN DELETE FROM t; EXCEPTION WHEN OTHERS THEN END                | a write under WHEN OTHERS
-            BEGIN PERFORM a FROM t GROUP BY a; EXCEPTION WHEN OTHERS THEN END  | GROUP BY under WHEN OTHERS
+            BEGIN DELETE FROM t; EXCEPTION WHEN OTHERS THEN END                | a write under a handler
+            BEGIN DELETE FROM t; EXCEPTION WHEN insufficient_privilege THEN END | a write under a handler
+            BEGIN PERFORM a FROM t GROUP BY a; EXCEPTION WHEN OTHERS THEN END  | GROUP BY under a handler
             """)
     void limitsAcrossGroups(String body, @Nullable String problem) {
         assertRefusal(() -> Limits.checkAcross(call(body)), problem);
