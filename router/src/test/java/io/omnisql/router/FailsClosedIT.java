@@ -53,6 +53,8 @@ class FailsClosedIT {
             GRANT SELECT ON masked TO visitor;
             CREATE FUNCTION place() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN current_database(); EXCEPTION WHEN OTHERS THEN RETURN NULL; END';
             CREATE FUNCTION shout(n int) RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN concat(1 / (n - 1), ''!''); EXCEPTION WHEN OTHERS THEN RETURN ''?''; END';
+            CREATE FUNCTION next_number(int) RETURNS int LANGUAGE sql AS 'SELECT coalesce(max(n), 0) + 1 FROM item WHERE key = $1';
+            CREATE FUNCTION last_number() RETURNS int STABLE LANGUAGE sql AS 'SELECT max(n) FROM item';
             INSERT INTO item VALUES (1, 1), (150, 2);
             CALL omnisql.shard_table('item', 'key', '{100,200}')""";
 
@@ -191,6 +193,18 @@ class FailsClosedIT {
             SELECT DISTINCT concat(current_user, pg_typeof(n), to_char(age(now(), now()), 'DD')) FROM (TABLE item) AS i  => appinteger00
             """)
     void onlyFunctionsThatAreTheSameOnEveryServerRunAcrossGroups(String script, String outcome) throws SQLException {
+        assertOutcome(script, outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            BEGIN; INSERT INTO item SELECT k, next_number(k) FROM unnest('{1,150,150}'::int[]) AS k           => 0A000
+            BEGIN; INSERT INTO item VALUES (1, next_number(1)), (150, next_number(150)) RETURNING n           => 2 3
+            BEGIN; INSERT INTO item VALUES (1, next_number(150))                                              => 1
+            BEGIN; INSERT INTO item SELECT k, last_number() FROM unnest('{1,150,150}'::int[]) AS k            => 3
+            BEGIN; INSERT INTO entry SELECT 149 * next_number(k) - 297 FROM unnest('{1,150,150}'::int[]) AS k => 3
+            """)
+    void functionSeesTheRowsThatItsStatementHasInsertedOrIsRefused(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
     }
 }

@@ -77,6 +77,9 @@ final class OwnWrites {
     private boolean hasReadFirst;
     private final boolean isCursorAfterWrite;
     private final boolean mayWriteInTriggers;
+    private final boolean mayReadOwnInserts;
+    private boolean hasRead;
+    private boolean hasBuffered;
 
     /** {@link #ROWS_WRITTEN} before the statement's first write in each group. */
     private final Map<Backend, Set<Row>> countsBefore = new HashMap<>();
@@ -88,7 +91,9 @@ final class OwnWrites {
     private final Set<Backend> askedForLocks = new HashSet<>();
     private final Set<Backend> withoutTriggers = new HashSet<>();
 
-    private OwnWrites(boolean isCursorAfterWrite, boolean mayWriteInTriggers, Hiding hiding) {
+    private OwnWrites(
+            boolean isCursorAfterWrite, boolean mayWriteInTriggers, boolean mayReadOwnInserts, Hiding hiding) {
+        this.mayReadOwnInserts = mayReadOwnInserts;
         this.hiding = hiding;
         this.isCursorAfterWrite = isCursorAfterWrite;
         this.mayWriteInTriggers = mayWriteInTriggers;
@@ -101,12 +106,12 @@ final class OwnWrites {
                     ? Hiding.PLAIN_READS
                     : Hiding.ALL_READS;
         }
-        return new OwnWrites(false, reach.mayWriteInTriggers(), hiding);
+        return new OwnWrites(false, reach.mayWriteInTriggers(), reach.mayReadOwnInserts(), hiding);
     }
 
     /** @param isAfterWrite whether another statement may have written since the cursor's start */
     static OwnWrites ofCursor(boolean isAfterWrite) {
-        return new OwnWrites(isAfterWrite, true, Hiding.NONE);
+        return new OwnWrites(isAfterWrite, true, false, Hiding.NONE);
     }
 
     /** Checks and notes a statement of postgres_fdw for this session. A named one writes single rows, and so searches for none. */
@@ -115,10 +120,14 @@ final class OwnWrites {
         boolean isWrite = write.find();
         if (sql.startsWith("DECLARE ") || (isWrite && !isNamed)) {
             checkCursor(target.backend(), sql);
+            hasRead = true;
             hasReadFirst |= written.isEmpty();
             if (namesAny(sql, written) || namesAny(sql, writtenSinceStart(target.backend()))) {
                 return hidingWrites(target.backend(), sql, activity.snapshot());
             }
+        }
+        if (mayReadOwnInserts && sql.startsWith("INSERT ") && !sql.contains(" RETURNING ")) {
+            checkBuffered(sql);
         }
         if (isWrite) {
             beforeWrite(activity.transaction(), target);
@@ -127,6 +136,16 @@ final class OwnWrites {
             }
         }
         return new Admitted(sql, activity.snapshot());
+    }
+
+    /** Without RETURNING, postgres_fdw holds rows back. A function that has run for a later row has missed them. */
+    private void checkBuffered(String insert) {
+        if (hasRead && (hasBuffered || insert.contains("), ("))) {
+            throw Sql.unsupported(
+                    "a function would miss the rows that its statement has inserted across groups",
+                    "Send one statement for each shard key, or declare the function STABLE.");
+        }
+        hasBuffered = true;
     }
 
     private void beforeWrite(Transaction transaction, Target target) throws IOException {

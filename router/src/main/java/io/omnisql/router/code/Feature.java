@@ -60,6 +60,8 @@ public enum Feature {
     TEMPORARY,
     /** A function that is SECURITY DEFINER or has a SET clause. */
     OWN_CONTEXT,
+    /** A VOLATILE function, which sees the writes of the statement that calls it. */
+    VOLATILE,
     /** WHEN OTHERS. */
     CATCH_ALL,
     /** A handler that names an error which DDL can get only because its table is partitioned. */
@@ -79,7 +81,7 @@ public enum Feature {
     /** Whether it matters only together with a table or another feature. */
     boolean isHarmlessAlone() {
         return switch (this) {
-            case CATCH_ALL, CATCH_PARTITIONING, CATCH_DENIAL, CATCH_GUARDS, OWN_CONTEXT -> true;
+            case CATCH_ALL, CATCH_PARTITIONING, CATCH_DENIAL, CATCH_GUARDS, OWN_CONTEXT, VOLATILE -> true;
             default -> false;
         };
     }

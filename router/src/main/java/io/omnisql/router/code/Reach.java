@@ -117,6 +117,25 @@ public final class Reach {
                 || triggered().stream().anyMatch(each -> each.usage().usesAny(Reference.Use.READ, own));
     }
 
+    /** Whether an INSERT may call a volatile function that uses its table, and so must see the rows that are inserted so far. */
+    public boolean mayReadOwnInserts() {
+        return has(Feature.VOLATILE) && mayWrite() && called().stream().anyMatch(this::mayReadInsertsOf);
+    }
+
+    private boolean mayReadInsertsOf(Definition writer) {
+        Set<String> inserted = code.writes(List.of(writer)).stream()
+                .filter(write -> write.use() == Reference.Use.INSERT)
+                .map(Reference::name)
+                .collect(Collectors.toSet());
+        return !inserted.isEmpty()
+                && code.closure(writer, each -> !each.isTrigger()).stream()
+                        .skip(1)
+                        .filter(each -> each.usage().has(Feature.VOLATILE))
+                        .flatMap(function -> code.closure(function, _ -> true).stream())
+                        .map(Definition::usage)
+                        .anyMatch(usage -> usage.has(Feature.DYNAMIC) || usage.usesAny(Reference.Use.READ, inserted));
+    }
+
     /** Whether it may write to a reference table that its texts name. */
     public boolean mayWriteReferenceTable() {
         return mayWriteReferenceTable;

@@ -226,9 +226,11 @@ public final class SchemaCode {
     }
 
     private boolean mayWrite(List<Definition> reached, Set<String> tables) {
-        if (tables.isEmpty()) {
-            return false;
-        }
+        return !tables.isEmpty() && writes(reached).stream().anyMatch(write -> tables.contains(write.name()));
+    }
+
+    /** The writes of these texts, also through views. */
+    Set<Reference> writes(List<Definition> reached) {
         List<Reference> open = new ArrayList<>();
         reached.forEach(definition -> open.addAll(definition.usage().references()));
         Set<Reference> writes = new HashSet<>();
@@ -240,7 +242,7 @@ public final class SchemaCode {
                         .forEach(definition -> open.addAll(referencesOf(definition, use)));
             }
         }
-        return writes.stream().anyMatch(write -> tables.contains(write.name()));
+        return writes;
     }
 
     /** A definition, and all that it runs through definitions which the filter accepts. */

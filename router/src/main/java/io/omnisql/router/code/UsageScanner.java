@@ -396,6 +396,7 @@ final class UsageScanner {
             case "omnisql_own_context" -> mark(Feature.OWN_CONTEXT);
             case "overriding" -> mark(Feature.IGNORED_IDENTITY, next.equals("user"));
             case "current_catalog" -> mark(Feature.CATALOG);
+            case "omnisql_volatile" -> mark(Feature.VOLATILE);
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
             case "others" -> mark(Feature.CATCH_ALL, previous.equals("when") || previous.equals("or"));

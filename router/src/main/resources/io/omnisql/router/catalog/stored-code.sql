@@ -9,7 +9,7 @@ WITH scope AS (
   SELECT oid FROM pg_class WHERE oid >= 16384 AND relnamespace IN (TABLE scope)
 ), routine AS NOT MATERIALIZED (
   SELECT oid, proname, pronamespace, coalesce(pg_get_function_sqlbody(oid), prosrc) AS body,
-         CASE WHEN prosecdef OR proconfig IS NOT NULL THEN 'omnisql_own_context;' END AS traits
+         concat(CASE WHEN prosecdef OR proconfig IS NOT NULL THEN 'omnisql_own_context;' END, CASE provolatile WHEN 'v' THEN 'omnisql_volatile;' END) AS traits
   FROM pg_proc WHERE oid >= 16384 AND pronamespace IN (SELECT oid FROM pg_namespace WHERE nspname NOT IN ('omnisql', 'omnisql_ranges', 'pg_omnisql'))
 ), called (class, caller, call) AS (
   SELECT classid, objid, format('%I()', proname) FROM routine JOIN pg_depend ON refclassid = 'pg_proc'::regclass AND refobjid = oid
