@@ -55,10 +55,12 @@ class FailsClosedIT {
             CREATE FUNCTION shout(n int) RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN concat(1 / (n - 1), ''!''); EXCEPTION WHEN OTHERS THEN RETURN ''?''; END';
             CREATE FUNCTION next_number(int) RETURNS int LANGUAGE sql AS 'SELECT coalesce(max(n), 0) + 1 FROM item WHERE key = $1';
             CREATE FUNCTION last_number() RETURNS int STABLE LANGUAGE sql AS 'SELECT max(n) FROM item';
+            CREATE TABLE visit (key int, at timestamptz DEFAULT now());
+            INSERT INTO visit VALUES (1, '2020-01-01'), (2, '2020-01-01'), (150, '2020-01-01');
             INSERT INTO item VALUES (1, 1), (150, 2);
             CALL omnisql.shard_table('item', 'key', '{100,200}')""";
 
-    private static final List<String> TABLES = List.of("project", "entry", "note", "reading");
+    private static final List<String> TABLES = List.of("project", "entry", "note", "reading", "visit");
 
     @SuppressWarnings("NullAway.Init")
     private static TestRouter router;
@@ -205,6 +207,20 @@ class FailsClosedIT {
             BEGIN; INSERT INTO entry SELECT 149 * next_number(k) - 297 FROM unnest('{1,150,150}'::int[]) AS k => 3
             """)
     void functionSeesTheRowsThatItsStatementHasInsertedOrIsRefused(String script, String outcome) throws SQLException {
+        assertOutcome(script, outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            BEGIN; UPDATE visit SET at = now() WHERE key = 1; DELETE FROM visit WHERE at < now()                                     => 0A000
+            BEGIN; INSERT INTO visit VALUES (151); SELECT count(*) FROM visit WHERE at = current_timestamp                           => 0A000
+            BEGIN; INSERT INTO visit VALUES (3), (151); SELECT key FROM visit WHERE key = 151 AND at <= now()                        => 0A000
+            BEGIN; UPDATE visit SET at = now() WHERE key IN (1, 150); DELETE FROM visit WHERE at < now()                             => 1
+            BEGIN; INSERT INTO visit VALUES (3); INSERT INTO visit VALUES (151); SELECT key FROM visit WHERE key = 151 AND at = now() => 151
+            BEGIN; UPDATE visit SET at = now() WHERE key = 1; UPDATE visit SET at = now() WHERE key IN (2, 150)                      => 2
+            BEGIN; DELETE FROM visit WHERE key = 1 AND at < now(); DELETE FROM visit WHERE at < now()                                => 2
+            """)
+    void transactionDoesNotCompareTheTimesOfTwoServers(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
     }
 }

@@ -97,8 +97,8 @@ public final class Evaluation {
                 .distinct()
                 .toList();
         return stored.stream().anyMatch(each -> each.use() != Use.ALTER)
-                || !HARMLESS.containsAll(UsageScanner.ofStatement(text(), Strings.VALUES, Set.of())
-                        .features())
+                || !UsageScanner.ofStatement(text(), Strings.VALUES, Set.of()).features().stream()
+                        .allMatch(feature -> HARMLESS.contains(feature) || feature.isHarmlessAlone())
                 || !session.query(MAY_RUN_CODE, Sql.array(names)).isEmpty();
     }
 

@@ -14,6 +14,10 @@ public enum Feature {
     IGNORED_IDENTITY,
     /** A system catalog, the database's name, the state of a sequence, or the size of a relation. */
     CATALOG,
+    /** The time at which the transaction has begun, as a value. */
+    TIME,
+    /** That time in a condition. */
+    TIME_CONDITION,
     /** A trigger's variable for its table, outside of RAISE and pg_partition_root. */
     TRIGGER_TABLE,
     /** Such a variable in pg_partition_root. */
@@ -81,7 +85,14 @@ public enum Feature {
     /** Whether it matters only together with a table or another feature. */
     boolean isHarmlessAlone() {
         return switch (this) {
-            case CATCH_ALL, CATCH_PARTITIONING, CATCH_DENIAL, CATCH_GUARDS, OWN_CONTEXT, VOLATILE -> true;
+            case CATCH_ALL,
+                    CATCH_PARTITIONING,
+                    CATCH_DENIAL,
+                    CATCH_GUARDS,
+                    OWN_CONTEXT,
+                    VOLATILE,
+                    TIME,
+                    TIME_CONDITION -> true;
             default -> false;
         };
     }

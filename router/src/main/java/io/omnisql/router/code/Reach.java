@@ -45,7 +45,8 @@ public final class Reach {
     /** Whether it has no other feature, and uses neither a relation nor stored code. */
     public boolean usesOnly(Feature feature) {
         return all.size() == 1
-                && features.equals(Set.of(feature))
+                && has(feature)
+                && features.stream().allMatch(each -> each == feature || each.isHarmlessAlone())
                 && all.getFirst().usage().references().stream().allMatch(each -> each.use() == Reference.Use.CALL);
     }
 

@@ -205,6 +205,10 @@ public final class SchemaCode {
         return shardedTables.contains(table) || referenceTables.contains(table);
     }
 
+    boolean isReferenceTable(String table) {
+        return referenceTables.contains(table);
+    }
+
     /** Whether a text names a sharded table as one that it writes to. */
     boolean writesShardedTable(Usage usage) {
         return usage.references().stream().anyMatch(use -> use.isWrite() && shardedTables.contains(use.name()));

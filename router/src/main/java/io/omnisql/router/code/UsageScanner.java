@@ -60,6 +60,8 @@ final class UsageScanner {
     /** The settings of the open calls of set_config, by their depths. */
     private final Map<Integer, String> settingCalls = new HashMap<>();
 
+    private final Conditions conditions = new Conditions();
+
     private int depth;
     private String command = "";
     private String beforePrevious = "";
@@ -135,6 +137,9 @@ final class UsageScanner {
                 word(value, following == Token.WORD || following == Token.QUOTED_NAME);
             } else {
                 expected = null;
+            }
+            if (token != Token.QUOTED_NAME && !previous.equals(".")) {
+                conditions.see(value, depth);
             }
             beforePrevious = previous;
             previous = value;
@@ -397,6 +402,7 @@ final class UsageScanner {
             case "overriding" -> mark(Feature.IGNORED_IDENTITY, next.equals("user"));
             case "current_catalog" -> mark(Feature.CATALOG);
             case "omnisql_volatile" -> mark(Feature.VOLATILE);
+            case "current_timestamp", "current_time", "localtimestamp", "localtime" -> time();
             case "nowait" -> mark(Feature.NO_WAIT);
             case "locked" -> mark(Feature.NO_WAIT, previous.equals("skip"));
             case "others" -> mark(Feature.CATCH_ALL, previous.equals("when") || previous.equals("or"));
@@ -438,6 +444,7 @@ final class UsageScanner {
             case "currval", "lastval" -> sequence(Feature.LAST_VALUE, Use.RECALL);
             case "setval" -> sequence(Feature.SET_VALUE, Use.DRAW);
             case "pg_export_snapshot" -> mark(Feature.SNAPSHOT_EXPORT);
+            case "now", "transaction_timestamp" -> time();
             case "pg_notify" -> mark(Feature.NOTIFY);
             case "pg_listening_channels" -> mark(Feature.CHANNELS);
             case "pg_relation_size", "pg_total_relation_size", "pg_table_size", "pg_indexes_size", "pg_database_size" ->
@@ -449,6 +456,13 @@ final class UsageScanner {
                 mark(Feature.SESSION_LOCK, isLock && function.contains("advisory_lock"));
             }
         }
+    }
+
+    private void time() {
+        String operator = previous.equals("=") ? beforePrevious : previous;
+        boolean isNamedArgument = operator.equals(">") && beforePrevious.equals("=");
+        boolean isCompared = conditions.isOpen() || operator.equals("<") || (operator.equals(">") && !isNamedArgument);
+        mark(isCompared ? Feature.TIME_CONDITION : Feature.TIME);
     }
 
     /** The next token opens the arguments, if there are any. */

@@ -11,6 +11,7 @@ import io.omnisql.router.across.Gateway;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.catalog.Refusal;
 import io.omnisql.router.code.Feature;
+import io.omnisql.router.code.Reach;
 import io.omnisql.router.code.SettingChanges;
 import io.omnisql.router.pushdown.FilteredCopy;
 import io.omnisql.router.state.Prepared;
@@ -49,6 +50,7 @@ public final class Dispatcher implements AutoCloseable {
     private final Targets targets;
     private final SessionParameters settings;
     private final Blocks blocks;
+    private final Channel client;
     private final Across across;
     private final Direct direct;
     private final Everywhere everywhere;
@@ -67,6 +69,7 @@ public final class Dispatcher implements AutoCloseable {
         this.shared = shared;
         this.targets = targets;
         this.settings = settings;
+        this.client = client;
         targets.setDefaults(settings.ofStartup());
         this.blocks = new Blocks(shared, targets, settings, client, this::storeCursor);
         this.cursors = new Cursors(targets, blocks);
@@ -232,8 +235,10 @@ public final class Dispatcher implements AutoCloseable {
         }
         targets.setWriting(blocks.reachOf(request).mayWrite());
         try {
+            long start = client.position();
             Target target = referenceWrites.run(
                     request, () -> SetValue.handles(request) ? setValue.run(request) : direct.run(request));
+            followTimes(request, target, start);
             noteNotifications(request, target);
             if (request.outline().has(0, "declare")) {
                 cursors.opened(
@@ -245,6 +250,19 @@ public final class Dispatcher implements AutoCloseable {
         } finally {
             targets.setWriting(false);
             across.handOverSnapshot().close();
+        }
+    }
+
+    /** Only the run shows which server's time a statement has used. */
+    private void followTimes(Request request, Target target, long start) throws IOException {
+        Reach reach = blocks.reachOf(request);
+        try {
+            blocks.begun()
+                    .ifPresent(open ->
+                            open.storedTimes().follow(reach, target.site().group()));
+        } catch (SqlFailure e) {
+            client.takeBack(start);
+            throw e;
         }
     }
 

@@ -11,6 +11,7 @@ import io.omnisql.router.catalog.Modes;
 import io.omnisql.router.catalog.Refusal;
 import io.omnisql.router.change.SchemaChange;
 import io.omnisql.router.code.SchemaCode;
+import io.omnisql.router.code.StoredTimes;
 import io.omnisql.router.commit.Participant;
 import io.omnisql.router.commit.TwoPhaseCommit;
 import io.omnisql.router.snapshot.CommitBarrier;
@@ -146,6 +147,7 @@ public final class Transaction {
     private final SortedMap<Integer, Part> parts = new TreeMap<>();
     private final List<Savepoint> savepoints = new ArrayList<>();
     private final Scans scans;
+    private final StoredTimes storedTimes = new StoredTimes();
     private Mode mode;
     private Snapshot snapshot = new Snapshot.Pending();
     private @Nullable SchemaChange change;
@@ -486,6 +488,11 @@ public final class Transaction {
     /** The cursors that postgres_fdw has open in it. */
     public Scans scans() {
         return scans;
+    }
+
+    /** Where it has stored the times of its parts. */
+    public StoredTimes storedTimes() {
+        return storedTimes;
     }
 
     /** The number of the client's open savepoints. */

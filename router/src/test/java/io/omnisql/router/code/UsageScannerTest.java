@@ -66,6 +66,10 @@ class UsageScannerTest {
             DECLARE n int; BEGIN LISTEN news; END                             | LISTEN
             `BEGIN EXECUTE 'LISTEN ' || name; END`                            | LISTEN DYNAMIC
             SELECT pg_catalog.pg_export_snapshot()                            | SNAPSHOT_EXPORT
+            SELECT (SELECT 1 WHERE a), f(at => now())                         | TIME
+            IF a THEN NEW.at := current_timestamp; END IF                     | TIME
+            SELECT a WHERE b IN (SELECT 1) AND at = date_trunc('day', now())  | TIME_CONDITION
+            SELECT at <= localtimestamp                                       | TIME_CONDITION
             SELECT min(x) AS xmin, CASE WHEN a THEN lock ELSE notify END      | ``
             """)
     void findsTheFeaturesOfCode(String code, String features) {
