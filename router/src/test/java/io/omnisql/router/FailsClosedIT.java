@@ -223,4 +223,14 @@ class FailsClosedIT {
     void transactionDoesNotCompareTheTimesOfTwoServers(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            BEGIN; SELECT set_config('Claim.' || 'user', 'ann', true); SELECT current_setting('claim.user', true) FROM item WHERE key = 150 => ann
+            SELECT pg_catalog.set_config(concat('claim', '.', 'user'), 'ann', false); SELECT current_setting('claim.user', true) FROM item => ann ann
+            BEGIN; SELECT set_config('claim.' || 'user', 'ann', true); COMMIT; SELECT current_setting('claim.user') = '' FROM item WHERE key = 150 => t
+            """)
+    void settingWithAComputedNameReachesAllGroups(String script, String outcome) throws SQLException {
+        assertOutcome(script, outcome);
+    }
 }

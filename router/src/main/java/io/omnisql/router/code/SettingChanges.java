@@ -75,6 +75,11 @@ public record SettingChanges(Set<String> local, Set<String> lasting, boolean isD
         return local.isEmpty() && lasting.isEmpty();
     }
 
+    /** Whether the text does not show the name of some setting. */
+    public boolean hasComputedName() {
+        return names().contains(SettingName.UNKNOWN);
+    }
+
     /** The names of both scopes. */
     public Set<String> names() {
         return Stream.concat(local.stream(), lasting.stream()).collect(Collectors.toSet());

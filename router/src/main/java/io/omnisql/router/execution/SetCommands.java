@@ -1,5 +1,7 @@
 package io.omnisql.router.execution;
 
+import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.sql.Statement;
 import io.omnisql.postgres.sql.Statement.Kind;
 import io.omnisql.postgres.sql.Statement.Trait;
@@ -15,6 +17,7 @@ import io.omnisql.router.transaction.Transaction;
 import io.omnisql.router.wire.Channel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,12 +56,29 @@ final class SetCommands {
         }
         settings.changing(
                 bound == null ? statement : statement.boundTo(bound.bytes().toString(StandardCharsets.ISO_8859_1)));
-        targets.control().run(request);
+        if (statement.has(Trait.SET_CONFIG) && changes.hasComputedName()) {
+            runAndLearnNames(request);
+        } else {
+            targets.control().run(request);
+        }
         if (blocks.isOpen()) {
             blocks.codeSettings().changedByClient(changes, group, statement.has(Trait.SET_CONFIG));
         } else {
             settings.reverted(true);
         }
+    }
+
+    /** PostgreSQL has no list of custom settings, so {@code omnisql.set_config} reports each name. */
+    private void runAndLearnNames(Request request) throws IOException {
+        Set<String> names = new HashSet<>();
+        targets.control().run(OwnFunctions.inPlaceOf(Set.of("set_config"), request), notice -> {
+            boolean isName = BackendMessage.field(notice, 's').equals("omnisql_setting");
+            if (isName && names.size() <= SessionParameters.CUSTOM_MAX) {
+                names.add(Messages.utf8(BackendMessage.field(notice, 'M')));
+            }
+            return !isName;
+        });
+        settings.changing(names);
     }
 
     /** The router sends a group only the values that change in the control session, which would not undo what code has set there. */

@@ -1,11 +1,7 @@
 package io.omnisql.router.execution;
 
-import io.omnisql.postgres.sql.Dialect;
-import io.omnisql.postgres.sql.Lexer;
-import io.omnisql.postgres.sql.Lexer.Token;
 import io.omnisql.router.catalog.Layout;
 import io.omnisql.router.change.SequenceBlocks;
-import io.omnisql.router.state.Prepared;
 import io.omnisql.router.state.Request;
 import io.omnisql.router.state.Shared;
 import io.omnisql.router.state.Target;
@@ -15,19 +11,17 @@ import io.omnisql.router.transaction.Blocks;
 import io.omnisql.router.wire.Backend;
 import io.omnisql.router.wire.Channel;
 import io.omnisql.router.wire.Row;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
+import java.util.Set;
 
 /**
  * Runs a statement that calls setval, with {@code omnisql.setval} in its place. That function notes a value which is outside the group's
  * block of a sequence, as the highest id after an import is. Then all groups skip the ids that are in use.
  */
 final class SetValue {
-    private static final Pattern REPLACED = Pattern.compile("(pg_catalog\\.)?(setval|pg_get_serial_sequence)");
+    private static final Set<String> REPLACED = Set.of("setval", "pg_get_serial_sequence");
 
     private final Shared shared;
     private final Targets targets;
@@ -54,12 +48,9 @@ final class SetValue {
 
     /** Returns the session that has run it. */
     Target run(Request request) throws IOException {
-        byte[] sql = rewritten(request.statement().sql());
-        var statement = Prepared.of("", sql, request.statement().types());
         blocks.beginImplicit();
         long start = client.position();
-        Target target = direct.run(new Request(
-                statement, request.parameters(), request.portal(), request.describes(), request.rowsMax(), null));
+        Target target = direct.run(OwnFunctions.inPlaceOf(REPLACED, request));
         try {
             Backend group = target.site().group() > 0 ? target.backend() : repeatInFirstGroup(target.backend());
             for (Row noted : group.execute("SELECT * FROM omnisql.take_set_values()")) {
@@ -95,27 +86,5 @@ final class SetValue {
         return everywhere.join(blocks.transaction(), layout).values().stream()
                 .map(Target::backend)
                 .toList();
-    }
-
-    private static byte[] rewritten(byte[] sql) {
-        var result = new ByteArrayOutputStream();
-        var lexer = new Lexer(sql, Dialect.STANDARD);
-        String name = "";
-        int nameStart = 0;
-        int copied = 0;
-        for (Token token = lexer.next(); token != Token.END; token = lexer.next()) {
-            String text = token == Token.STRING ? "" : lexer.value();
-            if (text.equals("(") && REPLACED.matcher(name).matches()) {
-                result.write(sql, copied, nameStart - copied);
-                result.writeBytes(
-                        (" omnisql." + name.substring(name.indexOf('.') + 1)).getBytes(StandardCharsets.US_ASCII));
-                copied = lexer.start();
-            }
-            boolean continues = text.equals(".") ? !name.contains(".") : name.endsWith(".");
-            name = continues ? name + text : text;
-            nameStart = continues ? nameStart : lexer.start();
-        }
-        result.write(sql, copied, sql.length - copied);
-        return result.toByteArray();
     }
 }

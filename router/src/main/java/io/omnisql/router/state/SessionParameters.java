@@ -39,11 +39,13 @@ public final class SessionParameters {
     /** The name of the setting for the idempotency key. */
     public static final String KEY = ClientSettings.PREFIX + ClientSettings.IDEMPOTENCY_KEY;
 
+    /** A session can have so many custom settings. */
+    public static final int CUSTOM_MAX = 1_000;
+
     private static final String SHARD_KEY = "omnisql.shard_key";
     private static final String SHARD_TABLE = "omnisql.shard_table";
     private static final ClientSettings DEFAULTS = ClientSettings.defaults(ReadLevel.LEADER, Duration.ofSeconds(30));
     private static final Pattern CUSTOM_NAME = Pattern.compile("[A-Za-z_]\\w{0,62}+\\.[\\w.]{1,127}+");
-    private static final int CUSTOM_MAX = 1_000;
 
     /** The router chooses the plans, and passes the modes of a transaction with its BEGIN. */
     private static final String BUILT_IN = """

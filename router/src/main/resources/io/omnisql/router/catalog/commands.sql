@@ -30,6 +30,14 @@ LANGUAGE plpgsql AS $$ BEGIN CALL omnisql.command('remove_group', ARRAY[group_nu
 CREATE PROCEDURE omnisql.create_restore_point(name text)
 LANGUAGE plpgsql AS $$ BEGIN CALL omnisql.command('create_restore_point', ARRAY[name]); END $$;
 
+-- A router calls this in place of a client's set_config with a computed name.
+CREATE FUNCTION omnisql.set_config(name text, value text, is_local boolean) RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+  value := pg_catalog.set_config(name, value, is_local);
+  RAISE INFO USING MESSAGE = pg_catalog.lower(name COLLATE pg_catalog."C"), SCHEMA = 'omnisql_setting';
+  RETURN value;
+END $$;
+
 -- A client's set_config runs here too. What its arguments would change here would not reach the groups.
 SELECT omnisql.seal(ARRAY(SELECT oid FROM pg_proc WHERE pronamespace = 'pg_catalog'::regnamespace
   AND proname ~ '^((next|set|curr|last)val|lo_.*|loread|lowrite|pg_(try_)?advisory_.*|pg_notify|pg_current_xact_id|txid_current)$'));
