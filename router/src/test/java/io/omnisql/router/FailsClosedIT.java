@@ -57,6 +57,7 @@ class FailsClosedIT {
             CREATE FUNCTION last_number() RETURNS int STABLE LANGUAGE sql AS 'SELECT max(n) FROM item';
             CREATE TABLE visit (key int, at timestamptz DEFAULT now());
             INSERT INTO visit VALUES (1, '2020-01-01'), (2, '2020-01-01'), (150, '2020-01-01');
+            CREATE EXTENSION pg_trgm;
             INSERT INTO item VALUES (1, 1), (150, 2);
             CALL omnisql.shard_table('item', 'key', '{100,200}')""";
 
@@ -231,6 +232,22 @@ class FailsClosedIT {
             BEGIN; SELECT set_config('claim.' || 'user', 'ann', true); COMMIT; SELECT current_setting('claim.user') = '' FROM item WHERE key = 150 => t
             """)
     void settingWithAComputedNameReachesAllGroups(String script, String outcome) throws SQLException {
+        assertOutcome(script, outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            SELECT set_limit(0.05); SELECT 'Katharina' % 'Catrina' FROM item WHERE key = 150             => t
+            SELECT set_limit(0.05); SELECT count(*) FROM item WHERE concat('Katharina', n) % 'Catrina'   => 2
+            SELECT setseed(0.5); SELECT round(random() * 1000) FROM item WHERE key = 1                   => 985
+            SELECT setseed(0.5); SELECT random() FROM item WHERE key = 150                               => 0A000
+            SELECT setseed(0.5); SELECT random() FROM item                                               => 0A000
+            SELECT setseed(0.5); SELECT sum(n) FROM item                                                 => 3
+            SET omnisql.shard_key = 150; SELECT setseed(0.5); SET omnisql.shard_key = 1; SELECT random() => 0A000
+            SET seed = 0.5                                                                               => 0A000
+            """)
+    void stateThatABuiltInFunctionLeavesAppliesInAllGroupsOrIsRefused(String script, String outcome)
+            throws SQLException {
         assertOutcome(script, outcome);
     }
 }

@@ -39,8 +39,8 @@ public record Refusal(int owner, long version) {
     public static SqlFailure unsupported(String message) {
         return Sql.unsupported(
                 message,
-                "Triggers, foreign keys, functions in DDL, advisory locks, setval, currval, sessions with omnisql.shard_key"
-                        + " and those whose functions change settings reach only one group."
+                "Triggers, foreign keys, functions in DDL, advisory locks, setval, currval, random() after setseed,"
+                        + " sessions with omnisql.shard_key and those whose functions change settings reach only one group."
                         + " Shard tables that belong together alike, or name the shard key.");
     }
 

@@ -30,6 +30,10 @@ public enum Feature {
     LAST_VALUE,
     /** setval. */
     SET_VALUE,
+    /** setseed. */
+    SEED,
+    /** A function whose values follow the seed. */
+    RANDOM,
     /** Advisory locks or large objects, which all clients must have in the same group. */
     FIRST_GROUP,
     /** An advisory lock that outlasts its transaction. */
@@ -92,7 +96,8 @@ public enum Feature {
                     OWN_CONTEXT,
                     VOLATILE,
                     TIME,
-                    TIME_CONDITION -> true;
+                    TIME_CONDITION,
+                    RANDOM -> true;
             default -> false;
         };
     }

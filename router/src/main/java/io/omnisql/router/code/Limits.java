@@ -150,6 +150,7 @@ public final class Limits {
             if (usage.has(Feature.DEFINITION)
                     || usage.has(Feature.LOCAL_SETTING)
                     || usage.has(Feature.SESSION_SETTING)
+                    || usage.has(Feature.SEED)
                     || usage.has(Feature.SESSION_LOCK)) {
                 throw refusal(definition, "cannot change the schema or the session as a part of DDL", OWN_STATEMENT);
             }

@@ -445,6 +445,8 @@ final class UsageScanner {
             case "setval" -> sequence(Feature.SET_VALUE, Use.DRAW);
             case "pg_export_snapshot" -> mark(Feature.SNAPSHOT_EXPORT);
             case "now", "transaction_timestamp" -> time();
+            case "setseed" -> mark(Feature.SEED);
+            case "random", "random_normal" -> mark(Feature.RANDOM);
             case "pg_notify" -> mark(Feature.NOTIFY);
             case "pg_listening_channels" -> mark(Feature.CHANNELS);
             case "pg_relation_size", "pg_total_relation_size", "pg_table_size", "pg_indexes_size", "pg_database_size" ->

@@ -53,6 +53,9 @@ final class Direct {
     /** The search that has preceded the running statement, if any. */
     private @Nullable KeyedRetry search;
 
+    /** The session in which the client has last called setseed, if any. */
+    private @Nullable Target seeded;
+
     Direct(Shared shared, Targets targets, SessionParameters settings, Blocks blocks, Channel client, Across across) {
         this.shared = shared;
         this.targets = targets;
@@ -226,14 +229,22 @@ final class Direct {
             }
             return new Route(tenant.range().group(), tenant.settings(), true);
         }
-        if (reach.needsFirstSequences() || reach.has(Feature.FIRST_GROUP)) {
+        if (reach.needsFirstSequences() || reach.has(Feature.FIRST_GROUP) || reach.has(Feature.SEED)) {
             return new Route(Layout.FIRST_GROUP, settings.forServers(), true);
         }
         OptionalInt confinement = blocks.confinement();
         if (confinement.isPresent() || outline.has(Outline.Mark.LAST_VALUE)) {
             return new Route(confinement.orElse(targets.lastValues().group(reach)), settings.forServers(), true);
         }
-        return null;
+        OptionalInt ofSeed = groupOfSeed(reach);
+        return ofSeed.isPresent() ? new Route(ofSeed.getAsInt(), settings.forServers(), true) : null;
+    }
+
+    /** The only group that has the random values which the statement must get, if the client has chosen them. */
+    private OptionalInt groupOfSeed(Reach reach) {
+        return seeded != null && !seeded.backend().isClosed() && reach.has(Feature.RANDOM) && !reach.has(Feature.SEED)
+                ? OptionalInt.of(seeded.site().group())
+                : OptionalInt.empty();
     }
 
     private Route route(Request request, Layout layout) throws IOException {
@@ -243,6 +254,9 @@ final class Direct {
                 throw Sql.unsupported(
                         "code of this session has changed settings, which group " + pinned.group + " would lack",
                         "Send SET as a statement of its own. DISCARD ALL lets the session use other groups again.");
+            }
+            if (groupOfSeed(blocks.reachOf(request)).orElse(pinned.group) != pinned.group) {
+                throw Refusal.unsupported("the session has called setseed in another group than " + pinned.group);
             }
             return pinned;
         }
@@ -286,6 +300,7 @@ final class Direct {
             Target target = blocks.isOpen() ? runInBlock(request, route) : runAlone(request, route, key);
             targets.used(target);
             target.noteEffects(blocks.reachOf(request));
+            seeded = blocks.reachOf(request).has(Feature.SEED) ? target : seeded;
             return null;
         } catch (Rejected e) {
             targets.lastValues().explain(e, route.group);

@@ -15,6 +15,7 @@ import io.omnisql.router.statement.Parameters;
 import io.omnisql.router.transaction.Blocks;
 import io.omnisql.router.transaction.Transaction;
 import io.omnisql.router.wire.Channel;
+import io.omnisql.router.wire.Sql;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -44,6 +45,9 @@ final class SetCommands {
         Parameters bound = request.parameters();
         SessionParameters.check(statement);
         SettingChanges changes = blocks.changesOf(request);
+        if (changes.names().contains("seed")) {
+            throw Sql.unsupported("the setting seed would reach no group", "Use SELECT setseed(...).");
+        }
         blocks.codeSettings().count(changes);
         Target group = blocks.confinement().isPresent()
                 ? setInGroup(

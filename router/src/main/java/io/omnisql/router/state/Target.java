@@ -86,7 +86,7 @@ public final class Target {
 
     /** It has run a statement, whose code may have left something in it. */
     public void noteEffects(Reach reach) {
-        hasState |= reach.has(Feature.SESSION_LOCK);
+        hasState |= reach.has(Feature.SESSION_LOCK) || reach.has(Feature.SEED);
     }
 
     /** It has something that another session would lack. */

@@ -8,7 +8,10 @@ WITH scope AS (
 ), scoped_relation AS (
   SELECT oid FROM pg_class WHERE oid >= 16384 AND relnamespace IN (TABLE scope)
 ), routine AS NOT MATERIALIZED (
-  SELECT oid, proname, pronamespace, coalesce(pg_get_function_sqlbody(oid), prosrc) AS body,
+  SELECT oid, proname, pronamespace,
+         CASE concat(probin, ':', prosrc)
+           WHEN '$libdir/pg_trgm:set_limit' THEN 'SET pg_trgm.similarity_threshold TO 0'
+           ELSE coalesce(pg_get_function_sqlbody(oid), prosrc) END AS body,
          concat(CASE WHEN prosecdef OR proconfig IS NOT NULL THEN 'omnisql_own_context;' END, CASE provolatile WHEN 'v' THEN 'omnisql_volatile;' END) AS traits
   FROM pg_proc WHERE oid >= 16384 AND pronamespace IN (SELECT oid FROM pg_namespace WHERE nspname NOT IN ('omnisql', 'omnisql_ranges', 'pg_omnisql'))
 ), called (class, caller, call) AS (
