@@ -58,10 +58,15 @@ class FailsClosedIT {
             CREATE TABLE visit (key int, at timestamptz DEFAULT now());
             INSERT INTO visit VALUES (1, '2020-01-01'), (2, '2020-01-01'), (150, '2020-01-01');
             CREATE EXTENSION pg_trgm;
+            CREATE TABLE line (key int, seen int);
+            CREATE FUNCTION look() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.seen := n FROM item WHERE key = NEW.key; RETURN NEW; END';
+            CREATE FUNCTION take() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN UPDATE item SET n = n - 1 WHERE key = NEW.key; RETURN NULL; END';
+            CREATE TRIGGER look BEFORE INSERT ON line FOR EACH ROW EXECUTE FUNCTION look();
+            CREATE TRIGGER take AFTER INSERT ON line FOR EACH ROW EXECUTE FUNCTION take();
             INSERT INTO item VALUES (1, 1), (150, 2);
             CALL omnisql.shard_table('item', 'key', '{100,200}')""";
 
-    private static final List<String> TABLES = List.of("project", "entry", "note", "reading", "visit");
+    private static final List<String> TABLES = List.of("project", "entry", "note", "reading", "visit", "line");
 
     @SuppressWarnings("NullAway.Init")
     private static TestRouter router;
@@ -248,6 +253,16 @@ class FailsClosedIT {
             """)
     void stateThatABuiltInFunctionLeavesAppliesInAllGroupsOrIsRefused(String script, String outcome)
             throws SQLException {
+        assertOutcome(script, outcome);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
+            BEGIN; INSERT INTO line VALUES (1), (150), (150) RETURNING seen                            => 0A000
+            BEGIN; INSERT INTO line VALUES (150), (150) RETURNING seen                                 => 2 2
+            BEGIN; DROP TRIGGER take ON line; INSERT INTO line VALUES (1), (150), (150) RETURNING seen => 1 2 2
+            """)
+    void beforeTriggerDoesNotSeeTheAfterTriggerOfAnEarlierRow(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);
     }
 }

@@ -5,6 +5,7 @@ import io.omnisql.router.code.Reference.Use;
 import io.omnisql.router.wire.Sql;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Refuses, with 0A000, the statements that the groups would accept but answer differently from one PostgreSQL. */
@@ -181,6 +182,7 @@ public final class Limits {
         refuse(reach.all(), Feature.LAST_VALUE, "currval or lastval");
         checkHandlers(reach.underHandlers());
         checkAfterTriggers(reach, called);
+        checkOrderOfTriggers(reach);
         called.forEach(definition -> checkContext(definition, reach.code()));
     }
 
@@ -238,6 +240,38 @@ public final class Limits {
                 throw refusal(trigger, "would see only a part of what a statement across groups writes", ONE_KEY);
             }
         }
+    }
+
+    /** PostgreSQL fires all BEFORE triggers of a statement first, but a group may get its rows one by one. */
+    private static void checkOrderOfTriggers(Reach reach) {
+        List<Usage> before = runBy(
+                reach,
+                each -> each.kind() == Definition.Kind.TRIGGER && !each.usage().has(Feature.DEFERRED));
+        List<Usage> after = runBy(reach, each -> each.kind() == Definition.Kind.AFTER_TRIGGER);
+        if (readsWritesOf(before, after) || readsWritesOf(after, before)) {
+            throw refusal(
+                    reach.all().getFirst(),
+                    "would fire BEFORE and AFTER triggers that share a table in another order across groups",
+                    ONE_KEY);
+        }
+    }
+
+    private static List<Usage> runBy(Reach reach, Predicate<Definition> isTrigger) {
+        return reach.all().stream()
+                .filter(isTrigger)
+                .flatMap(trigger -> reach.code().closure(trigger, each -> !each.isTrigger()).stream())
+                .map(Definition::usage)
+                .toList();
+    }
+
+    /** The target of an INSERT, such as an audit log, does not count as read. */
+    private static boolean readsWritesOf(List<Usage> readers, List<Usage> writers) {
+        return writers.stream()
+                .flatMap(writer -> writer.references().stream())
+                .filter(Reference::isWrite)
+                .map(write -> Set.of(write.name()))
+                .anyMatch(table -> readers.stream()
+                        .anyMatch(reader -> reader.usesAny(Use.READ, table) && !reader.usesAny(Use.INSERT, table)));
     }
 
     private static void refuse(List<Definition> definitions, Feature feature, String description) {
