@@ -194,13 +194,7 @@ final class NodeRuntime implements AutoCloseable {
                 new ProcessHalt());
         Replicator replicator = closing(new Replicator(replication, stored));
         Components built = assemble(replication, replicator, configuration);
-        var gateways = new GatewayService(
-                loops.sessions().getFirst(),
-                identity.clusterUid(),
-                replicator,
-                log,
-                configuration::current,
-                settings.routerSecret() != null);
+        GatewayService gateways = gatewayService(replication, built);
         run(built, log, transport, core, gateways);
         var trimming = new Periodic();
         started.push(() -> trimming.closeAndWait(STOP_GRACE));
@@ -212,6 +206,16 @@ final class NodeRuntime implements AutoCloseable {
         collectWarnings(built);
         openHttp(built, log, transport, figures, gateways);
         return built;
+    }
+
+    private GatewayService gatewayService(Replicator.Parts replication, Components built) {
+        return new GatewayService(
+                replication.loop(),
+                identity.clusterUid(),
+                built.replicator,
+                replication.log(),
+                built.configuration::current,
+                settings.routerSecret() != null);
     }
 
     private Components assemble(
