@@ -56,7 +56,7 @@ class ClassifierTest {
             BEGIN ISOLATION LEVEL SERIALIZABLE                           | BEGIN          | NEEDS_PRIMARY
             END AND CHAIN                                                | COMMIT         | CHAIN
             COMMIT AND NO CHAIN                                          | COMMIT         |
-            PREPARE TRANSACTION 'as'                                     | COMMIT         |
+            PREPARE TRANSACTION 'as'                                     | COMMIT         | TWO_PHASE
             COMMIT PREPARED 'x'                                          | OTHER          |
             ROLLBACK WORK TO s                                           | SUBTRANSACTION |
             SET CONSTRAINTS ALL DEFERRED                                 | SUBTRANSACTION |
