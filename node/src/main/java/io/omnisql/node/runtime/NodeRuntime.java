@@ -314,11 +314,10 @@ final class NodeRuntime implements AutoCloseable {
                 new PeerTransport.Handlers(
                         built.loop,
                         built.backups.map(backups -> backups.answering(calls)).orElse(calls),
-                        Migration.answering(
-                                identityFile,
-                                upgrade.steps()
-                                        .answering(request ->
-                                                built.configuration.answerDiscovery(request, built.progress))),
+                        upgrade.steps()
+                                .answering(Migration.answering(
+                                        identityFile,
+                                        request -> built.configuration.answerDiscovery(request, built.progress))),
                         built.sqlServer::acceptRelayed,
                         replicator::acceptRewind,
                         gateways::accept));

@@ -1,11 +1,13 @@
 package io.omnisql.node.upgrade;
 
 import io.omnisql.admin.ClusterMembership;
+import io.omnisql.admin.Member;
 import io.omnisql.admin.UpgradeRequest;
 import io.omnisql.node.cluster.membership.NodeIdentity;
 import io.omnisql.postgres.server.PgUpgrade;
 import io.omnisql.postgres.server.PostgresServer;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,15 @@ record Attempt(
     boolean includes(NodeIdentity identity) {
         return clusterUid.equals(identity.clusterUid())
                 && configuration.names(identity.belonging().self().value(), identity.incarnation());
+    }
+
+    /** Whether this is the only follower that may use its old files for the new version. */
+    boolean isPartner(long member) {
+        return configuration.members().stream()
+                .mapToLong(Member::memberId)
+                .filter(id -> id != source)
+                .min()
+                .equals(OptionalLong.of(member));
     }
 
     PgUpgrade pgUpgrade(PostgresServer old, PostgresServer next) {

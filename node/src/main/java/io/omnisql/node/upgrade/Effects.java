@@ -18,12 +18,14 @@ interface Effects {
      * What the running components report.
      *
      * @param follows whether the node has a standby with the data and the logical slots of the primary
+     * @param appliedRecord where the last WAL record begins that PostgreSQL has applied
      * @param hasContact whether a member has recently reported its progress to this read replica
      */
     record Observation(
             ClusterMembership members,
             boolean isPrimary,
             boolean follows,
+            long appliedRecord,
             long copiedBytes,
             boolean hasContact,
             Optional<Report.Summary> backups) {}
@@ -35,16 +37,16 @@ interface Effects {
 
         Log openLog() throws IOException;
 
+        /** Notes that the source's data are now equal to those of its partner. See {@link DataDifference}. */
+        void markSharedData() throws IOException;
+
         /** Lets the source change its data. With {@code keepsCopy} a rollback gets them back; otherwise it needs a snapshot. */
         void releaseData(boolean keepsCopy) throws IOException;
 
-        /** Whether this is a source that has kept no copy, so that a rollback leaves it without data. */
+        /** Whether this member has used its old data for the new version and kept no copy, so that a rollback leaves it without data. */
         boolean lacksOldData();
 
-        /**
-         * Sets the old log and data aside, and begins the new log. How a follower gets the new data is up to this step: the machine only
-         * waits for {@link Observation#follows}.
-         */
+        /** Sets the old log and data aside, and begins the new log. A partner that is without old data by its state takes the fetched ones. */
         void switchToNew(MemberState state) throws IOException;
 
         /** Deletes all that is new, and puts the old files back. */
@@ -98,6 +100,9 @@ interface Effects {
 
     /** See {@link Conversion#complete}. */
     boolean complete(MemberState state) throws IOException;
+
+    /** Builds the new data from the old ones and the source's {@link DataDifference}, beside the old ones. Returns false if it could not. */
+    boolean fetchDifference(MemberState state);
 
     /** See {@link Conversion#stop}. */
     void stopConversion(MemberState state) throws IOException;

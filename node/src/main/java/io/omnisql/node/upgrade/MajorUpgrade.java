@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import org.jboss.logging.Logger;
 
@@ -18,6 +20,7 @@ public final class MajorUpgrade implements AutoCloseable {
 
     private final Thread thread =
             Thread.ofPlatform().name("major-upgrade").daemon().unstarted(this::run);
+    private final UpgradeFolder folder;
     private final MemberCheck ownCheck;
     private final NodeEffects effects;
     private final UpgradeMachine machine;
@@ -25,6 +28,7 @@ public final class MajorUpgrade implements AutoCloseable {
 
     /** Does nothing before {@link #start}. */
     public MajorUpgrade(UpgradeHost host, UpgradeFile file) {
+        this.folder = new UpgradeFolder(host.folder());
         this.ownCheck = new MemberCheck(host);
         this.effects = new NodeEffects(host, file, ownCheck, thread);
         this.machine = new UpgradeMachine(host, effects);
@@ -48,7 +52,7 @@ public final class MajorUpgrade implements AutoCloseable {
         return admin;
     }
 
-    /** The member that has the only data when the new log begins; empty without such a log. */
+    /** The member whose data begin the new log; empty without such a log. */
     public Optional<Long> firstLeader() {
         return machine.state().flatMap(MemberState::firstLeader);
     }
@@ -75,9 +79,21 @@ public final class MajorUpgrade implements AutoCloseable {
 
     /** A handler that answers the questions about upgrades, and passes all other requests on. */
     public DiscoveryService.Handler answering(DiscoveryService.Handler others) {
-        return request -> Question.isOne(request)
-                ? Json.write(machine.answer(Json.read(request, Question.class)))
-                : others.answer(request);
+        return new DiscoveryService.Handler() {
+            @Override
+            public byte[] answer(byte[] request) throws IOException {
+                return Question.isOne(request)
+                        ? Json.write(machine.answer(Json.read(request, Question.class)))
+                        : others.answer(request);
+            }
+
+            @Override
+            public CompletionStage<byte[]> answerLater(byte[] request) throws IOException {
+                return DifferenceDownload.Request.isOne(request)
+                        ? Json.read(request, DifferenceDownload.Request.class).answer(folder)
+                        : CompletableFuture.completedFuture(answer(request));
+            }
+        };
     }
 
     /** Interrupts the current step and the check, and waits for them. The next start repeats the step. */

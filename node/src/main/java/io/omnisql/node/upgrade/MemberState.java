@@ -1,6 +1,7 @@
 package io.omnisql.node.upgrade;
 
 import io.omnisql.node.cluster.membership.NodeIdentity;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ record MemberState(
      * What a stopped member's log amounts to if all its entries get decided.
      *
      * @param lastRecord where its last WAL record begins
-     * @param hasData whether the member's PostgreSQL could continue it
+     * @param hasData whether the member's PostgreSQL could continue it; false from the moment when the partner gives its old data up
      */
     record LogEnd(long configurationId, int timeline, long lastRecord, boolean hasData) {}
 
@@ -50,6 +51,12 @@ record MemberState(
         return new MemberState(attempt, former, Stage.SEALED, vote, index, end, hasSlots, problem);
     }
 
+    MemberState withoutOldData() {
+        LogEnd end = Objects.requireNonNull(oldLog);
+        var bare = new LogEnd(end.configurationId, end.timeline, end.lastRecord, false);
+        return new MemberState(attempt, former, stage, vote, index, bare, hasSlots, problem);
+    }
+
     MemberState committed(long firstIndex, boolean withSlots) {
         return new MemberState(attempt, former, Stage.COMMITTED, vote, firstIndex, oldLog, withSlots, problem);
     }
@@ -64,7 +71,7 @@ record MemberState(
                 && identity.lastConfigurationId() > attempt.configuration().id();
     }
 
-    /** The member that has the only data when the new log begins; empty without such a log. */
+    /** The member whose data begin the new log; empty without such a log. */
     Optional<Long> firstLeader() {
         return Optional.of(attempt.source()).filter(_ -> stage.hasReached(Stage.STARTED));
     }

@@ -3,6 +3,7 @@ package io.omnisql.node.upgrade;
 import io.omnisql.admin.Member;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -86,13 +87,24 @@ record MemberStates(Attempt attempt, Map<Long, MemberState> states, boolean isSu
         return !isKept() && count(Vote.NONE, Vote.BACK, Vote.ALONE) >= quorum();
     }
 
-    /** Whether a member answers from which the source could fetch the old data. */
+    /** Whether a member answers from which the source and its partner could fetch the old data. */
     boolean hasOldDataBesideSource() {
         return states.entrySet().stream()
                 .filter(member ->
                         member.getKey() != attempt.source() && member.getValue().stage() != Stage.FINISHED)
                 .map(member -> member.getValue().oldLog())
                 .anyMatch(end -> end != null && end.hasData());
+    }
+
+    /** Whether the source, this member and a third one had all the old data when they stopped. The third then keeps the way back. */
+    boolean hasSpareOldData(long self) {
+        MemberState source = states.get(attempt.source());
+        List<Long> complete = states.entrySet().stream()
+                .filter(member ->
+                        source != null && Objects.equals(member.getValue().oldLog(), source.oldLog()))
+                .map(Map.Entry::getKey)
+                .toList();
+        return complete.contains(self) && complete.size() > 2;
     }
 
     boolean hasQuorum() {

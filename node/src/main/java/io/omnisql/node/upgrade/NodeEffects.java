@@ -65,6 +65,7 @@ final class NodeEffects implements Effects {
                     Configurations.membership(node.status().configuration()),
                     replicator.primary() != null,
                     replicator.term() != null && replicator.standby() != null && keepsSlots,
+                    replicator.progress().applied().point().lastRecord(),
                     Math.max(copied.servedBytes(), copied.fetchedBytes()),
                     node.hasContact(),
                     node.backups().flatMap(Backups::summary));
@@ -102,7 +103,33 @@ final class NodeEffects implements Effects {
 
     @Override
     public boolean complete(MemberState state) throws IOException {
-        return new Conversion(host, state).complete();
+        boolean hasSlots = new Conversion(host, state).complete();
+        try {
+            new UpgradeFolder(host.folder()).offerDifference();
+        } catch (IOException e) {
+            LOG.warnf("All followers must copy the whole database: cause=%s", e.getMessage());
+        }
+        return hasSlots;
+    }
+
+    @Override
+    public boolean fetchDifference(MemberState state) {
+        String source = state.attempt().configuration().members().stream()
+                .filter(member -> member.memberId() == state.attempt().source())
+                .findFirst()
+                .orElseThrow()
+                .address();
+        try (var download = new DifferenceDownload(request -> host.ask(source, request))) {
+            if (download.isEmpty()) {
+                return false;
+            }
+            new UpgradeFolder(host.folder()).stageNewData(download);
+            LOG.infof("This member uses its files for the new version: fetchedBytes=%d", download.bytes());
+            return true;
+        } catch (IOException e) {
+            LOG.warnf("This member must copy the whole database: cause=%s", e.getMessage());
+            return false;
+        }
     }
 
     @Override

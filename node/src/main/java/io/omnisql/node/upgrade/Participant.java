@@ -21,11 +21,19 @@ final class Participant {
     /** How long the source waits for the other members to join, and to stop. */
     private static final Duration MEMBERS_MAX = Duration.ofSeconds(60);
 
+    /** How long a follower lets its standby replay the last WAL before it stops. */
+    private static final Duration REPLAY_MAX = Duration.ofSeconds(3);
+
     private final NodeControl node;
     private final Effects effects;
     private final Consumer<String> progress;
     private long sourceHeardNanos;
     private long stageNanos;
+    private @Nullable Long stopSeenNanos;
+
+    /** It is remembered, because the other members do not answer while they start the new log. */
+    private boolean hasSpareOldData;
+
     private @Nullable Future<?> analysis;
 
     /** What an administrator has asked of this member. */
@@ -95,7 +103,7 @@ final class Participant {
         return goOn(watched, members, order);
     }
 
-    /** A source without old data does not follow a rollback while its new data may be the last copy. */
+    /** A member that has given its old data up does not follow a rollback while its new data may be the last copy. */
     private boolean awaitsOldData(MemberState state, MemberStates members) {
         boolean waits = !decidesAlone(state, node.self())
                 && effects.folder().lacksOldData()
@@ -201,7 +209,18 @@ final class Participant {
 
     private MemberState awaitStop(MemberState state, MemberStates members) throws IOException {
         progress.accept("waiting for member " + state.attempt().source() + " to stop the writes");
-        return members.anyHasReached(Stage.SEALED) ? seal(state) : state;
+        return members.anyHasReached(Stage.SEALED) && !awaitsReplay(members) ? seal(state) : state;
+    }
+
+    /** Only data that have replayed all WAL can be linked. All followers wait, because the last entry may need an election. */
+    private boolean awaitsReplay(MemberStates members) {
+        stopSeenNanos = Objects.requireNonNullElseGet(stopSeenNanos, effects::nanos);
+        long replayed =
+                effects.observe().map(Effects.Observation::appliedRecord).orElse(Long.MAX_VALUE);
+        return effects.nanos() - stopSeenNanos < REPLAY_MAX.toNanos()
+                && members.find(member ->
+                                member.oldLog() != null && member.oldLog().lastRecord() > replayed)
+                        .isPresent();
     }
 
     private MemberState seal(MemberState state) throws IOException {
@@ -236,6 +255,9 @@ final class Participant {
             next = next.withIndexAtLeast(member.index());
         }
         progress.accept("keeping the old data for a rollback");
+        if (completeCopies > 2 && own.lastRecord() == control.checkpoint()) {
+            effects.folder().markSharedData();
+        }
         effects.folder().releaseData(completeCopies == 1);
         return next;
     }
@@ -249,9 +271,27 @@ final class Participant {
 
     private MemberState awaitCommit(MemberState state, MemberStates members) {
         progress.accept("waiting for member " + state.attempt().source() + " to convert its data");
-        return members.find(member -> member.stage().hasReached(Stage.COMMITTED))
+        hasSpareOldData |= members.hasSpareOldData(node.self());
+        MemberState committed = members.find(member -> member.stage().hasReached(Stage.COMMITTED))
                 .map(member -> state.committed(member.index(), member.hasSlots()))
-                .orElse(state);
+                .orElse(null);
+        if (committed == null) {
+            return state;
+        }
+        if (!state.attempt().isPartner(node.self()) || !hasSpareOldData || !hasReplayed(state)) {
+            return committed;
+        }
+        progress.accept("fetching the files that the conversion has changed");
+        return effects.fetchDifference(state) ? committed.withoutOldData() : committed;
+    }
+
+    private boolean hasReplayed(MemberState state) {
+        try {
+            return effects.folder().control().checkpoint()
+                    == Objects.requireNonNull(state.oldLog()).lastRecord();
+        } catch (IOException unreadable) {
+            return false; // A snapshot needs no old data.
+        }
     }
 
     private MemberState awaitData(MemberState state) {

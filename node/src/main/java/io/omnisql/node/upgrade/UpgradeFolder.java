@@ -9,11 +9,13 @@ import io.omnisql.postgres.server.DataFolder;
 import io.omnisql.postgres.server.Folders;
 import io.omnisql.postgres.server.PgUpgrade;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Exchanges the log and the data of a stopped node. Each method can be repeated after a crash. */
@@ -23,7 +25,8 @@ record UpgradeFolder(Path folder) implements Effects.Folder {
     /** Without this file the data count as missing. */
     private static final String COPY = "postgresql/copy.json";
 
-    private static final List<String> EXCHANGED = List.of("log", "base.json", DATA, COPY, "postgresql/damage.json");
+    private static final String DAMAGE = "postgresql/damage.json";
+    private static final List<String> EXCHANGED = List.of("log", "base.json", DATA, COPY, DAMAGE);
 
     /** The folder of the second PostgreSQL. */
     Path work() {
@@ -46,6 +49,20 @@ record UpgradeFolder(Path folder) implements Effects.Folder {
     /** While this file exists, the data in the usual place are of no use for the old log. */
     private Path released() {
         return previous().resolve("released");
+    }
+
+    /** The source's {@link DataDifference}. */
+    Path difference() {
+        return previous().resolve("difference.tar.gz");
+    }
+
+    /** Has the partner's complete new data, and stays when they are moved. */
+    private Path fetched() {
+        return previous().resolve("fetched");
+    }
+
+    private Path partial() {
+        return previous().resolve("partial");
     }
 
     private Path warningsFile() {
@@ -75,16 +92,53 @@ record UpgradeFolder(Path folder) implements Effects.Folder {
     }
 
     @Override
+    public void markSharedData() throws IOException {
+        DataDifference.mark(folder.resolve(DATA));
+    }
+
+    /** Writes {@link #difference} from the source's complete new data, if that is quicker than a snapshot. */
+    void offerDifference() throws IOException {
+        Files.deleteIfExists(difference());
+        try {
+            var changes = DataDifference.between(folder.resolve(DATA), DataFolder.at(work()));
+            if (changes.savesTime()) {
+                changes.write(partial());
+                Files.move(partial(), difference(), StandardCopyOption.ATOMIC_MOVE);
+            }
+        } finally {
+            Folders.delete(partial());
+        }
+    }
+
+    /** Builds the partner's new data durably. Its old ones stay as they are. */
+    void stageNewData(InputStream difference) throws IOException {
+        if (Files.exists(folder.resolve(DAMAGE))) {
+            throw new IOException("a check has doubts about its old data");
+        }
+        createPrevious();
+        Folders.delete(fetched());
+        Folders.delete(partial());
+        try {
+            Files.createDirectory(partial());
+            var staged = DataFolder.at(partial());
+            staged.stage(target -> DataDifference.apply(difference, folder.resolve(DATA), target));
+            staged.replaceByStaged();
+            move(partial(), fetched());
+        } finally {
+            Folders.delete(partial());
+        }
+    }
+
+    @Override
     public void releaseData(boolean keepsCopy) throws IOException {
         if (Files.exists(released())) {
             return;
         }
         createPrevious();
         if (keepsCopy && !Files.exists(previous(DATA))) {
-            Path partial = previous().resolve("partial");
-            Folders.delete(partial);
-            copy(folder.resolve(DATA), partial);
-            move(partial, previous(DATA));
+            Folders.delete(partial());
+            copy(folder.resolve(DATA), partial());
+            move(partial(), previous(DATA));
         }
         if (keepsCopy) {
             move(folder.resolve(COPY), previous(COPY));
@@ -98,13 +152,17 @@ record UpgradeFolder(Path folder) implements Effects.Folder {
         return Files.exists(released()) && !Files.exists(previous(DATA));
     }
 
-    /** A follower is left without data, so it fetches a snapshot. */
+    /** Any follower but the partner is left without data, so it fetches a snapshot. */
     @Override
     public void switchToNew(MemberState state) throws IOException {
-        boolean isSource = Files.exists(released());
+        boolean isPartner = !Objects.requireNonNull(state.oldLog()).hasData() && Files.exists(fetched());
+        if (isPartner) {
+            releaseData(false);
+        }
+        boolean hasNewData = Files.exists(released());
         if (!Files.exists(exchanged())) {
             createPrevious();
-            if (isSource) {
+            if (hasNewData) {
                 Folders.delete(folder.resolve(DATA));
             }
             for (String name : EXCHANGED) {
@@ -112,13 +170,17 @@ record UpgradeFolder(Path folder) implements Effects.Folder {
             }
             DurableFile.write(exchanged(), new byte[0]);
         }
-        if (isSource) {
-            move(work().resolve("pgdata"), folder.resolve(DATA));
+        if (hasNewData) {
+            move((isPartner ? fetched() : work()).resolve("pgdata"), folder.resolve(DATA));
         }
         Folders.delete(work());
         StoppedLog.create(folder, state.attempt().configuration(), state.index());
         InheritedData.beginAt(folder, state.index());
-        InheritedData.record(folder, new NodeId(state.attempt().source()), isSource);
+        if (isPartner) {
+            InheritedData.recordCopy(folder);
+        } else {
+            InheritedData.record(folder, new NodeId(state.attempt().source()), hasNewData);
+        }
     }
 
     @Override

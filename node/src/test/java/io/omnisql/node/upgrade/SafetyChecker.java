@@ -105,8 +105,8 @@ final class SafetyChecker {
                 && node.replica().inherited != null
                 && !node.isAt(Stage.REVERTING)) {
             require(
-                    process.answered.stream().anyMatch(each -> each.folder.hasOldData()),
-                    "the source deletes what may be the last copy");
+                    process.hasHeardOfOldData || node.folder.hasOldData(),
+                    "a member deletes what may be the last copy");
         }
         require(
                 state.stage() != Stage.REVERTING || !node.hasNewMembers(),

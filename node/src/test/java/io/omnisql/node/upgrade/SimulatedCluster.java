@@ -179,7 +179,7 @@ final class SimulatedCluster {
         log.acceptedRound = leader.ballot;
         log.accepted = leader.replica().accepted;
         follower.learn(leader.replica().decided);
-        log.hasData |= random.nextInt(log.isNew() ? 8 : 24) == 0;
+        log.hasData |= log.inherited != null || random.nextInt(log.isNew() ? 8 : 24) == 0;
         follower.follows = log.hasData && log.decided.timeline() > 0;
     }
 }

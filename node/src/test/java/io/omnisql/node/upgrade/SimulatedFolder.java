@@ -25,6 +25,12 @@ final class SimulatedFolder {
     /** The last write of the data that pg_upgrade has produced. */
     History.@Nullable Write converted;
 
+    /** Whether the source offers the difference between its old and new data. */
+    boolean hasDifference;
+
+    /** The last write of the new data that the partner has built. */
+    History.@Nullable Write fetched;
+
     /** Whether a sidecar still runs the programs of an interrupted conversion. */
     boolean isConverting;
 
@@ -40,7 +46,7 @@ final class SimulatedFolder {
         long acceptedRound;
         boolean hasData;
 
-        /** The data that the first primary of a new log begins with. */
+        /** The data that the first primary of a new log, or its partner, begins with. */
         History.@Nullable Write inherited;
 
         /** The checkpoint of a primary that has shut down cleanly and not run since. */
@@ -69,7 +75,7 @@ final class SimulatedFolder {
     }
 
     ControlFile control() {
-        History at = Objects.requireNonNullElse(current.shutdown, current.accepted);
+        History at = Objects.requireNonNullElse(current.shutdown, current.decided);
         boolean isClean = current.shutdown != null;
         return new ControlFile(
                 PostgresVersion.V17, 1, false, isClean, at.position(), at.timeline(), 0, 0, 0, 0, 0, true, Map.of());
@@ -83,12 +89,15 @@ final class SimulatedFolder {
     }
 
     void switchToNew(MemberState committed) {
+        boolean isPartner =
+                fetched != null && !Objects.requireNonNull(committed.oldLog()).hasData();
+        isReleased |= isPartner;
         previous = previous == null ? current : previous;
         current = new Replica(
                 committed.attempt().id(),
                 History.empty(
                         committed.index(), committed.attempt().configuration().id()));
-        current.inherited = converted;
+        current.inherited = isPartner ? fetched : converted;
         current.hasData = converted != null;
     }
 
@@ -103,6 +112,8 @@ final class SimulatedFolder {
         previous = null;
         isReleased = false;
         hasCopy = false;
+        hasDifference = false;
+        fetched = null;
     }
 
     /** Whether a rollback would leave this node with data and a log that have this write. */

@@ -75,6 +75,9 @@ final class SimulatedNode {
             replica().accepted = replica().accepted.checkpoint();
             replica().shutdown = replica().accepted;
             cluster.replicate(this);
+            if (ballot > 0 && cluster.random.nextInt(4) > 0) {
+                cluster.replicate(this); // The followers learn of its decision.
+            }
         }
         isRunning = false;
         depose();

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -38,6 +39,9 @@ final class SimulatedProcess implements NodeControl, Effects, Effects.Folder, Ef
 
     /** The members that have answered in the step that has made the last decision, with this one. */
     final Set<SimulatedNode> answered = new HashSet<>();
+
+    /** Whether one of them had old data when it answered. */
+    boolean hasHeardOfOldData;
 
     private boolean isAsked;
     private boolean isStoring;
@@ -76,6 +80,7 @@ final class SimulatedProcess implements NodeControl, Effects, Effects.Folder, Ef
             requireAlive();
             if (!isStoring) {
                 answered.clear();
+                hasHeardOfOldData = false;
             }
             answered.add(node);
             long millis = machine.step().toMillis();
@@ -204,6 +209,7 @@ final class SimulatedProcess implements NodeControl, Effects, Effects.Folder, Ef
                 cluster.membership(node.replica().decided.configurationId()),
                 node.isPrimary,
                 node.follows,
+                node.replica().decided.position(),
                 0,
                 node == cluster.reader && !cluster.peersOf(node).isEmpty(),
                 Optional.of(backups)));
@@ -222,6 +228,7 @@ final class SimulatedProcess implements NodeControl, Effects, Effects.Folder, Ef
             return Optional.empty();
         }
         Optional<Question.Answer> answer = answerOf(other, question);
+        hasHeardOfOldData |= answer.isPresent() && other.folder.hasOldData();
         if (cluster.faults.strikes(Fault.MESSAGES, 5)) {
             pass(cluster.random.nextInt(2_000));
         }
@@ -271,7 +278,30 @@ final class SimulatedProcess implements NodeControl, Effects, Effects.Folder, Ef
     public boolean complete(MemberState state) throws IOException {
         changePaused("completes the new data", () -> files.isConverting = true);
         files.isConverting = false;
+        files.hasDifference |= cluster.scenario.seed() % 7 < 2; // An earlier upgrade has left its marks.
         return cluster.scenario.seed() % 2 == 0;
+    }
+
+    @Override
+    public boolean fetchDifference(MemberState state) {
+        SimulatedNode source = cluster.members.get((int) state.attempt().source() - 1);
+        History.Write converted = source.folder.converted;
+        if (!source.folder.hasDifference
+                || source.process == null
+                || source.side != node.side
+                || !state.attempt()
+                        .equals(Objects.requireNonNull(source.folder.state).attempt())) {
+            return false;
+        }
+        require(
+                node.replica().hasData
+                        && node.replica().decided.lastWrite() == converted
+                        && node.replica().decided.position() == node.replica().accepted.position(),
+                "a follower links files that differ from the source's");
+        pass(cluster.faults.strikes(Fault.STALL, 30) ? cluster.faults.duration() : 300);
+        files.fetched = converted;
+        cluster.scheduler.trace(node, "has fetched the difference");
+        return true;
     }
 
     @Override
@@ -338,6 +368,11 @@ final class SimulatedProcess implements NodeControl, Effects, Effects.Folder, Ef
     public Log openLog() throws IOException {
         faultPoint();
         return this;
+    }
+
+    @Override
+    public void markSharedData() throws IOException {
+        changePaused("marks its data", () -> files.hasDifference = cluster.scenario.seed() % 5 > 0);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.omnisql.node.cluster.transport;
 
 import io.omnisql.node.cluster.transport.MutualAuthentication.NotAuthenticatedException;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
@@ -48,13 +49,23 @@ final class AcceptedHandshake implements PeerSocket.Events {
         } else if (kind == FrameKind.DISCOVERY) {
             byte[] request = verified(kind, payload).getBytes();
             isServed = true;
-            answer(kind, Buffer.buffer(handlers.discovery().answer(request)));
+            Future.fromCompletionStage(handlers.discovery().answerLater(request), Vertx.currentContext())
+                    .onSuccess(this::answerDiscovery)
+                    .onFailure(failure -> socket.close(String.valueOf(failure.getMessage())));
         } else if (kind == FrameKind.HELLO) {
             handlers.hellos().received(this, verified(kind, payload));
         } else if (kind == FrameKind.GATEWAY) {
             handlers.gateways().received(this, verified(kind, payload));
         } else {
             throw new Handshake.UnknownProtocolException("no hello");
+        }
+    }
+
+    private void answerDiscovery(byte[] response) {
+        try {
+            answer(FrameKind.DISCOVERY, Buffer.buffer(response));
+        } catch (NotAuthenticatedException e) {
+            socket.close(String.valueOf(e.getMessage()));
         }
     }
 

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 public final class DiscoveryService implements AutoCloseable {
     /** Maximum length of a request and of a response. */
     public static final int BYTES_MAX = 32 << 10;
+
+    /** Maximum length of a response that {@link Handler#answerLater} gives. */
+    public static final int LATE_BYTES_MAX = 1 << 20;
 
     private static final Duration STOP_MAX = Duration.ofSeconds(10);
 
@@ -32,6 +37,11 @@ public final class DiscoveryService implements AutoCloseable {
     public interface Handler {
         /** Returns the response, of at most {@link #BYTES_MAX} bytes. Throws when the request is malformed. */
         byte[] answer(byte[] request) throws IOException;
+
+        /** What the port calls. Override it for responses that need the disk. A failure closes the connection. */
+        default CompletionStage<byte[]> answerLater(byte[] request) throws IOException {
+            return CompletableFuture.completedFuture(answer(request));
+        }
     }
 
     /** Creates a service that only sends requests until {@link #listen}. */
@@ -80,6 +90,7 @@ public final class DiscoveryService implements AutoCloseable {
                     .compose(socket -> {
                         var handshake = new DialledHandshake(
                                 vertx, socket, settings, FrameKind.DISCOVERY, Buffer.buffer(request));
+                        handshake.socket().allowFirstFrame(LATE_BYTES_MAX);
                         return handshake
                                 .answer()
                                 .onSuccess(ignored -> handshake.socket().close("answered"));

@@ -66,6 +66,11 @@ final class PeerSocket {
         return sender;
     }
 
+    /** Raises the limit of the handshake's payload. Only for a connection that this node has dialled. */
+    void allowFirstFrame(int bytes) {
+        parser.widen(bytes + MutualAuthentication.PROOF_BYTES, bytes + MutualAuthentication.PROOF_BYTES);
+    }
+
     /** Ends the handshake. Frames may now be as large as the settings allow, and the time limit counts from the last byte. */
     void establish(Traffic.Tally counts, Events link) {
         events = link;

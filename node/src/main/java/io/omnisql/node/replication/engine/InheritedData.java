@@ -27,4 +27,11 @@ public final class InheritedData {
         files.forbidInitdb();
         files.write(hasThem ? Copy.own(Timeline.newCreator(self, new SecureRandom()), LogPoint.ORIGIN) : Copy.MISSING);
     }
+
+    /** Records durably that this node has a copy of the data with which another one begins the log. */
+    public static void recordCopy(Path dataFolder) throws IOException {
+        var files = new StateFiles(dataFolder);
+        files.forbidInitdb();
+        files.write(Copy.FOREIGN);
+    }
 }

@@ -22,7 +22,7 @@ public record Copy(
     /** Data with decided WAL only. */
     public static final Copy STANDBY = new Copy(Kind.STANDBY, null, null);
 
-    /** Data from a snapshot or a rewind. */
+    /** Data from a snapshot, a rewind or a major upgrade. */
     public static final Copy FOREIGN = new Copy(Kind.FOREIGN, null, null);
 
     /** The kinds of copies. */
@@ -63,8 +63,10 @@ public record Copy(
         return creator == null ? kind == Kind.FOREIGN : point.hasTimelineOf(creator);
     }
 
-    /** Whether a node with these data may run the primary. Any node may create the data of a new cluster. */
+    /** Whether a node with these data may run the primary. Any node may create the data of a new cluster, unless another has. */
     public boolean mayLead(LogPoint point) {
-        return kind == Kind.STANDBY || mayContinue(point) || (point.timelines().isEmpty() && kind != Kind.AWAITED);
+        return kind == Kind.STANDBY
+                || mayContinue(point)
+                || (point.timelines().isEmpty() && kind != Kind.AWAITED && kind != Kind.FOREIGN);
     }
 }

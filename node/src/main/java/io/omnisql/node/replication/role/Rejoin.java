@@ -59,13 +59,22 @@ final class Rejoin {
             }
             case FOREIGN -> {
                 switch (point.covers(database.walEnd())) {
-                    case DECIDED -> becomeStandby(point);
+                    case DECIDED -> followIfContinued(point);
                     case DIVERGED -> giveUp(Discard.UNDECIDED_WAL, "its source was deposed before its end was decided");
                     case PENDING -> {}
                 }
             }
             case OWN -> rejoinAsFormerPrimary(copy, point, status);
             case STANDBY -> {}
+        }
+    }
+
+    /** The log begins later than the data of a major upgrade if its first primary has crashed before it streamed. */
+    private void followIfContinued(LogPoint point) throws IOException {
+        if (database.walEnd().position() < point.timelines().getFirst().start()) {
+            giveUp(Discard.LOG_TRIMMED, "it needs WAL from before the start of the log");
+        } else {
+            becomeStandby(point);
         }
     }
 

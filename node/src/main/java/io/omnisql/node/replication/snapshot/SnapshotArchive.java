@@ -14,7 +14,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /** Unpacks a snapshot. It accepts only plain files and folders below the target. */
-final class SnapshotArchive {
+public final class SnapshotArchive {
     private static final int WRITE_BYTES = 256 << 10;
 
     /** A large file passes through the page cache in such steps, so that it reuses the same memory and displaces nothing. */
@@ -25,7 +25,7 @@ final class SnapshotArchive {
     private SnapshotArchive() {}
 
     /** Does not close the stream. Calls {@code walBegins} at each segment of the WAL, which follows all other files. */
-    static void extract(InputStream archive, Path target, Runnable walBegins) throws IOException {
+    public static void extract(InputStream archive, Path target, Runnable walBegins) throws IOException {
         var tar = new TarArchiveInputStream(archive);
         var buffer = new byte[WRITE_BYTES];
         for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
