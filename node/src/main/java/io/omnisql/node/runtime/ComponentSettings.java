@@ -7,6 +7,7 @@ import io.omnisql.node.backup.BackupSettings;
 import io.omnisql.node.cluster.transport.TransportSettings;
 import io.omnisql.node.log.replica.TrimPolicy;
 import io.omnisql.node.replication.damage.CheckSettings;
+import io.omnisql.node.replication.prewarm.Prewarmer;
 import io.omnisql.node.replication.snapshot.SnapshotSource;
 import io.omnisql.node.runtime.settings.Limits;
 import io.omnisql.node.runtime.settings.NodeConfig;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param postgresParameters PostgreSQL's own settings
  * @param trimPolicy which entries the log keeps
  * @param snapshotRateKib maximum rate at which a snapshot is taken and sent, in KiB/s
+ * @param prewarmRateKib maximum rate at which a follower reads the pages that the leader has cached, in KiB/s
  * @param checks the pace of the checks for damage
  * @param backup empty if backups are off
  * @param timing of the protocol
@@ -41,6 +43,7 @@ record ComponentSettings(
         Map<String, String> postgresParameters,
         TrimPolicy trimPolicy,
         int snapshotRateKib,
+        int prewarmRateKib,
         CheckSettings checks,
         Optional<Policy> backup,
         NodeConfig.Timing timing,
@@ -70,6 +73,7 @@ record ComponentSettings(
                 checkedParameters(config, config.postgres().parameters()),
                 trimPolicy(config.log()),
                 SnapshotSource.checkedRate(config.snapshot().rateKib()),
+                Prewarmer.checkedRate(config.prewarm().rateKib()),
                 new CheckSettings(config.verify().period(), config.verify().rateKib()),
                 BackupSettings.of(config.backup()),
                 checked(config.timing()),

@@ -31,6 +31,7 @@ import io.omnisql.node.replication.engine.Bootstrap;
 import io.omnisql.node.replication.engine.LimitCalls;
 import io.omnisql.node.replication.engine.Replicator;
 import io.omnisql.node.replication.engine.StoredReplication;
+import io.omnisql.node.replication.prewarm.Prewarmer;
 import io.omnisql.node.runtime.settings.ClusterSettings;
 import io.omnisql.node.runtime.settings.Limits;
 import io.omnisql.node.runtime.settings.NodeConfig;
@@ -305,9 +306,12 @@ final class NodeRuntime implements AutoCloseable {
                 () -> replicator.primary() != null || replicator.standby() != null,
                 closing(new Periodic()));
         built.backups.ifPresent(backups -> closing(backups).start());
-        PeerCalls.Handler calls = LimitCalls.answering(
+        var prewarmer =
+                new Prewarmer(replicator, transport, built.postgres.files().data());
+        prewarmer.start(closing(new Periodic()), settings.prewarmRateKib());
+        PeerCalls.Handler calls = prewarmer.answering(LimitCalls.answering(
                 built.postgres.limits(),
-                replicator.damage().answering(parts.console().answering(built)));
+                replicator.damage().answering(parts.console().answering(built))));
         components = built;
         transport.start(
                 cluster.directory(built.configuration.current()),

@@ -60,6 +60,9 @@ public interface NodeConfig {
     /** Snapshots for nodes that need entries which the log no longer holds. */
     Snapshot snapshot();
 
+    /** How a follower caches the pages that the leader has cached. */
+    Prewarm prewarm();
+
     /** The background checks of this node's copy of the database. */
     Verify verify();
 
@@ -291,6 +294,13 @@ public interface NodeConfig {
     interface Snapshot {
         /** Maximum rate at which a snapshot is taken and sent, in KiB/s; 0 for no limit. */
         @WithDefault("102400")
+        int rateKib();
+    }
+
+    /** The cache of a follower. */
+    interface Prewarm {
+        /** Maximum rate at which it reads the leader's cached pages from its own disk, in KiB/s; 0 turns that off. */
+        @WithDefault("8192")
         int rateKib();
     }
 

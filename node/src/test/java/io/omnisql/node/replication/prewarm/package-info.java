@@ -1,0 +1,3 @@
+/** Tests of how a follower caches the leader's pages. */
+@org.jspecify.annotations.NullMarked
+package io.omnisql.node.replication.prewarm;
