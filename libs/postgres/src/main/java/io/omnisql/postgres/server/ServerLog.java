@@ -42,8 +42,16 @@ public final class ServerLog implements AutoCloseable {
     /** Only a full pipe tears messages. But an event loop may have to parse all that it holds. */
     private static final int PIPE_BYTES = 512 << 10;
 
+    private static final int PAGE_BYTES = 4_096;
+
     /** After so many bytes in one read, a process may be waiting for room in the pipe. */
     private static final int BUSY_BYTES = 16 << 10;
+
+    /**
+     * At a full pipe, a signal can end the write of a long warning before its words, and the rest is never written. So a read of this
+     * size counts as the warning. A full pipe holds about half its room or more, and two reads may share that.
+     */
+    private final int doubtfulBytesMin;
 
     private final RandomAccessFile pipe;
     private final FileInputStream in;
@@ -78,7 +86,9 @@ public final class ServerLog implements AutoCloseable {
     private ServerLog(Path pipePath, Sink sink, LogParameters parameters) throws IOException {
         this.pipe = Posix.openPipe(pipePath);
         this.in = new FileInputStream(pipe.getFD());
-        this.parser = new LogParser(Posix.enlargePipe(pipePath, PIPE_BYTES), this::accept);
+        int room = Posix.enlargePipe(pipePath, PIPE_BYTES);
+        this.doubtfulBytesMin = room / 4 - PAGE_BYTES;
+        this.parser = new LogParser(room, this::accept);
         this.sink = sink;
         this.parameters = parameters;
         clients.configure(parameters.chosen());
@@ -118,7 +128,8 @@ public final class ServerLog implements AutoCloseable {
         try {
             var bytes = new byte[in.available()];
             text = new String(bytes, 0, in.readNBytes(bytes, 0, bytes.length), StandardCharsets.ISO_8859_1);
-            waitsCutShort = waitsCutShort + (!text.isEmpty() && cancelledWaits.read(text) ? 1 : 0);
+            boolean counts = !text.isEmpty() && (cancelledWaits.read(text) || text.length() >= doubtfulBytesMin);
+            waitsCutShort = waitsCutShort + (counts ? 1 : 0);
         } finally {
             isReading = false;
         }

@@ -46,7 +46,29 @@ class ServerLogTest {
 
             assertThat(log.crashReport().suspects(7, Duration.ZERO, false)).isTrue();
             assertThat(log.endCause()).contains("signal 9");
-            disk.release(2);
+            disk.release(1_000);
+        }
+    }
+
+    /** At a full pipe, a signal ends a long write after its first bytes, and PostgreSQL never writes the rest. */
+    @Test
+    void fullPipeCountsAsACancelledWait(@TempDir Path folder) throws Exception {
+        Path pipe = folder.resolve("pipe");
+        var disk = new Semaphore(0);
+        try (ServerLog log = start(pipe, (_, _) -> disk.acquireUninterruptibly())) {
+            Files.writeString(pipe, LINE);
+            await().atMost(WAIT_MAX).until(disk::hasQueuedThreads);
+            long before = log.waitsCutShort();
+            // Each takes a page of its own, so a pipe is full with little more than half its room.
+            String halfPage = TestLog.part(7, "LOG", "x".repeat(2_048)).substring(0, 2_048) + "\n";
+            String warning = TestLog.part(8, "WARNING", "canceling wait for synchronous replication");
+
+            Files.writeString(pipe, halfPage.repeat(Posix.enlargePipe(pipe, 512 << 10) / 4_096));
+            Files.writeString(pipe, warning.substring(0, 100));
+
+            long after = log.waitsCutShort();
+            disk.release(1_000);
+            assertThat(after).isGreaterThan(before);
         }
     }
 
