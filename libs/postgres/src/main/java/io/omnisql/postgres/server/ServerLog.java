@@ -39,6 +39,9 @@ public final class ServerLog implements AutoCloseable {
     private static final Duration WARNING_PAUSE = Duration.ofSeconds(10);
     private static final int UNWRITTEN_BYTES_MAX = 8 << 20;
 
+    /** Lines are written when they reach this size, because JSON can be six times as long as its message. */
+    private static final int WRITE_BYTES = 256 << 10;
+
     /** Only a full pipe tears messages. But an event loop may have to parse all that it holds. */
     private static final int PIPE_BYTES = 512 << 10;
 
@@ -222,7 +225,16 @@ public final class ServerLog implements AutoCloseable {
         LogFilter filter = current.filter(clients);
         LogFormat format = current.format();
         var lines = new ByteArrayOutputStream();
-        messages.forEach(message -> filter.apply(message).map(format::lines).ifPresent(lines::writeBytes));
+        for (LogMessage message : messages) {
+            filter.apply(message).map(format::lines).ifPresent(lines::writeBytes);
+            if (lines.size() >= WRITE_BYTES) {
+                flush(lines, format);
+            }
+        }
+        flush(lines, format);
+    }
+
+    private void flush(ByteArrayOutputStream lines, LogFormat format) {
         try {
             if (lines.size() > 0) {
                 sink.write(lines.toByteArray(), format);
@@ -230,6 +242,7 @@ public final class ServerLog implements AutoCloseable {
         } catch (IOException fullDisk) {
             LOG.debugf("Lines of PostgreSQL's log are lost: cause=%s", fullDisk.getMessage());
         }
+        lines.reset();
     }
 
     private Duration pause() throws IOException {

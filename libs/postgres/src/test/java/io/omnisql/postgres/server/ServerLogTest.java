@@ -10,7 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +72,29 @@ class ServerLogTest {
             disk.release(1_000);
             assertThat(after).isGreaterThan(before);
         }
+    }
+
+    @Test
+    void backlogIsWrittenInPiecesAlthoughJsonEnlargesIt(@TempDir Path folder) throws Exception {
+        Path pipe = folder.resolve("pipe");
+        var disk = new Semaphore(0);
+        List<Integer> sizes = new CopyOnWriteArrayList<>();
+        try (ServerLog log = start(pipe, (lines, _) -> {
+            disk.acquireUninterruptibly();
+            sizes.add(lines.length);
+        })) {
+            log.configure(new LogParameters(Map.of("log_destination", "jsonlog"), true));
+            Files.writeString(pipe, LINE);
+            await().atMost(WAIT_MAX).until(disk::hasQueuedThreads);
+            for (int i = 0; i < 100; i++) {
+                Files.writeString(pipe, TestLog.part(7, "ERROR", "\1".repeat(10_000)));
+                long _ = log.waitsCutShort();
+            }
+            disk.release(1_000);
+        }
+
+        assertThat(sizes).allMatch(size -> size < 1 << 20);
+        assertThat(sizes.stream().mapToInt(size -> size).sum()).isGreaterThan(6_000_000);
     }
 
     @Test
