@@ -34,10 +34,15 @@ public final class Secrets {
     /** The routers bind tokens and clients' statements to statements on their own schema. */
     private static final Pattern OWN_SCHEMA = Pattern.compile("\\bomnisql(?:_shard)?\\.");
 
+    /** Libraries log the token of a commit in their own formats, always after its statement. */
+    private static final Pattern FROM_DECISION =
+            Pattern.compile("(?s)(INSERT INTO omnisql\\.decision \\(id, token\\)).++");
+
     private static final Pattern QUOTED_VALUES =
             Pattern.compile("(?s)(\\b[Pp]arameters: (?=\\$1 = )|portal .{0,80}parameter \\$\\d+ = | at or near ).++");
     private static final Pattern BEFORE_STATEMENT =
             Pattern.compile("(?s)(?:duration: \\S+ ms  )?(?:statement|(?:parse|bind|execute) .{0,200}?): ");
+    private static final Pattern BEFORE_PLAN = Pattern.compile("duration: \\S+ ms  plan:\n");
     private static final Pattern SIDE_OF_DEADLOCK = Pattern.compile("(?=\nProcess \\d+: )");
 
     private Secrets() {}
@@ -45,7 +50,7 @@ public final class Secrets {
     static LogMessage removedFrom(LogMessage message) {
         boolean hasPassword = message.parts().stream().anyMatch(part -> mentionsPassword(part.text()));
         boolean hasHarmlessValues = !hasPassword
-                && message.parts().stream().anyMatch(part -> startOfStatement(part) >= 0)
+                && message.parts().stream().anyMatch(Secrets::hasStatement)
                 && message.parts().stream().noneMatch(Secrets::isOwnStatement);
         return message.map(part -> {
             String text = part.text();
@@ -63,12 +68,18 @@ public final class Secrets {
         return withoutKnownForms(SIDE_OF_DEADLOCK
                 .splitAsStream(text)
                 .map(side -> mentionsPassword(side) ? masked(FROM_FIRST_VALUE, side, " ") : side)
+                .map(side -> masked(FROM_DECISION, side, " "))
                 .collect(Collectors.joining()));
     }
 
     private static boolean mentionsPassword(String text) {
         return BEFORE_VALUE.matcher(text).find()
                 || (ABOUT_ROLE.matcher(text).find() && NEXT_WORD.matcher(text).find());
+    }
+
+    /** A plan of auto_explain begins with its statement. */
+    private static boolean hasStatement(Part part) {
+        return startOfStatement(part) >= 0 || BEFORE_PLAN.matcher(part.text()).lookingAt();
     }
 
     private static boolean isOwnStatement(Part part) {

@@ -63,6 +63,29 @@ class SecretsTest {
     }
 
     @Test
+    void planStaysAfterItsBoundValues() {
+        String plan = "duration: 1.0 ms  plan:\nQuery Text: SELECT $1\nQuery Parameters: $1 = 'b'\nResult";
+
+        assertThat(texts(part(1, "LOG", plan))).containsExactly(plan);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "duration: 1.0 ms  plan:\nQuery Text: %s\nQuery Parameters: $1 = 'a', $2 = 'secret'",
+                "duration: 1.0 ms  plan:\n{\"Query Text\": \"%s\", \"Query Parameters\": \"$2 = 'secret'\"}",
+                "AUDIT: SESSION,1,1,WRITE,INSERT,,,\"%s\",\"a,secret\""
+            })
+    void librariesLogNoTokenOfARouter(String message) {
+        String decision = "INSERT INTO omnisql.decision (id, token) VALUES ($1, $2)";
+
+        assertThat(texts(part(1, "LOG", message.formatted(decision))))
+                .singleElement()
+                .asString()
+                .doesNotContain("secret");
+    }
+
+    @Test
     void mentionOfAPasswordHidesNeitherItsStatementNorTheOtherSideOfADeadlock() {
         assertThat(texts(part(1, "LOG", "statement: /* password ' */ DROP TABLE a; SELECT 'b'")))
                 .containsExactly("statement:  DROP TABLE a; SELECT '********'");
