@@ -31,6 +31,10 @@ public final class Secrets {
             Pattern.compile("(" + KEYWORD + "\\s*+)(?!(?i)null\\b)(?:\"[^\"]*+)?[^\\s;,)]++");
     private static final Pattern FROM_FIRST_VALUE = Pattern.compile("(?s)(" + KEYWORD + "|(?=['$])).++");
 
+    /** libpq quotes the piece of a connection string that it cannot parse, which is often a password with a space or a percent sign. */
+    private static final Pattern UNPARSED_PIECE = Pattern.compile(
+            "(?s)(percent-encoded (?:token|value): |unexpected spaces found in |missing \"=\" after )\".++");
+
     /** The routers bind tokens and clients' statements to statements on their own schema. */
     private static final Pattern OWN_SCHEMA = Pattern.compile("\\bomnisql(?:_shard)?\\.");
 
@@ -69,6 +73,7 @@ public final class Secrets {
                 .splitAsStream(text)
                 .map(side -> mentionsPassword(side) ? masked(FROM_FIRST_VALUE, side, " ") : side)
                 .map(side -> masked(FROM_DECISION, side, " "))
+                .map(side -> masked(UNPARSED_PIECE, side, ""))
                 .collect(Collectors.joining()));
     }
 

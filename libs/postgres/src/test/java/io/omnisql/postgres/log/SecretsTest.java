@@ -62,6 +62,21 @@ class SecretsTest {
                 .containsExactly("execute a: " + sql, "Parameters: $1 = 'b'");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "invalid connection string syntax: invalid percent-encoded token: \"50%secret\"",
+                "forbidden value %00 in percent-encoded value: \"%00secret\"",
+                "unexpected spaces found in \"my secret\", use percent-encoded spaces (%20) instead",
+                "missing \"=\" after \"secret\" in connection info string"
+            })
+    void objectionToAConnectionStringQuotesNoPassword(String objection) {
+        assertThat(texts(part(1, "ERROR", objection)))
+                .singleElement()
+                .asString()
+                .doesNotContain("secret");
+    }
+
     @Test
     void planStaysAfterItsBoundValues() {
         String plan = "duration: 1.0 ms  plan:\nQuery Text: SELECT $1\nQuery Parameters: $1 = 'b'\nResult";
