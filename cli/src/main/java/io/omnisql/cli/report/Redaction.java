@@ -15,8 +15,10 @@ final class Redaction {
     private static final List<Pattern> RULES = Stream.of(
                     // PostgreSQL's lines with statements or values. It indents their further lines with a tab.
                     "(?d)((?:STATEMENT|DETAIL|HINT|CONTEXT|QUERY): {2}|\\b(?:statement|plan|(?:execute|parse|bind) \\S{1,80}):\\s).*+(?:\\n\\t.*+)*+",
+                    // What the node runs in a client's session, such as a copy of its PREPARE.
+                    "(?d)((?:LOG: {2}(?:\\w{5}: )?|\"message\":\")node(?: \\(\\S{1,20} ms\\))?: ).*+(?:\\n\\t.*+)*+",
                     // The same in its JSON lines.
-                    "(\"(?:statement|detail|hint|context|internal_query)\":\")(?:[^\"\\\\]++|\\\\.)*+",
+                    "(\"(?:statement|detail|hint|context|internal_query)\":\"|\\bplan:(?=\\\\n))(?:[^\"\\\\]++|\\\\.)*+",
                     "(?d)(at or near |invalid input [^:\\n]{0,80}: )\\\\?\".*+(?:\\n\\t.*+)*+",
                     "(?s)(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----).*?(?:-----END [A-Z ]{0,20}PRIVATE KEY-----|\\z)",
                     "(?i)(\\bpassword\\s+)(?:E?'|\\$\\w*\\$).*",
@@ -43,7 +45,7 @@ final class Redaction {
 
     String apply(String text) {
         // The end of a log may begin within a statement.
-        String result = text.replaceFirst("\\A(?:\\t.*+\\n?)++", "");
+        String result = text.replaceFirst("(?d)\\A(?:\\t.*+\\n?)++", "");
         for (String secret : secrets) {
             result = result.replace(secret, MASK);
         }
