@@ -128,6 +128,7 @@ metadata:
     uid: "6f1c2a5e-0000-4000-8000-000000000001"
 data:
   node.properties: |
+    omnisql.gateway.members=orders-0.orders-peers.demo.svc:7000,orders-1.orders-peers.demo.svc:7000,orders-2.orders-peers.demo.svc:7000
     omnisql.peer.tls-configuration-name=cluster
     omnisql.postgres.parameters.max_connections=500
     omnisql.sql.default-read-level=leader
@@ -290,8 +291,6 @@ spec:
       - env:
         - name: "SMALLRYE_CONFIG_LOCATIONS"
           value: "/etc/omnisql/node.properties"
-        - name: "OMNISQL_GATEWAY_MEMBERS"
-          value: "orders-0.orders-peers.demo.svc:7000,orders-1.orders-peers.demo.svc:7000,orders-2.orders-peers.demo.svc:7000,orders-3.orders-peers.demo.svc:7000,orders-4.orders-peers.demo.svc:7000"
         - name: "OMNISQL_GATEWAY_STOP_TIMEOUT"
           value: "1800s"
         - name: "OMNISQL_NODE_STOP_DELAY"

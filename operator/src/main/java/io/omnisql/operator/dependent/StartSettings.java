@@ -2,6 +2,7 @@ package io.omnisql.operator.dependent;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.omnisql.operator.dependent.gateway.GatewayObjects;
 import io.omnisql.operator.dependent.node.FenceContainer;
 import io.omnisql.operator.dependent.node.NodeConfigMap;
 import io.omnisql.operator.dependent.node.ReaderConfigMap;
@@ -21,6 +22,7 @@ public final class StartSettings {
             NodeConfigMap.MEMBERS,
             NodeConfigMap.NONCE,
             ReaderConfigMap.MEMBERS,
+            GatewayObjects.MEMBERS,
             RouterConfigMap.AUTOMATIC,
             RouterConfigMap.GROUPS,
             RouterConfigMap.RETIRED_GROUPS);

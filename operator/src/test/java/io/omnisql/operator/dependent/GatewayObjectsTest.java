@@ -2,6 +2,7 @@ package io.omnisql.operator.dependent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -47,6 +48,13 @@ class GatewayObjectsTest {
                 .collect(Collectors.joining());
     }
 
+    private static ConfigMap settings(String fields) {
+        return (ConfigMap) objects("gateway: {}, " + fields).stream()
+                .filter(object -> object instanceof ConfigMap && ClusterObjects.isForGateways(object))
+                .findFirst()
+                .orElseThrow();
+    }
+
     /** The file has only the objects that differ from those without gateways. So it also shows that no member restarts. */
     @Test
     void gatewaysAddAndChangeTheExpectedObjects() {
@@ -75,6 +83,14 @@ class GatewayObjectsTest {
             })
     void changeOfTheMembersRestartsNoGateway(String change) {
         assertThat(deployment(change)).isEqualTo(deployment("replicas: 3"));
+    }
+
+    @Test
+    void gatewaysDialOnlyMembersThatExist() {
+        assertThat(gatewayObjects("replicas: 3")).contains("orders-2.").doesNotContain("orders-3.");
+        assertThat(gatewayObjects("replicas: 7")).contains("orders-6.");
+        assertThat(StartSettings.differ(settings("replicas: 7"), settings("replicas: 3")))
+                .isFalse();
     }
 
     @Test

@@ -26,9 +26,6 @@ import java.util.List;
 
 /** The Deployment of the gateways. Its pod template must not depend on the number, the image or the parameters of the members. */
 final class GatewayDeployment {
-    /** Every quorum of up to nine members has one of the first five, and a gateway learns the others from it. */
-    private static final int FIRST_MEMBERS = 5;
-
     /** A pod that ends gets new connections until it has left the Service. */
     private static final long STOP_DELAY_SECONDS = 5;
 
@@ -101,7 +98,6 @@ final class GatewayDeployment {
         var logging = desired.spec().logging();
         var environment = new ArrayList<>(List.of(
                 env("SMALLRYE_CONFIG_LOCATIONS", SETTINGS_FOLDER + "/" + NodeConfigMap.FILE),
-                env("OMNISQL_GATEWAY_MEMBERS", NodeConfigMap.addresses(desired.names(), FIRST_MEMBERS)),
                 env("OMNISQL_GATEWAY_STOP_TIMEOUT", spec.stopTimeoutSeconds() + "s"),
                 env("OMNISQL_NODE_STOP_DELAY", STOP_DELAY_SECONDS + "s"),
                 env("OMNISQL_INSECURE", Boolean.toString(!desired.encrypted())),

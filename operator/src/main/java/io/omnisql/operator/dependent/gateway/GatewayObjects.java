@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The objects that only gateways need, in the order in which they must be created. */
 public final class GatewayObjects {
+    /** Setting with the addresses of the members. It is not in the digest, because a running gateway learns of new members. */
+    public static final String MEMBERS = "omnisql.gateway.members";
+
     private GatewayObjects() {}
 
     /** The objects that must exist. Gateways that stop still need their network policy and their login rules. */
@@ -49,8 +52,12 @@ public final class GatewayObjects {
         return settings;
     }
 
+    /** It names no member that is not wanted and has no pod, because a gateway dials each address for as long as it runs. */
     private static ConfigMap configMap(DesiredState desired, Map<String, String> settings) {
-        var files = new TreeMap<>(Map.of(NodeConfigMap.FILE, SettingsText.of(settings)));
+        var all = new TreeMap<>(settings);
+        int members = Math.max(desired.spec().replicas(), desired.pods());
+        all.put(MEMBERS, NodeConfigMap.addresses(desired.names(), members));
+        var files = new TreeMap<>(Map.of(NodeConfigMap.FILE, SettingsText.of(all)));
         HbaEntry.of(desired).ifPresent(rules -> files.put(rules.name(), rules.text()));
         return new ConfigMapBuilder()
                 .withMetadata(desired.ofGateways())
