@@ -97,6 +97,22 @@ class GatewaysTest {
     }
 
     @Test
+    void correctedImageOfTheMembersReachesOnlyGatewaysThatNeverBecameReady() {
+        apply("gateway: {}, images: {node: wrong}");
+        reportReady(0);
+
+        apply("gateway: {}, images: {node: right}");
+        operator.awaitStatus(status -> new Gateway(2, 0, "right").equals(status.gateway()));
+
+        MergePatch.apply(deployment().subresource("status"), """
+                {"status": {"conditions": [{"type": "Progressing", "status": "True", "reason": "NewReplicaSetAvailable"}]}}""");
+        apply("gateway: {}, images: {node: next}");
+        operator.awaitStatus(status -> status.condition(Condition.GATEWAYS_READY)
+                .filter(condition -> condition.message().contains("set gateway.image to next"))
+                .isPresent());
+    }
+
+    @Test
     void foreignObjectWithTheNameOfTheGatewaysStopsOnlyThem() {
         client.resource(new ConfigMapBuilder()
                         .withNewMetadata()

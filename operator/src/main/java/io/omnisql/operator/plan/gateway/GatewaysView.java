@@ -24,8 +24,9 @@ public record GatewaysView(
      *
      * @param ready number of ready pods that are not terminating
      * @param upToDate its controller has processed the newest spec, and all those pods are of the newest template
+     * @param wasAvailable all pods of its last rollout have been ready, although they may not be now
      */
-    public record Deployment(String image, int ready, boolean upToDate) {}
+    public record Deployment(String image, int ready, boolean upToDate, boolean wasAvailable) {}
 
     /** Number in the spec. */
     int specified() {
@@ -47,11 +48,17 @@ public record GatewaysView(
         return wanted() > 0 || pods > 0;
     }
 
-    /** The image in the spec, or else the one that the gateways have, so that an update of the members does not restart them. */
+    /**
+     * The image in the spec, or else the one that the gateways have, so that an update of the members does not restart them. Gateways that
+     * have not become ready follow the members, because their image may be the cause.
+     */
     public String image() {
         return Optional.ofNullable(spec.gateway())
                 .map(GatewaySpec::image)
-                .orElse(deployment == null ? membersImage : deployment.image());
+                .or(() -> Optional.ofNullable(deployment)
+                        .filter(found -> found.ready() > 0 || found.wasAvailable())
+                        .map(Deployment::image))
+                .orElse(membersImage);
     }
 
     /** Whether the Deployment has the wanted image, and has replaced all pods. */

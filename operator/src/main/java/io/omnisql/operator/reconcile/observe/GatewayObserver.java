@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Observes the gateways of a cluster. */
 public final class GatewayObserver {
+    /** The reason of the condition Progressing from the end of one rollout until the next. Pods that fail later do not change it. */
+    private static final String ROLLED_OUT = "NewReplicaSetAvailable";
+
     private final KubernetesClient client;
     private final ReleaseImages images;
 
@@ -57,6 +60,7 @@ public final class GatewayObserver {
                 Objects.equals(
                                 status.getObservedGeneration(),
                                 deployment.getMetadata().getGeneration())
-                        && Objects.equals(status.getUpdatedReplicas(), status.getReplicas()));
+                        && Objects.equals(status.getUpdatedReplicas(), status.getReplicas()),
+                status.getConditions().stream().anyMatch(condition -> ROLLED_OUT.equals(condition.getReason())));
     }
 }
