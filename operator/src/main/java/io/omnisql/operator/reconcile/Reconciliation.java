@@ -2,6 +2,7 @@ package io.omnisql.operator.reconcile;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.omnisql.operator.api.OmniSqlCluster;
@@ -15,6 +16,7 @@ import io.omnisql.operator.dependent.network.MigrationNetworkPolicy;
 import io.omnisql.operator.dependent.network.ReadWriteFallback;
 import io.omnisql.operator.plan.backup.BackupReport;
 import io.omnisql.operator.plan.backup.StandbyPlan;
+import io.omnisql.operator.plan.gateway.GatewaysStatus;
 import io.omnisql.operator.plan.gateway.GatewaysView;
 import io.omnisql.operator.plan.migration.MigrationView;
 import io.omnisql.operator.plan.model.Action;
@@ -108,6 +110,17 @@ record Reconciliation(
                         && backups instanceof BackupReport.SecretUnusable(String why)
                 ? new Action.Await(Action.Subject.PODS, why)
                 : step;
+    }
+
+    /** How the gateways differ from their observation after these objects were applied. */
+    GatewaysStatus.Change gatewaysAfter(ObjectApplier.Applied applied) {
+        if (applied.misses(Deployment.class)
+                || applied.misses(Service.class, Names.of(cluster).cluster())) {
+            return GatewaysStatus.Change.REFUSED;
+        }
+        return applied.changes().stream().anyMatch(Deployment.class::isInstance)
+                ? GatewaysStatus.Change.APPLIED
+                : GatewaysStatus.Change.NONE;
     }
 
     private String claimSize(@Nullable StatefulSet podSet) {

@@ -39,7 +39,7 @@ record StatusStages(
         var status = withPrimary(ofMembers());
         status = MigrationStatus.in(status, observation.view(), planned.migration(), context);
         status = ReadersStatus.in(status, observation.view(), observation.readers(), context);
-        status = GatewaysStatus.in(status, planned.gateways(), context);
+        status = GatewaysStatus.in(status, planned.gateways(), outcome.gateways(), context);
         status = StandbyPlan.in(withRestore(status), planned.step(), observation.readinessOf(0), context);
         status = obstacles.in(status);
         status = new UpgradeProgress(planned.upgrade(), outcome.action(), context).in(status);

@@ -122,6 +122,7 @@ final class StepExecutor {
         return new StepOutcome(
                 action,
                 monitored,
+                planned.gatewaysAfter(applied),
                 objects,
                 applied.foreign(),
                 refusals.summary().orElse(null),

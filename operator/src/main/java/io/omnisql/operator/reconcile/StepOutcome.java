@@ -2,6 +2,7 @@ package io.omnisql.operator.reconcile;
 
 import io.omnisql.operator.api.OmniSqlClusterSpec;
 import io.omnisql.operator.api.OmniSqlClusterStatus;
+import io.omnisql.operator.plan.gateway.GatewaysStatus;
 import io.omnisql.operator.plan.model.Action;
 import io.omnisql.operator.plan.model.StatusContext;
 import io.omnisql.operator.plan.status.Monitoring;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 record StepOutcome(
         Action action,
         Monitoring monitoring,
+        GatewaysStatus.Change gateways,
         Reports objects,
         List<String> foreign,
         @Nullable FailureReport refusal,
@@ -32,6 +34,7 @@ record StepOutcome(
         return new StepOutcome(
                 action,
                 new Monitoring.NotWanted(),
+                GatewaysStatus.Change.NONE,
                 Reports.unknown(why),
                 foreign,
                 refusals.summary().orElse(null),

@@ -113,6 +113,20 @@ class GatewaysTest {
     }
 
     @Test
+    void gatewaysAreNotReadyWhileTheServiceCannotLeadToThem() {
+        apply("gateway: {}");
+        operator.awaitReason(Condition.GATEWAYS_READY, "GatewaysNotReady");
+        apply("gateway: {}, services: {client: {annotations: {'no key': x}}}");
+        operator.awaitReason(Condition.GATEWAYS_READY, "Refused");
+
+        reportReady(2);
+
+        var status = operator.awaitStatus(found -> new Gateway(2, 2, FIRST_IMAGE).equals(found.gateway()));
+        assertThat(status.holds(Condition.GATEWAYS_READY)).isFalse();
+        assertThat(selected()).isEqualTo("node");
+    }
+
+    @Test
     void foreignObjectWithTheNameOfTheGatewaysStopsOnlyThem() {
         client.resource(new ConfigMapBuilder()
                         .withNewMetadata()

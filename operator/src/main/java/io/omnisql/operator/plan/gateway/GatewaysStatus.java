@@ -10,14 +10,25 @@ import io.omnisql.operator.plan.model.StatusContext;
 public final class GatewaysStatus {
     private GatewaysStatus() {}
 
+    /** What the operator has done to the objects of the gateways since it observed them. */
+    public enum Change {
+        /** The observation still holds. */
+        NONE,
+        /** The Deployment has another spec now. */
+        APPLIED,
+        /** The Deployment, or the Service for clients, is not as wanted. */
+        REFUSED
+    }
+
     /** The status with the numbers and the condition of the gateways. */
-    public static OmniSqlClusterStatus in(OmniSqlClusterStatus status, GatewaysView gateways, StatusContext context) {
+    public static OmniSqlClusterStatus in(
+            OmniSqlClusterStatus status, GatewaysView gateways, Change change, StatusContext context) {
         if (gateways.specified() == 0 && gateways.pods() == 0) {
             return status;
         }
         int wanted = gateways.wanted();
         return status.withGateway(new Gateway(wanted, gateways.ready(), wanted == 0 ? null : gateways.image()))
-                .withCondition(wanted == 0 ? unwanted(gateways, context) : wanted(gateways, context));
+                .withCondition(wanted == 0 ? unwanted(gateways, context) : wanted(gateways, change, context));
     }
 
     private static Condition unwanted(GatewaysView gateways, StatusContext context) {
@@ -34,7 +45,14 @@ public final class GatewaysStatus {
                 : dated(context, Condition.FALSE, "Hibernating", "no gateway runs");
     }
 
-    private static Condition wanted(GatewaysView gateways, StatusContext context) {
+    private static Condition wanted(GatewaysView gateways, Change change, StatusContext context) {
+        if (change == Change.REFUSED) {
+            return dated(
+                    context,
+                    Condition.FALSE,
+                    "Refused",
+                    "Kubernetes refuses the Service or an object of the gateways; the condition Reconciled has the cause");
+        }
         int wanted = gateways.wanted();
         String message = "%d of %d gateways are ready".formatted(Math.min(gateways.ready(), wanted), wanted);
         if (gateways.ready() == 0) {
@@ -46,7 +64,7 @@ public final class GatewaysStatus {
         if (gateways.ready() < wanted) {
             return dated(context, Condition.FALSE, "GatewaysNotReady", message);
         }
-        return gateways.areUpToDate()
+        return gateways.areUpToDate() && change == Change.NONE
                 ? dated(context, Condition.TRUE, "AllGatewaysReady", message)
                 : dated(context, Condition.FALSE, "RollingOut", message);
     }

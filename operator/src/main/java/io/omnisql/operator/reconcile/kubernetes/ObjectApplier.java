@@ -59,12 +59,17 @@ public final class ObjectApplier {
     /**
      * The result of an apply.
      *
-     * @param changed at least one object was changed
+     * @param changes the objects that were created or changed
      * @param foreign kinds and names of foreign objects that have wanted names, except those of a former cluster of the same name
      * @param blocked no object was changed because of a conflict; if false, conflicts affect only the objects of read replicas or gateways
      * @param missed the wanted objects that were refused, or that need a refused one
      */
-    public record Applied(boolean changed, List<String> foreign, boolean blocked, List<HasMetadata> missed) {
+    public record Applied(List<HasMetadata> changes, List<String> foreign, boolean blocked, List<HasMetadata> missed) {
+        /** Whether at least one object was created or changed. */
+        public boolean changed() {
+            return !changes.isEmpty();
+        }
+
         /** Whether an object of this kind was not applied. */
         public boolean misses(Class<? extends HasMetadata> kind) {
             return missed.stream().anyMatch(kind::isInstance);
@@ -121,7 +126,7 @@ public final class ObjectApplier {
             }
         }
         if (blocked) {
-            return new Applied(false, foreign, true, List.of());
+            return new Applied(List.of(), foreign, true, List.of());
         }
         var free = new ArrayList<>(wanted);
         if (readersBlocked) {
@@ -152,7 +157,7 @@ public final class ObjectApplier {
         var prerequisites = new Prerequisites(Names.of(context.getPrimaryResource()));
         var changeable = wanted.stream().filter(unchanged.negate()).toList();
         List<HasMetadata> missed = new ArrayList<>(refusedFirstPolicies(changeable, context, refusals));
-        boolean changed = false;
+        List<HasMetadata> changes = new ArrayList<>();
         for (HasMetadata object : changeable) {
             if (missed.contains(object)) {
                 continue;
@@ -170,14 +175,14 @@ public final class ObjectApplier {
             var next = heldPods.isPresent() ? withOldStartSettings((ConfigMap) object) : object;
             if (found == null || isDue(next, found, context)) {
                 var stored = refusals.resultOf(() -> applyOne(next, found, context));
-                if (stored.isPresent()) {
-                    changed |= found == null || differ(stored.get(), found);
-                } else {
+                if (stored.isEmpty()) {
                     missed.add(object);
+                } else if (found == null || differ(stored.get(), found)) {
+                    changes.add(object);
                 }
             }
         }
-        return new Applied(changed, foreign, false, missed);
+        return new Applied(changes, foreign, false, missed);
     }
 
     /** All wanted network policies, if none exists yet and one is refused. The others would block the traffic that it allows. */
