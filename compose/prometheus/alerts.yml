@@ -1,4 +1,4 @@
-# Alerts for the nodes of one cluster. Each has a section in docs/monitoring.md and a test in MonitoringIT or BackupAlertsIT.
+# Alerts for the nodes and gateways of one cluster. Each has a section in docs/monitoring.md, which also names their tests.
 groups:
   - name: omnisql
     rules:
@@ -137,6 +137,28 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} would lose a replication slot if it became the leader"
           runbook: docs/monitoring.md#omnisqlslotsunprotected
+      - alert: OmniSqlGatewayWithoutLeader
+        expr: omnisql_gateway_reaches_leader == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reaches no leader, so the requests of its clients wait or fail"
+          runbook: docs/monitoring.md#omnisqlgatewaywithoutleader
+      - alert: OmniSqlGatewayDown
+        expr: up{job="omnisql-gateway"} == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The gateway {{ $labels.instance }} does not answer"
+          runbook: docs/monitoring.md#omnisqlgatewaydown
+      # A member that is down does not count, because it has its own alerts.
+      - alert: OmniSqlGatewayLacksMember
+        expr: omnisql_gateway_members < scalar(count(omnisql_can_lead == 1 and omnisql_happy == 1))
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not reach every member that could become the leader"
+          runbook: docs/monitoring.md#omnisqlgatewaylacksmember
       # Every node reports the cluster's values for backups, and NaN while it knows none. The ranges bridge a change of leader.
       - alert: OmniSqlArchiveLag
         expr: max(max_over_time(omnisql_backup_archive_lag_seconds[1m])) > 15

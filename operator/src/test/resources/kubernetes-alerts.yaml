@@ -71,3 +71,66 @@ tests:
         exp_samples:
           - {labels: '{alertname="OmniSqlArchiveLag", app_kubernetes_io_instance="orders"}', value: 1}
           - {labels: '{alertname="OmniSqlBackupProblem", app_kubernetes_io_instance="orders"}', value: 1}
+
+  - name: a gateway that is down is no node, and a failover raises no alert for a gateway
+    interval: 15s
+    input_series:
+      - series: 'up{job="omnisql-gateway", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-gateways-a"}'
+        values: 0x20
+      - series: 'omnisql_gateway_reaches_leader{job="omnisql-gateway", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-gateways-b"}'
+        values: 0x20
+      - series: 'omnisql_gateway_reaches_leader{job="omnisql-gateway", namespace="shop", app_kubernetes_io_instance="billing", instance="billing-gateways-a"}'
+        values: 1x6 0 0 1x12
+    alert_rule_test:
+      - {eval_time: 2m, alertname: OmniSqlNodeDown, exp_alerts: []}
+      - eval_time: 2m
+        alertname: OmniSqlGatewayDown
+        exp_alerts:
+          - exp_labels: {severity: warning, job: omnisql-gateway, namespace: shop, app_kubernetes_io_instance: orders, instance: orders-gateways-a}
+            exp_annotations:
+              summary: The gateway orders-gateways-a does not answer
+              runbook: docs/monitoring.md#omnisqlgatewaydown
+      - eval_time: 2m
+        alertname: OmniSqlGatewayWithoutLeader
+        exp_alerts:
+          - exp_labels: {severity: critical, job: omnisql-gateway, namespace: shop, app_kubernetes_io_instance: orders, instance: orders-gateways-b}
+            exp_annotations:
+              summary: orders-gateways-b reaches no leader, so the requests of its clients wait or fail
+              runbook: docs/monitoring.md#omnisqlgatewaywithoutleader
+
+  - name: a gateway lacks a member only if that member is of its own cluster and could lead
+    interval: 1m
+    input_series:
+      - series: 'omnisql_can_lead{job="omnisql", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-0"}'
+        values: 1x10
+      - series: 'omnisql_happy{job="omnisql", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-0"}'
+        values: 1x10
+      - series: 'omnisql_can_lead{job="omnisql", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-1"}'
+        values: 1x10
+      - series: 'omnisql_happy{job="omnisql", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-1"}'
+        values: 1x10
+      - series: 'omnisql_can_lead{job="omnisql", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-2"}'
+        values: 1x10
+      - series: 'omnisql_happy{job="omnisql", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-2"}'
+        values: 0x10
+      - series: 'omnisql_can_lead{job="omnisql", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-readers-0"}'
+        values: 1x10
+      - series: 'omnisql_gateway_members{job="omnisql-gateway", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-gateways-a"}'
+        values: 2x10
+      - series: 'omnisql_gateway_members{job="omnisql-gateway", namespace="shop", app_kubernetes_io_instance="orders", instance="orders-gateways-b"}'
+        values: 1x10
+      - series: 'omnisql_can_lead{job="omnisql", namespace="shop", app_kubernetes_io_instance="billing", instance="billing-0"}'
+        values: 1x10
+      - series: 'omnisql_happy{job="omnisql", namespace="shop", app_kubernetes_io_instance="billing", instance="billing-0"}'
+        values: 1x10
+      - series: 'omnisql_gateway_members{job="omnisql-gateway", namespace="shop", app_kubernetes_io_instance="billing", instance="billing-gateways-a"}'
+        values: 1x10
+    alert_rule_test:
+      - {eval_time: 4m, alertname: OmniSqlGatewayLacksMember, exp_alerts: []}
+      - eval_time: 6m
+        alertname: OmniSqlGatewayLacksMember
+        exp_alerts:
+          - exp_labels: {severity: warning, job: omnisql-gateway, namespace: shop, app_kubernetes_io_instance: orders, instance: orders-gateways-b}
+            exp_annotations:
+              summary: orders-gateways-b does not reach every member that could become the leader
+              runbook: docs/monitoring.md#omnisqlgatewaylacksmember

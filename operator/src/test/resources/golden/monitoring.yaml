@@ -315,6 +315,43 @@ spec:
         summary: "{{ $labels.instance }} would lose a replication slot if it became\
           \ the leader"
         runbook: "docs/monitoring.md#omnisqlslotsunprotected"
+    - alert: "OmniSqlGatewayWithoutLeader"
+      expr: "omnisql_gateway_reaches_leader{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"} == 0"
+      for: "30s"
+      labels:
+        severity: "critical"
+        namespace: "demo"
+        app_kubernetes_io_instance: "orders"
+      annotations:
+        summary: "{{ $labels.instance }} reaches no leader, so the requests of its\
+          \ clients wait or fail"
+        runbook: "docs/monitoring.md#omnisqlgatewaywithoutleader"
+    - alert: "OmniSqlGatewayDown"
+      expr: "up{namespace=\"demo\",app_kubernetes_io_instance=\"orders\",job=\"omnisql-gateway\"\
+        } == 0"
+      for: "1m"
+      labels:
+        severity: "warning"
+        namespace: "demo"
+        app_kubernetes_io_instance: "orders"
+      annotations:
+        summary: "The gateway {{ $labels.instance }} does not answer"
+        runbook: "docs/monitoring.md#omnisqlgatewaydown"
+    - alert: "OmniSqlGatewayLacksMember"
+      expr: "omnisql_gateway_members{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"} < scalar(count(omnisql_can_lead{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"} == 1 and omnisql_happy{namespace=\"demo\",app_kubernetes_io_instance=\"\
+        orders\"} == 1))"
+      for: "5m"
+      labels:
+        severity: "warning"
+        namespace: "demo"
+        app_kubernetes_io_instance: "orders"
+      annotations:
+        summary: "{{ $labels.instance }} does not reach every member that could become\
+          \ the leader"
+        runbook: "docs/monitoring.md#omnisqlgatewaylacksmember"
     - alert: "OmniSqlArchiveLag"
       expr: "max(max_over_time(omnisql_backup_archive_lag_seconds{namespace=\"demo\"\
         ,app_kubernetes_io_instance=\"orders\"}[1m])) > 15"

@@ -57,6 +57,7 @@ class MonitoringFilesTest {
     void eachAlertHasATestThatWaitsForIt() throws IOException {
         String tests = Files.readString(TESTS.resolve("MonitoringIT.java"))
                 + Files.readString(TESTS.resolve("BackupAlertsIT.java"))
+                + Files.readString(TESTS.resolve("GatewayAlertsIT.java"))
                 + Files.readString(TESTS.resolve("../cluster/ChangeFeedIT.java"));
 
         assertThat(matches("(?:awaitFiring|firingAt)\\(\"(\\w+)\"", tests)).hasSameElementsAs(alerts.names());

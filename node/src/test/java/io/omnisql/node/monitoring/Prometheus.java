@@ -1,6 +1,7 @@
 package io.omnisql.node.monitoring;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.omnisql.testkit.FreePorts;
@@ -29,8 +30,12 @@ public final class Prometheus implements AutoCloseable {
     }
 
     public static Prometheus start(Path folder, List<TestNode> nodes) throws IOException {
+        return start(folder, nodes, List.of());
+    }
+
+    static Prometheus start(Path folder, List<TestNode> nodes, List<TestNode> gateways) throws IOException {
         Path settings = Files.createDirectories(folder).resolve(SETTINGS.getFileName());
-        YAML.writeValue(settings.toFile(), settings(nodes));
+        YAML.writeValue(settings.toFile(), settings(nodes, gateways));
         AlertRules.read().writeShortened(folder.resolve(AlertRules.FILE.getFileName()));
         int port = FreePorts.next();
         var program = new ProcessBuilder(
@@ -41,16 +46,26 @@ public final class Prometheus implements AutoCloseable {
         return new Prometheus(Server.start(program, folder.resolve("log"), port, "/api/v1/query?query=up"));
     }
 
-    private static JsonNode settings(List<TestNode> nodes) throws IOException {
+    private static JsonNode settings(List<TestNode> nodes, List<TestNode> gateways) throws IOException {
         JsonNode settings = YAML.readTree(SETTINGS.toFile());
         ((ObjectNode) settings.get("global")).put("scrape_interval", "1s").put("evaluation_interval", "500ms");
+        var ofNodes = (ObjectNode) settings.at("/scrape_configs/0");
+        ofNodes.set("static_configs", targets(nodes));
+        if (!gateways.isEmpty()) {
+            ObjectNode ofGateways = ofNodes.deepCopy().put("job_name", "omnisql-gateway");
+            ofGateways.set("static_configs", targets(gateways));
+            ((ArrayNode) settings.get("scrape_configs")).add(ofGateways);
+        }
+        return settings;
+    }
+
+    private static JsonNode targets(List<TestNode> nodes) {
         var targets = nodes.stream()
                 .map(node -> Map.of(
                         "targets", List.of("127.0.0.1:" + node.adminPort()),
                         "labels", Map.of("instance", instance(node))))
                 .toList();
-        ((ObjectNode) settings.at("/scrape_configs/0")).set("static_configs", YAML.valueToTree(targets));
-        return settings;
+        return YAML.valueToTree(targets);
     }
 
     /** The value of the label instance. */
