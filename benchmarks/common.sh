@@ -10,6 +10,8 @@ work=$(mktemp -d "${TMPDIR:-/tmp}"/omnisql-bench.XXXXXX)
 chmod 755 "$work"
 # Command prefix for all databases.
 slowly=()
+# Further options of start_cluster.
+start_options=()
 # The process of PgBouncer, if it runs.
 bouncer=""
 
@@ -76,7 +78,7 @@ print_migration() {
 cluster() { "${slowly[@]}" "$root/run-local-cluster.sh" --data "$work/cluster" --port-offset "${port_offset:?}" "$@"; }
 
 start_cluster() {
-  cluster --fresh --postgres-programs "$postgresql_17" start >&2
+  cluster --fresh --postgres-programs "$postgresql_17" "${start_options[@]}" start >&2
   PGPASSWORD=$(cat "$work/cluster/password")
   export PGPASSWORD
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures failovers of a local cluster of three nodes. In each round a client at a follower has an open transaction while the leader and its
+# Measures failovers of a local cluster of three nodes. In each round a client at a follower has an open transaction without replay while the leader and its
 # PostgreSQL are killed. Prints the time from the kill until the client's next transaction has committed on the same connection. Fails if the
 # open transaction does not get 40001, if the next one fails, or if writes of other clients outside transactions fail, are lost or happen twice.
 # Then it hands the leadership over under the same load, and prints the longest write of each handover.
@@ -25,6 +25,7 @@ load() {
 measure() {
   local folder=$work/cluster/node-$1
   cluster psql "$2" 2>"$work/client.log" <<SQL | tail -n 1
+SET omnisql.replay = off;
 SELECT pg_sleep(1);
 BEGIN;
 INSERT INTO item VALUES (1);

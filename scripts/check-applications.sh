@@ -5,7 +5,7 @@
 # wrong result; it finds the database in DATABASE_URL and in the variables of libpq (PGHOST, ...), and this folder in OMNISQL_SCRIPTS. For the admin
 # API it has the address in ADMIN_URL, and the file with the token's header in ADMIN_HEADER. CLUSTER_FOLDER is the cluster's data folder.
 # The application sharding comes last and gets a new cluster, which it turns into a sharded database.
-# Usage: scripts/check-applications.sh [NAME...]   (default: all)
+# Usage: scripts/check-applications.sh [--install] [NAME...]   (default: all). --install only installs them, and prints the folder
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -27,6 +27,8 @@ fail() {
   exit 1
 }
 
+installs_only=no
+[ "${1:-}" != --install ] || { installs_only=yes && shift; }
 names=("$@")
 [ $# -gt 0 ] || mapfile -t names < <(cd "$sources" && printf '%s\n' */run.sh | xargs -n 1 dirname)
 for name in "${names[@]}"; do
@@ -144,6 +146,7 @@ for name in "${names[@]}"; do
     fail "$name cannot be installed"
   fi
 done
+[ $installs_only = no ] || { echo "$cache" && exit 0; }
 names=()
 for name in "${installed[@]}"; do [ "$name" = sharding ] || names+=("$name"); done
 [ ${#names[@]} = 0 ] || start_cluster

@@ -12,6 +12,7 @@ from .figures import Failure
 SYSTEMS = {
     "leader": "three nodes, clients at the leader",
     "follower": "the same, clients at a follower",
+    "gateway": "the same, clients at a gateway",
     "read-leader": "a follower, with reads at level leader",
     "read-linearizable": "a follower, with reads at level linearizable",
     "relay": "three nodes, but a relay that only copies bytes takes the clients to the leader's PostgreSQL",
@@ -22,6 +23,7 @@ RIVALS = {
     "haproxy": "the baseline behind HAProxy",
     "pgbouncer": "the baseline behind PgBouncer in session mode",
     "single": "one PostgreSQL without standbys",
+    "follower": "a follower of the same cluster",
     "other-leader": "the leader of a second cluster, see --other-checkout and --other-setting",
     "other-follower": "a follower of that cluster",
     "none": "no rival: each system is compared with itself",

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs a cluster and further parts for compare.py. Prints lines of name and value, and an empty line when all is ready. When its input ends, it
 # prints the largest peak memory of a node in MiB, and stops everything. Fails if the leader has changed.
-# Usage: servers.sh CHECKOUT PORT_OFFSET [slow-flushes|baseline|single|pgbouncer|haproxy|relay]...
+# Usage: servers.sh CHECKOUT PORT_OFFSET [slow-flushes|baseline|single|pgbouncer|haproxy|relay|gateway]...
 set -euo pipefail
 
 port_offset=$2
@@ -58,10 +58,12 @@ for program in pgbouncer haproxy; do
 done
 ! wants slow-flushes || slow_down_flushes 0
 root=$1
+! wants gateway || start_options=(--gateways 1)
 start_cluster </dev/null
 leader=$(node_of_role leader)
 announce leader "$(address "$leader")"
 announce follower "$(address $((leader % 3 + 1)))"
+! wants gateway || announce gateway "$(address gateway)"
 if wants baseline; then
   start_primary_with_standbys "$port" >&2
   announce baseline "$(plain_address "$port")"

@@ -23,7 +23,7 @@ final class Main {
         }
     }
 
-    private static HikariDataSource connect() {
+    static HikariDataSource connect() {
         Map<String, String> environment = System.getenv();
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl("jdbc:postgresql://%s:%s/%s"
