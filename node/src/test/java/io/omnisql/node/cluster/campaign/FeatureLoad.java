@@ -41,7 +41,7 @@ final class FeatureLoad implements AutoCloseable {
 
     FeatureLoad(List<Feature> features, TestCluster cluster, Random seeds) {
         for (Feature feature : features) {
-            var clients = new Clients(cluster, new Random(seeds.nextLong()));
+            var clients = new Clients(cluster, Clients.entrances(features), new Random(seeds.nextLong()));
             threads.add(Thread.ofPlatform().daemon().unstarted(() -> repeat(feature, clients)));
         }
     }

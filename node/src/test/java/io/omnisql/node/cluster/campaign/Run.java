@@ -89,7 +89,7 @@ final class Run implements AutoCloseable {
     }
 
     private void injectUnderLoad(Injector injector, FeatureLoad load) throws Exception {
-        var histories = new Histories(cluster, Clients.MEMBERS, plan.seed());
+        var histories = new Histories(cluster, Clients.entrances(features), plan.seed());
         histories.checkDuring(random.nextBoolean() ? WriteRetry.NEVER : WriteRetry.WITH_KEY, () -> {
             try (load) {
                 load.start();

@@ -10,13 +10,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Opens sessions of the first role, each at a random member. */
-public record Clients(TestCluster cluster, Random random) {
+/** Opens sessions of the first role, each at a random one of these nodes. */
+public record Clients(TestCluster cluster, List<Integer> nodes, Random random) {
     /** The nodes that vote for the whole run. */
     public static final List<Integer> MEMBERS = List.of(1, 2, 3);
 
+    /** The nodes to which the clients of a run with these features connect. */
+    public static List<Integer> entrances(List<Feature> features) {
+        return features.stream()
+                .map(Feature::entrances)
+                .filter(nodes -> !nodes.isEmpty())
+                .findFirst()
+                .orElse(MEMBERS);
+    }
+
     Connection connect(String database) throws SQLException {
-        TestNode node = cluster.node(MEMBERS.get(random.nextInt(MEMBERS.size())));
+        TestNode node = cluster.node(nodes.get(random.nextInt(nodes.size())));
         return node.connect(TestCluster.ROLE, database, Map.of("loginTimeout", "10"));
     }
 

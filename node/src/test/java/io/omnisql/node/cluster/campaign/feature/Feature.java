@@ -3,6 +3,7 @@ package io.omnisql.node.cluster.campaign.feature;
 import io.omnisql.testkit.TestCluster;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
@@ -11,6 +12,11 @@ public interface Feature extends AutoCloseable {
     /** The settings of all nodes, as environment variables. */
     default Map<String, String> settings() {
         return Map.of();
+    }
+
+    /** The nodes to which all clients connect instead of the members. */
+    default List<Integer> entrances() {
+        return List.of();
     }
 
     /** Prepares the healthy cluster. */

@@ -11,6 +11,8 @@ public enum FeatureKind {
     /** Needs {@link #BACKUPS}. */
     STANDBY_CLUSTER,
     READ_REPLICA,
+    /** All clients connect to them. */
+    GATEWAYS,
     MANY_DATABASES,
     TEMPLATES,
     LARGE_OBJECTS,
@@ -30,6 +32,7 @@ public enum FeatureKind {
             case BACKUPS -> new Backups(folder);
             case STANDBY_CLUSTER -> new StandbyCluster(folder);
             case READ_REPLICA -> new ReadReplica();
+            case GATEWAYS -> new Gateways();
             case MANY_DATABASES -> new ManyDatabases();
             case TEMPLATES -> new Templates();
             case LARGE_OBJECTS -> new LargeObjects();
