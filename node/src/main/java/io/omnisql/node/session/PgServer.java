@@ -285,6 +285,7 @@ public final class PgServer implements ClientSessions {
         listeners.forEach(server -> {
             var _ = server.close();
         });
+        primary.stop();
         shared.servers().sockets().close();
         guards.roles().close();
     }

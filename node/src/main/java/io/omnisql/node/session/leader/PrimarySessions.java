@@ -35,6 +35,7 @@ public final class PrimarySessions implements ClientSessions {
     private final Replication replication;
     private final Sockets sockets;
     private @Nullable Tenure tenure;
+    private volatile boolean isStopped;
 
     /** What the sessions of one term share. */
     record Tenure(
@@ -93,7 +94,7 @@ public final class PrimarySessions implements ClientSessions {
         return sockets.connect(current.primary().socketAddress(), startup).map(postgres -> {
             var link = new PrimaryLink(loop, shareOf(startup, current), postgres, isRelayed, visit);
             current.links().add(link);
-            if (!current.isCurrent()) {
+            if (isStopped || !current.isCurrent()) {
                 link.termEnded();
             }
             postgres.write(startup);
@@ -140,10 +141,16 @@ public final class PrimarySessions implements ClientSessions {
 
     /** Ends the sessions of a term that is over. */
     public synchronized void clusterChanged() {
-        if (tenure != null && !tenure.isCurrent()) {
+        if (tenure != null && (isStopped || !tenure.isCurrent())) {
             tenure.links().forEach(PrimaryLink::termEnded);
             tenure = null;
         }
+    }
+
+    /** The node stops while its term lasts. The sessions of other nodes end as with a term, so that their clients move on. */
+    public void stop() {
+        isStopped = true;
+        clusterChanged();
     }
 
     /** Completes when the transactions that are open now have ended. */
@@ -164,7 +171,7 @@ public final class PrimarySessions implements ClientSessions {
     private synchronized @Nullable Tenure tenure(long term) {
         clusterChanged();
         Primary primary = replication.primary();
-        if (tenure == null && primary != null) {
+        if (tenure == null && primary != null && !isStopped) {
             var commits = new AsynchronousCommits(primary, replication.queries());
             tenure = new Tenure(replication, primary, new Handover(), commits, ConcurrentHashMap.newKeySet());
         }
