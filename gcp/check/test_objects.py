@@ -15,9 +15,13 @@ from lib.quotas import VOLUME_GB  # noqa: E402
 ALLOCATABLE_OF_4_CPUS = 3920
 
 
-def render(environment, *options):
+def render_all(environment, *options):
     command = [ROOT / "gcp/deploy.sh", "--env", environment, "--repository", "registry.example/omnisql", "--tag", "1", "--print", *options]
-    return {item["kind"]: item for item in yaml.safe_load_all(subprocess.run(command, check=True, capture_output=True, text=True).stdout)}
+    return list(yaml.safe_load_all(subprocess.run(command, check=True, capture_output=True, text=True).stdout))
+
+
+def render(environment, *options):
+    return {item["kind"]: item for item in render_all(environment, *options)}
 
 
 class ObjectsTest(unittest.TestCase):
@@ -26,7 +30,10 @@ class ObjectsTest(unittest.TestCase):
         alerts = (ROOT / "compose/prometheus/alerts.yml").read_text()
         self.assertEqual(yaml.safe_load(alerts), objects["Rules"]["spec"])
         self.assertEqual(objects["OmniSqlCluster"]["metadata"]["namespace"], objects["Rules"]["metadata"]["namespace"])
-        self.assertIn(f'up{{job="{objects["PodMonitoring"]["metadata"]["name"]}"}}', alerts)
+        jobs = {item["metadata"]["name"] for item in render_all("dev") if item["kind"] == "PodMonitoring"}
+        self.assertEqual({"omnisql", "omnisql-gateway"}, jobs)
+        for job in jobs:
+            self.assertIn(f'up{{job="{job}"}}', alerts)
         # A pod that cannot be scheduled is no target, so only its peers can report it.
         self.assertIn("omnisql_peer_connected == 0", alerts)
 

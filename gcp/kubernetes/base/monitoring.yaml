@@ -17,6 +17,24 @@ spec:
   targetLabels:
     metadata: [pod, container, node]
 ---
+# The same for gateways, whose alerts need a job of their own.
+apiVersion: monitoring.googleapis.com/v1
+kind: PodMonitoring
+metadata:
+  name: omnisql-gateway
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: omnisql-gateway
+  endpoints:
+    - port: admin
+      scheme: https
+      tls: {insecureSkipVerify: true}
+      path: /q/metrics
+      interval: 30s
+  targetLabels:
+    metadata: [pod, container, node]
+---
 # Admits Prometheus to the management port. The operator's own policies do not.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -24,8 +42,8 @@ metadata:
   name: omnisql-metrics
 spec:
   podSelector:
-    matchLabels:
-      app.kubernetes.io/name: omnisql
+    matchExpressions:
+      - {key: app.kubernetes.io/name, operator: In, values: [omnisql, omnisql-gateway]}
   policyTypes: [Ingress]
   ingress:
     - from:
