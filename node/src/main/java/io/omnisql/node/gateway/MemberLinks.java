@@ -22,12 +22,16 @@ final class MemberLinks {
     private static final Logger LOG = Logger.getLogger(MemberLinks.class);
     private static final Duration REDIAL_PAUSE = Duration.ofMillis(250);
 
+    /** For a configured address that the connected members do not have, such as that of a removed one. */
+    private static final Duration SPARE_REDIAL_PAUSE = Duration.ofSeconds(5);
+
     private final Context loop;
     private final GatewayDialler dialler;
     private final List<String> configured;
     private final Listener listener;
     private final Map<String, Link> byAddress = new ConcurrentHashMap<>();
     private Set<String> wanted = Set.of();
+    private Set<String> reported = Set.of();
 
     /** Receives the events of all links, on the event loop. */
     interface Listener {
@@ -50,6 +54,7 @@ final class MemberLinks {
 
     /** Dials these members too. A link to any other address lasts until it breaks. */
     void follow(Collection<String> members) {
+        reported = Set.copyOf(members);
         wanted = Stream.concat(configured.stream(), members.stream()).collect(Collectors.toSet());
         for (String address : wanted) {
             var link = new Link();
@@ -101,8 +106,13 @@ final class MemberLinks {
                     link.line = null;
                     note(address, link, reason);
                     listener.disconnected(address);
-                    loop.owner().setTimer(REDIAL_PAUSE.toMillis(), _ -> dial(address, link));
+                    loop.owner().setTimer(redialPause(address).toMillis(), _ -> dial(address, link));
                 });
+    }
+
+    private Duration redialPause(String address) {
+        boolean isSpare = !reported.contains(address) && reported.stream().anyMatch(member -> to(member) != null);
+        return isSpare ? SPARE_REDIAL_PAUSE : REDIAL_PAUSE;
     }
 
     private static void note(String address, Link link, @Nullable String problem) {
