@@ -2,6 +2,7 @@ package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.SessionState;
+import io.omnisql.node.session.backend.Targets;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
 import io.omnisql.postgres.login.ClientSettings;
@@ -32,6 +33,7 @@ final class ClientOutput {
     private boolean hasDelivered;
     private boolean isWithinMessage;
     private boolean hasReportedStandby;
+    private String reportedVersion = "";
 
     ClientOutput(Link client, SessionState state, Replication replication) {
         this.client = client;
@@ -81,11 +83,22 @@ final class ClientOutput {
     /** Adds a ParameterStatus, unless the client knows the value. */
     void report(Buffer message) {
         String name = Messages.text(message, Frames.HEADER_BYTES);
+        String value = Messages.text(message, Frames.HEADER_BYTES + name.length() + 1);
         if (name.equals(IN_HOT_STANDBY)) {
             hasReportedStandby = refusesWrites();
             add(BackendMessage.parameterStatus(name, onOff(hasReportedStandby)));
-        } else if (state.reported(name, Messages.text(message, Frames.HEADER_BYTES + name.length() + 1))) {
+        } else if (name.equals(Targets.SERVER_VERSION)) {
+            reportVersion(value);
+        } else if (state.reported(name, value)) {
             add(message);
+        }
+    }
+
+    /** Tells the client if its session has moved to another version, because drivers choose their queries by it. */
+    void reportVersion(String version) {
+        if (!version.equals(reportedVersion)) {
+            reportedVersion = version;
+            add(BackendMessage.parameterStatus(Targets.SERVER_VERSION, version));
         }
     }
 

@@ -375,6 +375,7 @@ final class Session implements Link.Listener, Target.Owner {
         reader.requestEnded(!(transaction instanceof Transaction.Block));
         if (tellsClient) {
             output.reportLeader();
+            output.reportVersion(targets.serverVersion());
             output.add(BackendMessage.ready(transaction.status()));
         }
         output.release();

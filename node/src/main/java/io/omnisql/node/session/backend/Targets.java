@@ -7,7 +7,9 @@ import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.client.SessionDefaults;
 import io.omnisql.postgres.login.ClientSettings;
 import io.omnisql.postgres.protocol.BackendMessage;
+import io.omnisql.postgres.protocol.Frames;
 import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The PostgreSQL sessions of one client: at most one at each site, opened when it is first needed. Event loop only. */
 public final class Targets {
+    /** The name under which PostgreSQL reports its version. */
+    public static final String SERVER_VERSION = "server_version";
+
     /** After its term, a leader gets this long to deliver its last answers and to say which requests it has not run. */
     private static final Duration LAST_WORDS = Duration.ofMillis(200);
 
@@ -49,6 +54,7 @@ public final class Targets {
     private final boolean isSuperuser;
     private final Map<Site, Target> bySite = new EnumMap<>(Site.class);
     private @Nullable Origin origin;
+    private String serverVersion = "";
 
     /** A new target and the answer to its startup. */
     public record Opened(Target target, Answer greeting) {}
@@ -95,7 +101,18 @@ public final class Targets {
         } else if (!origin.database().equals(found.database())) {
             throw new SqlFailure(DATABASE_REPLACED);
         }
+        for (Buffer message : greeting.messages()) {
+            if (message.getByte(0) == 'S'
+                    && Messages.text(message, Frames.HEADER_BYTES).equals(SERVER_VERSION)) {
+                serverVersion = Messages.text(message, Frames.HEADER_BYTES + SERVER_VERSION.length() + 1);
+            }
+        }
         return new Opened(target, greeting);
+    }
+
+    /** That of the target that was opened last; empty before the first. */
+    public String serverVersion() {
+        return serverVersion;
     }
 
     /** Whether the failure is {@link #DATABASE_REPLACED}. */
