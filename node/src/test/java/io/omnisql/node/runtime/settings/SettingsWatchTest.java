@@ -159,7 +159,7 @@ class SettingsWatchTest {
         SmallRyeConfig config = load("config_ordinal=400\nomnisql.node.data-folder=data # on the large disk");
 
         assertThat(config.getConfigMapping(NodeConfig.class).node().dataFolder())
-                .hasToString("data # on the large disk");
+                .contains(Path.of("data # on the large disk"));
         assertThat(SettingsReview.of(config)).singleElement().asString().contains("comment", "rename that folder");
     }
 
