@@ -51,7 +51,9 @@ public final class RemoteCluster implements Replication, AutoCloseable {
     private static final Duration TICK = Duration.ofSeconds(1);
     private static final Duration REFRESH_PAUSE = Duration.ofMillis(20);
     private static final Duration CANCEL_MAX = Duration.ofSeconds(5);
-    private static final Duration FAILOVER_MAX = Duration.ofSeconds(10);
+
+    /** Also covers a major upgrade, in which no member answers. */
+    private static final Duration FAILOVER_MAX = Duration.ofSeconds(20);
 
     /** Anybody can send cancel requests, and they must leave room for the other calls. */
     private static final int CANCELS_MAX = 32;
@@ -128,7 +130,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
     /** Whether clients should be sent here: the gateway has reached a leader within the time that a failover may take. */
     public boolean isReady() {
         Long reached = leaderReachedNanos;
-        return reached != null && !lacksLeader() && System.nanoTime() - reached < FAILOVER_MAX.toNanos();
+        return reached != null && System.nanoTime() - reached < FAILOVER_MAX.toNanos();
     }
 
     private void tick() {
@@ -149,7 +151,7 @@ public final class RemoteCluster implements Replication, AutoCloseable {
             links.follow(reports.members());
         }
         Term term = term();
-        if (term != null && lineTo(term.node()) != null) {
+        if (term != null && lineTo(term.node()) != null && !lacksLeader()) {
             leaderReachedNanos = System.nanoTime();
         }
         if (!Objects.equals(before, term)) {
@@ -263,6 +265,11 @@ public final class RemoteCluster implements Replication, AutoCloseable {
     public boolean lacksLeader() {
         Belief known = belief;
         return known == null || known.lacksLeader();
+    }
+
+    @Override
+    public boolean isFailingOver() {
+        return isReady();
     }
 
     @Override

@@ -57,6 +57,11 @@ public interface Replication {
         return false;
     }
 
+    /** Whether a primary is about to come. A read replica is never promoted, and one of a standby cluster never has a term. */
+    default boolean isFailingOver() {
+        return !isReadReplica() && term() == null && !lacksLeader();
+    }
+
     /** The pool of this node's PostgreSQL. Its calls block, and its answers count only while there is a {@link #primary} or a {@link #standby}. */
     QueryPool queries();
 

@@ -9,8 +9,11 @@ import io.omnisql.postgres.server.Names;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -127,6 +130,26 @@ class GatewayIT {
 
     @Test
     @Order(Order.DEFAULT + 2)
+    void loginWaitsWhileNoMemberAnswers() {
+        List<TestNode> members = CLUSTER.cluster().running();
+        var login = new FutureTask<>(() -> {
+            try (WireClient client = WireClient.open(CLUSTER, gateway)) {
+                return client.value("SELECT 1");
+            }
+        });
+        members.forEach(TestNode::pause);
+        try {
+            Thread.startVirtualThread(login);
+            await().during(Duration.ofSeconds(6)).atMost(TIMEOUT).until(() -> !login.isDone());
+        } finally {
+            members.forEach(TestNode::resume);
+        }
+
+        assertThat(login).succeedsWithin(TIMEOUT).isEqualTo("1");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 3)
     void stoppingGatewayKeepsItsClientsUntilTheyLeave() throws IOException {
         CompletableFuture<Void> stop;
         try (WireClient client = WireClient.open(CLUSTER, gateway)) {

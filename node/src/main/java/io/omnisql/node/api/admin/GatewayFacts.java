@@ -17,7 +17,7 @@ public record GatewayFacts(RemoteCluster cluster, PgServer sqlServer) {
                 .description("Members that this gateway is connected to")
                 .register(registry);
         Gauge.builder("omnisql.gateway.reaches.leader", () -> cluster.isReady() ? 1 : 0)
-                .description("Whether this gateway has reached a leader with a majority in the last ten seconds")
+                .description("Whether this gateway has reached a leader with a majority in the last 20 seconds")
                 .register(registry);
         sqlServer.setListener(new RequestMetrics(registry));
     }

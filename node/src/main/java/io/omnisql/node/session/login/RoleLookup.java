@@ -131,7 +131,7 @@ public final class RoleLookup implements AutoCloseable {
         try {
             lookup.found.complete(ask(lookup));
         } catch (IOException | RuntimeException e) {
-            if (lookup.isOlderThan(isFailingOver() ? QUEUE_MAX : SERVER_MAX)) {
+            if (lookup.isOlderThan(replication.isFailingOver() ? QUEUE_MAX : SERVER_MAX)) {
                 LOG.debugf("Cannot look up the role of a client: cause=%s", e.getMessage());
                 lookup.found.completeExceptionally(new PostgresError(
                         SqlState.CANNOT_CONNECT_NOW, "this node's PostgreSQL does not take connections now"));
@@ -140,11 +140,6 @@ public final class RoleLookup implements AutoCloseable {
                         .execute(() -> attempt(lookup));
             }
         }
-    }
-
-    /** A read replica is never promoted, and one of a standby cluster never has a term. */
-    private boolean isFailingOver() {
-        return !replication.isReadReplica() && replication.term() == null && !replication.lacksLeader();
     }
 
     private <T> T ask(Lookup<T> lookup) throws IOException {
