@@ -16,7 +16,7 @@ import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,9 +37,9 @@ import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
  * <p>It is a tar archive, in gzip's format for the sake of the checksum. The PostgreSQL of both sides must not run.
  *
  * @param files relative to {@code data}, each folder before its contents
- * @param shared the main files of the relations that are left out
+ * @param shared the main files of the relations that the standby must have
  */
-record DataDifference(Path data, List<Path> files, List<String> shared, long bytes, long sharedBytes) {
+record DataDifference(Path data, List<Path> files, List<String> shared, long bytes, long leftOutBytes) {
     /** Every write replaces this time of modification, however coarse the clock is. */
     private static final FileTime UNCHANGED = FileTime.fromMillis(1_000_000_000_000L);
 
@@ -66,26 +66,39 @@ record DataDifference(Path data, List<Path> files, List<String> shared, long byt
 
     /** Of the WAL it takes only these files. */
     static DataDifference between(Path oldData, Path newData, Set<Path> wal) throws IOException {
-        Map<String, List<Path>> shared = new TreeMap<>();
+        List<String> shared = new ArrayList<>();
+        Set<Path> leftOut = new HashSet<>();
         for (var relation : relations(newData).entrySet()) {
-            if (areUnchanged(relation.getValue(), oldData, newData)) {
-                shared.put(relation.getKey(), relation.getValue());
+            Path init = Path.of(relation.getKey() + "_init");
+            if (relation.getValue().contains(init)) { // A standby has no other fork of an unlogged relation.
+                leftOut.addAll(relation.getValue());
+                leftOut.remove(init);
+            } else if (areUnchanged(relation.getValue(), oldData, newData)) {
+                leftOut.addAll(relation.getValue());
+                shared.add(relation.getKey());
             }
         }
         List<Path> files = new ArrayList<>();
         long bytes = 0;
-        long sharedBytes = 0;
+        long leftOutBytes = 0;
         for (Path file : contents(newData)) {
             BasicFileAttributes attributes = attributes(newData.resolve(file));
-            Matcher name = RELATION_FILE.matcher(file.toString());
-            if (name.matches() && shared.containsKey(name.group(1))) {
-                sharedBytes += attributes.size();
-            } else if (attributes.isDirectory() || !file.startsWith("pg_wal") || wal.contains(file)) {
+            if (leftOut.contains(file)) {
+                leftOutBytes += attributes.size();
+            } else if (isForStandby(file, attributes.isDirectory(), wal)) {
                 files.add(file);
                 bytes += attributes.size();
             }
         }
-        return new DataDifference(newData, files, List.copyOf(shared.keySet()), bytes, sharedBytes);
+        return new DataDifference(newData, files, shared, bytes, leftOutBytes);
+    }
+
+    /** Slots would need more WAL than the last checkpoint. */
+    private static boolean isForStandby(Path file, boolean isFolder, Set<Path> wal) {
+        if (file.startsWith("pg_replslot")) {
+            return file.getNameCount() == 1;
+        }
+        return isFolder || !file.startsWith("pg_wal") || wal.contains(file);
     }
 
     private static boolean areUnchanged(List<Path> files, Path oldData, Path newData) throws IOException {
@@ -108,7 +121,7 @@ record DataDifference(Path data, List<Path> files, List<String> shared, long byt
 
     /** Whether it leaves most of the data out. Otherwise a snapshot is as quick, and leaves one more copy of the old data. */
     boolean savesTime() {
-        return sharedBytes > bytes;
+        return leftOutBytes > bytes;
     }
 
     void write(Path archive) throws IOException {
@@ -154,8 +167,7 @@ record DataDifference(Path data, List<Path> files, List<String> shared, long byt
         Map<String, List<Path>> own = relations(oldData);
         for (String relation : Files.readAllLines(target.resolve(SHARED_LIST))) {
             List<Path> files = own.getOrDefault(relation, List.of());
-            // Of an unlogged relation a standby has only the init fork.
-            if (Collections.disjoint(files, List.of(Path.of(relation), Path.of(relation + "_init")))) {
+            if (!files.contains(Path.of(relation))) {
                 throw new IOException("its old data lack " + relation);
             }
             for (Path file : files) {

@@ -40,6 +40,9 @@ interface Effects {
         /** Notes that the source's data are now equal to those of its partner. See {@link DataDifference}. */
         void markSharedData() throws IOException;
 
+        /** Deletes the source's {@link DataDifference}, if there is one. */
+        void withdrawDifference() throws IOException;
+
         /** Lets the source change its data. With {@code keepsCopy} a rollback gets them back; otherwise it needs a snapshot. */
         void releaseData(boolean keepsCopy) throws IOException;
 

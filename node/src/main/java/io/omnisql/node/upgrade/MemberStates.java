@@ -100,11 +100,16 @@ record MemberStates(Attempt attempt, Map<Long, MemberState> states, boolean isSu
     boolean hasSpareOldData(long self) {
         MemberState source = states.get(attempt.source());
         List<Long> complete = states.entrySet().stream()
+                .filter(member -> member.getValue().stage() != Stage.FINISHED)
                 .filter(member ->
                         source != null && Objects.equals(member.getValue().oldLog(), source.oldLog()))
                 .map(Map.Entry::getKey)
                 .toList();
         return complete.contains(self) && complete.size() > 2;
+    }
+
+    boolean haveAllAnswered() {
+        return states.size() == attempt.configuration().members().size();
     }
 
     boolean hasQuorum() {

@@ -124,7 +124,7 @@ final class NodeEffects implements Effects {
                 return false;
             }
             new UpgradeFolder(host.folder()).stageNewData(download);
-            LOG.infof("This member uses its files for the new version: fetchedBytes=%d", download.bytes());
+            LOG.infof("The files that the conversion has changed are here: bytes=%d", download.bytes());
             return true;
         } catch (IOException e) {
             LOG.warnf("This member must copy the whole database: cause=%s", e.getMessage());

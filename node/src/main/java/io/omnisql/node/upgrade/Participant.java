@@ -24,6 +24,9 @@ final class Participant {
     /** How long a follower lets its standby replay the last WAL before it stops. */
     private static final Duration REPLAY_MAX = Duration.ofSeconds(3);
 
+    /** How long the partner waits for the member that keeps the old data, which does not answer while it starts the new log. */
+    private static final Duration KEEPER_MAX = Duration.ofSeconds(10);
+
     private final NodeControl node;
     private final Effects effects;
     private final Consumer<String> progress;
@@ -31,8 +34,8 @@ final class Participant {
     private long stageNanos;
     private @Nullable Long stopSeenNanos;
 
-    /** It is remembered, because the other members do not answer while they start the new log. */
-    private boolean hasSpareOldData;
+    /** When the partner has built its new data. */
+    private @Nullable Long fetchedNanos;
 
     private @Nullable Future<?> analysis;
 
@@ -271,24 +274,42 @@ final class Participant {
 
     private MemberState awaitCommit(MemberState state, MemberStates members) {
         progress.accept("waiting for member " + state.attempt().source() + " to convert its data");
-        hasSpareOldData |= members.hasSpareOldData(node.self());
         MemberState committed = members.find(member -> member.stage().hasReached(Stage.COMMITTED))
                 .map(member -> state.committed(member.index(), member.hasSlots()))
                 .orElse(null);
         if (committed == null) {
             return state;
         }
-        if (!state.attempt().isPartner(node.self()) || !hasSpareOldData || !hasReplayed(state)) {
-            return committed;
+        Long fetched = fetchedNanos;
+        if (fetched == null) {
+            return state.attempt().isPartner(node.self()) && fetchDifference(state) ? state : committed;
+        }
+        // It decides in a later step than that of the download, by fresh answers.
+        if (members.hasSpareOldData(node.self())) {
+            LOG.info("This member uses its files for the new version");
+            return committed.withoutOldData();
+        }
+        if (!members.haveAllAnswered() && effects.nanos() - fetched < KEEPER_MAX.toNanos()) {
+            return state;
+        }
+        LOG.warn("This member must copy the whole database: cause=no other follower answers that it has the old data");
+        return committed;
+    }
+
+    private boolean fetchDifference(MemberState state) {
+        if (!hasReplayed(state)) {
+            LOG.warn("This member must copy the whole database: cause=it has not replayed all WAL");
+            return false;
         }
         progress.accept("fetching the files that the conversion has changed");
-        return effects.fetchDifference(state) ? committed.withoutOldData() : committed;
+        fetchedNanos = effects.fetchDifference(state) ? effects.nanos() : null;
+        return fetchedNanos != null;
     }
 
     private boolean hasReplayed(MemberState state) {
+        MemberState.LogEnd end = Objects.requireNonNull(state.oldLog());
         try {
-            return effects.folder().control().checkpoint()
-                    == Objects.requireNonNull(state.oldLog()).lastRecord();
+            return end.hasData() && effects.folder().control().checkpoint() == end.lastRecord();
         } catch (IOException unreadable) {
             return false; // A snapshot needs no old data.
         }
@@ -322,7 +343,8 @@ final class Participant {
     }
 
     /** The old data are deleted only when no vote can need them any more. */
-    private MemberState finishIfDue(MemberState state, MemberStates members, Order order) {
+    private MemberState finishIfDue(MemberState state, MemberStates members, Order order) throws IOException {
+        effects.folder().withdrawDifference();
         boolean isWanted = order == Order.FINISH || members.isFinishing();
         boolean isKept = members.isKept() || state.vote() == Vote.WRITTEN;
         boolean hasBackup = effects.observe()

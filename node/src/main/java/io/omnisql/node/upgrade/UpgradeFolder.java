@@ -98,7 +98,7 @@ record UpgradeFolder(Path folder) implements Effects.Folder {
 
     /** Writes {@link #difference} from the source's complete new data, if that is quicker than a snapshot. */
     void offerDifference() throws IOException {
-        Files.deleteIfExists(difference());
+        withdrawDifference();
         try {
             var changes = DataDifference.between(folder.resolve(DATA), DataFolder.at(work()));
             if (changes.savesTime()) {
@@ -108,6 +108,11 @@ record UpgradeFolder(Path folder) implements Effects.Folder {
         } finally {
             Folders.delete(partial());
         }
+    }
+
+    @Override
+    public void withdrawDifference() throws IOException {
+        Files.deleteIfExists(difference());
     }
 
     /** Builds the partner's new data durably. Its old ones stay as they are. */

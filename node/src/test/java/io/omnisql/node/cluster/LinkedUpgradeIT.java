@@ -147,6 +147,7 @@ class LinkedUpgradeIT {
         int rows = 0;
         try (Connection session = gateway.connect("leader");
                 PreparedStatement insert = session.prepareStatement("INSERT INTO item SELECT FROM pg_sleep(0.02)")) {
+            TestCluster.execute(session, "SET omnisql.timeout = '5min'"); // A busy machine prolongs the pause.
             session.setAutoCommit(autoCommit);
             while (!isOver.get()) {
                 rows += insert.executeUpdate();

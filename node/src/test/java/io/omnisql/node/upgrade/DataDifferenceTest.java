@@ -23,7 +23,7 @@ class DataDifferenceTest {
     /** The source's new data share all its relations, as after pg_upgrade. */
     @BeforeEach
     void convert() throws IOException {
-        for (String name : List.of("100", "100.1", "100_fsm", "200", "200.1", "300", "300_init")) {
+        for (String name : List.of("100", "100.1", "100_fsm", "200", "200.1", "300")) {
             write("old/base/5/" + name, "of the source");
         }
         for (String name : List.of("100", "100.1", "100_vm", "200", "200.1", "300_init", "1259")) {
@@ -31,6 +31,8 @@ class DataDifferenceTest {
         }
         DataDifference.mark(folder.resolve("old"));
         write("new/base/5/1259", "new catalog");
+        write("new/base/5/300_init", "of an unlogged table");
+        write("new/pg_replslot/feed/state", "slot");
         write("new/" + CHECKPOINT, "checkpoint");
         write("new/pg_wal/000000010000000000000003", "recycled");
         for (String name : folder.resolve("old/base/5").toFile().list()) {
@@ -59,7 +61,8 @@ class DataDifferenceTest {
     void standbyLinksItsOwnForksAndGetsTheRest() throws IOException {
         Path target = apply(archive());
 
-        assertThat(target.toFile().list()).containsOnly("base", "pg_wal");
+        assertThat(target.toFile().list()).containsOnly("base", "pg_wal", "pg_replslot");
+        assertThat(target.resolve("pg_replslot")).isEmptyDirectory();
         assertThat(target.resolve("pg_wal").toFile().list())
                 .containsOnly(CHECKPOINT.toFile().getName());
         assertThat(target.resolve("base/5").toFile().list())

@@ -108,6 +108,11 @@ final class SafetyChecker {
                     process.hasHeardOfOldData || node.folder.hasOldData(),
                     "a member deletes what may be the last copy");
         }
+        if (state.stage() == Stage.COMMITTED
+                && node.folder.fetched != null
+                && !Objects.requireNonNull(state.oldLog()).hasData()) {
+            require(process.hasHeardOfOldData, "the partner gives its old data up without a sign of other ones");
+        }
         require(
                 state.stage() != Stage.REVERTING || !node.hasNewMembers(),
                 "a member goes back to a log that does not know its members");

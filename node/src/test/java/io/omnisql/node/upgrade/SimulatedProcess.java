@@ -377,6 +377,11 @@ final class SimulatedProcess implements NodeControl, Effects, Effects.Folder, Ef
     }
 
     @Override
+    public void withdrawDifference() {
+        files.hasDifference = false;
+    }
+
+    @Override
     public void releaseData(boolean keepsCopy) throws IOException {
         changePaused("releases its data", () -> files.releaseData(keepsCopy));
     }

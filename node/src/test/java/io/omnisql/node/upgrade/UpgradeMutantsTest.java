@@ -39,11 +39,8 @@ class UpgradeMutantsTest {
                         "releaseData(false)"),
                 new Mutant("the partner gives up the last old data", "MemberStates", "complete.size() > 2", "true"),
                 new Mutant(
-                        "every follower is a partner",
-                        "Participant",
-                        "!state.attempt().isPartner(node.self())",
-                        "false"),
-                new Mutant("the partner links data that lack WAL", "Participant", "|| !hasReplayed(state)", ""),
+                        "every follower is a partner", "Participant", "state.attempt().isPartner(node.self())", "true"),
+                new Mutant("the partner links data that lack WAL", "Participant", "!hasReplayed(state)", "false"),
                 new Mutant("the new log begins at index 0", "Participant", "state.index() + 1", "0"),
                 new Mutant("the exchange of the files is left out", "Participant", "folder.switchToNew(state);", ""),
                 new Mutant(
