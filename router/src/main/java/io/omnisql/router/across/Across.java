@@ -252,6 +252,7 @@ public final class Across implements AutoCloseable {
         if (engine.backend().status() == 'I') {
             engine.backend().execute(isHeld ? "BEGIN READ ONLY" : "BEGIN");
             relay.beginTransaction(engine);
+            transaction.storedTimes().beginInRouter();
             cursorDepth = NO_CURSOR;
         }
         relay.listenTo(engine);

@@ -17,6 +17,7 @@ import java.util.Set;
  */
 public final class StoredTimes {
     private static final int ROUTER = 0;
+    private static final int EARLIER_ROUTER = -1;
     private static final int TABLES_MAX = 10_000;
 
     /** For each raw name, the servers whose times it may have. */
@@ -31,6 +32,15 @@ public final class StoredTimes {
             check(reach.triggered(), ofTriggers, reach.code());
             note(reach.called(), group, reach);
             note(reach.triggered(), ofTriggers, reach);
+        }
+    }
+
+    /** The router's PostgreSQL begins a transaction, which has a new time. It does so again after an error, DDL or CLOSE ALL. */
+    public void beginInRouter() {
+        for (Set<Integer> stored : servers.values()) {
+            if (stored.remove(ROUTER)) {
+                stored.add(EARLIER_ROUTER);
+            }
         }
     }
 
@@ -52,7 +62,7 @@ public final class StoredTimes {
     private boolean hasOtherTime(String table, int server, SchemaCode code) {
         return servers.getOrDefault(table, Set.of()).stream()
                 .anyMatch(other ->
-                        other != server && (other == ROUTER || server == ROUTER || code.isReferenceTable(table)));
+                        other != server && (other <= ROUTER || server == ROUTER || code.isReferenceTable(table)));
     }
 
     private static SqlFailure refusal(Definition definition, String table) {
