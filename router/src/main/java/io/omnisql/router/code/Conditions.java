@@ -7,11 +7,20 @@ final class Conditions {
     /** The depth of parentheses at which the outermost open condition has begun. */
     private int start = NONE;
 
-    /** Takes a keyword or a symbol, and the depth of parentheses after it. */
-    void see(String token, int depth) {
+    /** Whether that is the condition of WHERE or HAVING, in which THEN belongs to a CASE. */
+    private boolean isClause;
+
+    /** Takes a keyword or a symbol, the token before it, and the depth of parentheses after it. */
+    void see(String token, String previous, int depth) {
         switch (token) {
-            case "where", "having", "on", "when", "if", "elsif", "while" -> start = Math.min(start, depth);
-            case "select", "set", "returning", "then", "loop", ";" -> start = depth <= start ? NONE : start;
+            case "where", "having", "on", "when", "if", "elsif", "while" -> {
+                if (!isOpen() && !previous.equals("distinct")) {
+                    start = depth;
+                    isClause = token.equals("where") || token.equals("having");
+                }
+            }
+            case "then" -> start = depth <= start && !isClause ? NONE : start;
+            case "select", "set", "returning", "loop", ";" -> start = depth <= start ? NONE : start;
             case ")" -> start = depth < start ? NONE : start;
             default -> {}
         }

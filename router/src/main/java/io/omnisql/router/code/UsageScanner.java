@@ -139,7 +139,7 @@ final class UsageScanner {
                 expected = null;
             }
             if (token != Token.QUOTED_NAME && !previous.equals(".")) {
-                conditions.see(value, depth);
+                conditions.see(value, previous, depth);
             }
             beforePrevious = previous;
             previous = value;

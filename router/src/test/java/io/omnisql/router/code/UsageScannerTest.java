@@ -70,6 +70,8 @@ class UsageScannerTest {
             IF a THEN NEW.at := current_timestamp; END IF                     | TIME
             SELECT a WHERE b IN (SELECT 1) AND at = date_trunc('day', now())  | TIME_CONDITION
             SELECT at <= localtimestamp                                       | TIME_CONDITION
+            SELECT a WHERE CASE WHEN b THEN c END AND now() > at              | TIME_CONDITION
+            SELECT DISTINCT ON (a) a, now()                                   | TIME
             SELECT min(x) AS xmin, CASE WHEN a THEN lock ELSE notify END      | ``
             """)
     void findsTheFeaturesOfCode(String code, String features) {
