@@ -227,6 +227,8 @@ class FailsClosedIT {
             BEGIN; INSERT INTO visit VALUES (3); INSERT INTO visit VALUES (151); SELECT key FROM visit WHERE key = 151 AND at = now() => 151
             BEGIN; UPDATE visit SET at = now() WHERE key = 1; UPDATE visit SET at = now() WHERE key IN (2, 150)                      => 2
             BEGIN; DELETE FROM visit WHERE key = 1 AND at < now(); DELETE FROM visit WHERE at < now()                                => 2
+            BEGIN; INSERT INTO visit VALUES (151); SELECT count(*) FROM visit WHERE at > now() - interval '1 hour'                   => 1
+            BEGIN; INSERT INTO visit VALUES (151, now() - interval '1 day'); DELETE FROM visit WHERE at < now() - interval '1 day'   => 0A000
             """)
     void transactionDoesNotCompareTheTimesOfTwoServers(String script, String outcome) throws SQLException {
         assertOutcome(script, outcome);

@@ -18,6 +18,10 @@ public enum Feature {
     TIME,
     /** That time in a condition. */
     TIME_CONDITION,
+    /** A value from that time minus something. */
+    PAST_TIME,
+    /** A condition with that time minus a constant of an hour or more. */
+    PAST_CONDITION,
     /** A trigger's variable for its table, outside of RAISE and pg_partition_root. */
     TRIGGER_TABLE,
     /** Such a variable in pg_partition_root. */
@@ -97,6 +101,8 @@ public enum Feature {
                     VOLATILE,
                     TIME,
                     TIME_CONDITION,
+                    PAST_TIME,
+                    PAST_CONDITION,
                     RANDOM -> true;
             default -> false;
         };

@@ -4,7 +4,9 @@ import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.router.catalog.Layout;
+import io.omnisql.router.wire.Deadline;
 import io.omnisql.router.wire.Sql;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,15 +25,21 @@ public final class StoredTimes {
     /** For each raw name, the servers whose times it may have. */
     private final Map<String, Set<Integer>> servers = new HashMap<>();
 
+    /** Until then, the times of all servers are less than an hour apart. */
+    private final Deadline recent = Deadline.after(Duration.ofMinutes(30));
+
+    private boolean hasPastTime;
+
     /** Notes a statement that has run in this group, or across groups with 0. Throws 0A000 if it may have compared two such times. */
     public void follow(Reach reach, int group) {
-        if (reach.has(Feature.TIME) || reach.has(Feature.TIME_CONDITION)) {
+        if (reach.has(Feature.TIME) || reach.has(Feature.TIME_CONDITION) || reach.has(Feature.PAST_CONDITION)) {
             // Across groups, any group stands for those of the triggers.
             int ofTriggers = group == ROUTER ? Layout.FIRST_GROUP : group;
             check(reach.called(), group, reach.code());
             check(reach.triggered(), ofTriggers, reach.code());
             note(reach.called(), group, reach);
             note(reach.triggered(), ofTriggers, reach);
+            hasPastTime |= reach.has(Feature.PAST_TIME) && reach.mayWrite();
         }
     }
 
@@ -45,8 +53,10 @@ public final class StoredTimes {
     }
 
     private void check(List<Definition> run, int server, SchemaCode code) {
+        boolean mayHaveOldTimes = hasPastTime || recent.isOver();
         for (Definition definition : run) {
-            if (definition.usage().has(Feature.TIME_CONDITION)) {
+            Usage usage = definition.usage();
+            if (usage.has(Feature.TIME_CONDITION) || (mayHaveOldTimes && usage.has(Feature.PAST_CONDITION))) {
                 code.closure(definition, each -> !each.isTrigger()).stream()
                         .flatMap(each -> each.usage().references().stream())
                         .filter(use -> use.use() == Reference.Use.READ && hasOtherTime(use.name(), server, code))

@@ -23,9 +23,17 @@ final class UsageScanner {
     /** How deep strings within strings are read as code. */
     private static final int NESTING_MAX = 2;
 
-    private static final int SEQUENCE_BYTES_MAX = 150;
+    private static final int EXCERPT_BYTES_MAX = 150;
     private static final Pattern SEQUENCE =
             Pattern.compile("\\('(?:\\w+\\.)?([a-z_][a-z_0-9]{0,62})'(?:::regclass)?\\)");
+    private static final Pattern MINUS = Pattern.compile("(?:\\([\\s\\d]*+\\))?\\s*+-");
+
+    /** Hours are also in the form that PostgreSQL prints for a view. */
+    private static final Pattern MINUS_HOURS = Pattern.compile(
+            MINUS + "\\s*+(?:interval\\s*+)?'(?:[1-9]\\d*+ ?(?:hour|day|week|mon|month|year)s?|(?!00)\\d\\d:00:00)'"
+                    + "(?:::interval)?+(?!\\s*+[-+*/])",
+            Pattern.CASE_INSENSITIVE);
+
     private static final Set<String> BEFORE_COMMANDS = Set.of(";", "begin", "then", "else", "loop");
     private static final Set<String> BEFORE_ALTERED = Set.of("alter", "index", "sequence", "if", "exists");
     private static final Set<String> AFTER_CURSOR = Set.of("for", "is", "with", "without", "(");
@@ -464,13 +472,23 @@ final class UsageScanner {
         String operator = previous.equals("=") ? beforePrevious : previous;
         boolean isNamedArgument = operator.equals(">") && beforePrevious.equals("=");
         boolean isCompared = conditions.isOpen() || operator.equals("<") || (operator.equals(">") && !isNamedArgument);
-        mark(isCompared ? Feature.TIME_CONDITION : Feature.TIME);
+        if (isCompared) {
+            mark(MINUS_HOURS.matcher(following()).lookingAt() ? Feature.PAST_CONDITION : Feature.TIME_CONDITION);
+        } else {
+            mark(Feature.TIME);
+            mark(Feature.PAST_TIME, MINUS.matcher(following()).lookingAt());
+        }
+    }
+
+    /** An excerpt of the text, from the next token on. */
+    private String following() {
+        int length = Math.min(text.length - lexer.start(), EXCERPT_BYTES_MAX);
+        return new String(text, lexer.start(), length, StandardCharsets.ISO_8859_1);
     }
 
     /** The next token opens the arguments, if there are any. */
     private void sequence(Feature feature, Use use) {
-        int length = Math.min(text.length - lexer.start(), SEQUENCE_BYTES_MAX);
-        Matcher constant = SEQUENCE.matcher(new String(text, lexer.start(), length, StandardCharsets.ISO_8859_1));
+        Matcher constant = SEQUENCE.matcher(following());
         mark(feature);
         refer(use, constant.lookingAt() ? constant.group(1) : "");
     }

@@ -72,6 +72,11 @@ class UsageScannerTest {
             SELECT at <= localtimestamp                                       | TIME_CONDITION
             SELECT a WHERE CASE WHEN b THEN c END AND now() > at              | TIME_CONDITION
             SELECT DISTINCT ON (a) a, now()                                   | TIME
+            SELECT at > CURRENT_TIMESTAMP - INTERVAL '7 days'                 | PAST_CONDITION
+            SELECT a WHERE (at > (now() - '01:00:00'::interval))              | PAST_CONDITION
+            SELECT at > now() - '1 hour'::interval / 3600                     | TIME_CONDITION
+            SELECT at > now() - interval '1 second'                           | TIME_CONDITION
+            SELECT now() - age                                                | TIME PAST_TIME
             SELECT min(x) AS xmin, CASE WHEN a THEN lock ELSE notify END      | ``
             """)
     void findsTheFeaturesOfCode(String code, String features) {
