@@ -252,6 +252,9 @@ class FailsClosedIT {
             SELECT setseed(0.5); SELECT random() FROM item WHERE key = 150                               => 0A000
             SELECT setseed(0.5); SELECT random() FROM item                                               => 0A000
             SELECT setseed(0.5); SELECT sum(n) FROM item                                                 => 3
+            SELECT round(random() * 1000) FROM item, setseed(0.5) WHERE key = 150                        => 985
+            SELECT setseed(0.5) FROM item WHERE key = 150; SELECT round(random() * 1000)                 => 985
+            SELECT setseed(0.5) FROM item                                                                => 0A000
             SET omnisql.shard_key = 150; SELECT setseed(0.5); SET omnisql.shard_key = 1; SELECT random() => 0A000
             SET seed = 0.5                                                                               => 0A000
             """)

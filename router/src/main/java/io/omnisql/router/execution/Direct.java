@@ -229,7 +229,7 @@ final class Direct {
             }
             return new Route(tenant.range().group(), tenant.settings(), true);
         }
-        if (reach.needsFirstSequences() || reach.has(Feature.FIRST_GROUP) || reach.has(Feature.SEED)) {
+        if (reach.needsFirstSequences() || reach.has(Feature.FIRST_GROUP)) {
             return new Route(Layout.FIRST_GROUP, settings.forServers(), true);
         }
         OptionalInt confinement = blocks.confinement();
