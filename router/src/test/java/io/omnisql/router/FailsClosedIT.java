@@ -186,6 +186,14 @@ class FailsClosedIT {
         assertOutcome(script, outcome);
     }
 
+    @Test
+    void relationThatAClientRegistersItselfBlocksNoDefinition() throws SQLException {
+        assertOutcome(
+                "BEGIN; CREATE TRIGGER warn INSTEAD OF INSERT ON masked FOR EACH ROW EXECUTE FUNCTION warn();"
+                        + " SELECT omnisql.register('masked', 'key', -1, -1); CREATE TABLE draft ()",
+                "0");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiterString = "=>", quoteCharacter = '`', textBlock = """
             BEGIN; GRANT SELECT ON item TO visitor; SET ROLE visitor; SELECT n FROM masked WHERE key = 150               => 0

@@ -37,6 +37,8 @@ BEGIN
                                            ' WHEN (OLD.%2$I <> NEW.%2$I) EXECUTE FUNCTION omnisql.check_new_key()'
                        ELSE 'DROP TRIGGER "~omnisql_key" ON %s' END, relation, attname)
     FROM omnisql.sharded_table JOIN pg_attribute ON (attrelid, attnum) = (relation, key) AND atttypid < 16384
+    -- A client can register any relation itself. One that cannot get the trigger would block all DDL and the revision.
+    JOIN pg_partitioned_table ON (partrelid, partattrs[0], partstrat) = (relation, key, 'r')
     LEFT JOIN pg_trigger own ON (own.tgrelid, own.tgname) = (relation, '~omnisql_key'),
     -- The bits of tgtype: 1 ROW, 2 BEFORE, 16 UPDATE.
     LATERAL (SELECT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = relation AND NOT tgisinternal AND tgenabled IN ('O', 'A')
