@@ -501,6 +501,10 @@ spec:
       enabled: false
       labels: {}
     queries: []
+  logging:
+    format: "json"
+    level: "INFO"
+    clientData: true
   networkPolicy:
     enabled: true
     clients:
