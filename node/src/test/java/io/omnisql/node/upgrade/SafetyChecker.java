@@ -111,7 +111,7 @@ final class SafetyChecker {
         if (state.stage() == Stage.COMMITTED
                 && node.folder.fetched != null
                 && !Objects.requireNonNull(state.oldLog()).hasData()) {
-            require(process.hasHeardOfOldData, "the partner gives its old data up without a sign of other ones");
+            links(node, process);
         }
         require(
                 state.stage() != Stage.REVERTING || !node.hasNewMembers(),
@@ -135,6 +135,16 @@ final class SafetyChecker {
         require(
                 !isFinished || !reverted.contains(attempt) || forced.contains(attempt),
                 "one member gives the old data up, and another goes back");
+    }
+
+    private static void links(SimulatedNode partner, SimulatedProcess process) {
+        Replica own = partner.replica();
+        require(process.hasHeardOfOldData, "the partner gives its old data up without a sign of other ones");
+        require(
+                own.hasData
+                        && own.decided.lastWrite() == partner.folder.fetched
+                        && own.decided.position() == own.accepted.position(),
+                "the partner links files that differ from the source's");
     }
 
     void filesChanged() {

@@ -293,12 +293,6 @@ final class SimulatedProcess implements NodeControl, Effects, Effects.Folder, Ef
                         .equals(Objects.requireNonNull(source.folder.state).attempt())) {
             return false;
         }
-        require(
-                node.replica().hasData
-                        && node.replica().decided.lastWrite() == converted
-                        && node.replica().decided.position()
-                                == node.replica().accepted.position(),
-                "a follower links files that differ from the source's");
         pass(cluster.faults.strikes(Fault.STALL, 30) ? cluster.faults.duration() : 300);
         files.fetched = converted;
         cluster.scheduler.trace(node, "has fetched the difference");
