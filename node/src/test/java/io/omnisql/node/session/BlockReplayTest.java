@@ -407,6 +407,17 @@ class BlockReplayTest {
     }
 
     @Test
+    void cancelledStatementDoesNotRunAgain() throws SQLException {
+        client.run("BEGIN", DEBIT, "SAVEPOINT s", "SET LOCAL statement_timeout = 200");
+        assertThat(client.query("SELECT pg_sleep(50)")).contains("E[57014");
+        client.run("ROLLBACK TO s");
+
+        cluster.beginTerm();
+
+        assertRolledBack();
+    }
+
+    @Test
     void failedBlockStaysFailed() throws SQLException {
         client.run("BEGIN", DEBIT);
         assertThat(client.query("SET omnisql.timeout = 'never'")).endsWith("Z[E]");
