@@ -1424,4 +1424,4 @@ paths:
 # END admin API
 info:
   title: OmniSQL node
-  version: 0.1.0
+  version: 0.2.0
