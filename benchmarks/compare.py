@@ -20,7 +20,7 @@ from typing import TextIO, TypeVar
 
 from comparison import report, targets
 from comparison.figures import Failure, Row
-from comparison.scenarios import BASELINES, SCENARIOS, Runner, Scenario, names_in, turn_of
+from comparison.scenarios import BASELINES, SCENARIOS, TPCB, TRANSACTIONS, Runner, Scenario, names_in, turn_of
 from comparison.servers import OTHER, RIVALS, SYSTEMS, Servers
 
 T = TypeVar("T")
@@ -104,6 +104,8 @@ def start_servers(resources: ExitStack, options: argparse.Namespace, scenarios: 
     has_other = any(name.startswith(OTHER) for name in names)
     if not has_other and (options.other_setting or options.other_checkout != ROOT):
         raise Failure("the options of the second cluster need the rival other-leader or other-follower")
+    if any(scenario.script in (TPCB, TRANSACTIONS) and rival == "follower" != system for scenario in scenarios for system, rival in scenario.pairs(options)):
+        raise Failure("the rival follower shares its tables with the system, so a paused transaction would block the other load")
     disks = ["slow-flushes"] if any(scenario.has_slow_flushes for scenario in scenarios) else []
     parts = names | {"baseline"} if names & BASELINES else names
     servers = [Servers(resources, ROOT, options.port_offset, [*disks, *parts], {})]
