@@ -142,7 +142,7 @@ record NodeMembership(AdministeredNode node) implements MembershipAdmin {
         return node.withComponents(running -> {
             if (drain) {
                 node.lifecycle().awaitStopDelay();
-                node.lifecycle().drain(running, DRAIN_MAX, HandOver.TIMEOUT);
+                node.lifecycle().drain(running, /* timeout= */ DRAIN_MAX, /* handOverMax= */ HandOver.TIMEOUT);
             } else {
                 running.sqlServer().drain(false);
             }

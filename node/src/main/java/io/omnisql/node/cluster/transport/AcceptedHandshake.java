@@ -44,21 +44,20 @@ final class AcceptedHandshake implements PeerSocket.Events {
 
     @Override
     public void received(FrameKind kind, Buffer payload) throws IOException {
-        if (kind == FrameKind.CHALLENGE) {
-            answerChallenge(payload);
-        } else if (kind == FrameKind.DISCOVERY) {
-            byte[] request = verified(kind, payload).getBytes();
-            isServed = true;
-            Future.fromCompletionStage(handlers.discovery().answerLater(request), Vertx.currentContext())
-                    .onSuccess(this::answerDiscovery)
-                    .onFailure(failure -> socket.close(String.valueOf(failure.getMessage())));
-        } else if (kind == FrameKind.HELLO) {
-            handlers.hellos().received(this, verified(kind, payload));
-        } else if (kind == FrameKind.GATEWAY) {
-            handlers.gateways().received(this, verified(kind, payload));
-        } else {
-            throw new Handshake.UnknownProtocolException("no hello");
+        switch (kind) {
+            case CHALLENGE -> answerChallenge(payload);
+            case DISCOVERY -> serveDiscovery(verified(kind, payload).getBytes());
+            case HELLO -> handlers.hellos().received(this, verified(kind, payload));
+            case GATEWAY -> handlers.gateways().received(this, verified(kind, payload));
+            default -> throw new Handshake.UnknownProtocolException("no hello");
         }
+    }
+
+    private void serveDiscovery(byte[] request) throws IOException {
+        isServed = true;
+        Future.fromCompletionStage(handlers.discovery().answerLater(request), Vertx.currentContext())
+                .onSuccess(this::answerDiscovery)
+                .onFailure(failure -> socket.close(String.valueOf(failure.getMessage())));
     }
 
     private void answerDiscovery(byte[] response) {
