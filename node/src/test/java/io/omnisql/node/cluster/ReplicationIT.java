@@ -136,7 +136,8 @@ class ReplicationIT {
 
     @Test
     void vacuumKeepsTheRowsOfAQueryAtAStandby() throws SQLException {
-        write("CREATE TABLE vacuumed AS SELECT generate_series(1, 1000) AS n");
+        // Autovacuum would lock the table to truncate its empty pages, which ends the query.
+        write("CREATE TABLE vacuumed WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 1000) AS n");
         try (Connection reader = CLUSTER.connect(CLUSTER.follower(), "linearizable")) {
             execute(reader, "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
             assertThat(query(reader, "SELECT pg_is_in_recovery(), count(*) FROM vacuumed"))
