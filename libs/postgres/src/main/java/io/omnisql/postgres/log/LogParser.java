@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *
  * <p>While the pipe is full, another process can write into a message of more than 4,096 bytes. Its rest has no header and may hold a
  * secret, so from then on all text without a header is dropped. The rest can also land within another torn message, so clients' long
- * messages {@link LogMessage#mayBeMixed may be mixed} until the pipe has room again.
+ * messages {@link LogMessage#mayBeMixed may be mixed} until the pipe has free space again.
  */
 public final class LogParser {
     static final int PART_CHARS_MAX = 64 << 10;
@@ -50,7 +50,7 @@ public final class LogParser {
     /**
      * The receiver gets each message during the call of {@link #read} that completes it.
      *
-     * @param pipeBytes the room in the pipe; negative if it is unknown
+     * @param pipeBytes the capacity of the pipe; negative if it is unknown
      */
     public LogParser(int pipeBytes, Consumer<LogMessage> receiver) {
         this.calmBytesMax = Math.max(PAGE_BYTES, pipeBytes / 4);

@@ -102,7 +102,7 @@ public final class Posix {
         }
     }
 
-    /** Asks for room for so many bytes in a named pipe that is open. Returns the room that it has then; -1 if that is unknown. */
+    /** Asks for this capacity, in bytes, for a named pipe that is open. Returns the capacity that it has then; -1 if that is unknown. */
     static int enlargePipe(Path path, int bytes) {
         try (Arena arena = Arena.ofConfined()) {
             MethodHandle fcntl = function("fcntl", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
@@ -111,9 +111,9 @@ public final class Posix {
                 return -1;
             }
             int _ = (int) fcntl.invokeExact(descriptor, F_SETPIPE_SZ, bytes);
-            int room = (int) fcntl.invokeExact(descriptor, F_GETPIPE_SZ, 0);
+            int capacity = (int) fcntl.invokeExact(descriptor, F_GETPIPE_SZ, 0);
             close(descriptor);
-            return room;
+            return capacity;
         } catch (Throwable e) { // The functions report errors by their results.
             throw new IllegalStateException("fcntl cannot be called", e);
         }

@@ -47,12 +47,12 @@ public final class ServerLog implements AutoCloseable {
 
     private static final int PAGE_BYTES = 4_096;
 
-    /** After so many bytes in one read, a process may be waiting for room in the pipe. */
+    /** After so many bytes in one read, a process may be waiting for free space in the pipe. */
     private static final int BUSY_BYTES = 16 << 10;
 
     /**
      * At a full pipe, a signal can end the write of a long warning before its words, and the rest is never written. So a read of this
-     * size counts as the warning. A full pipe holds about half its room or more, and two reads may share that.
+     * size counts as the warning. A full pipe holds about half its capacity or more, and two reads may share that.
      */
     private final int doubtfulBytesMin;
 
@@ -89,9 +89,9 @@ public final class ServerLog implements AutoCloseable {
     private ServerLog(Path pipePath, Sink sink, LogParameters parameters) throws IOException {
         this.pipe = Posix.openPipe(pipePath);
         this.in = new FileInputStream(pipe.getFD());
-        int room = Posix.enlargePipe(pipePath, PIPE_BYTES);
-        this.doubtfulBytesMin = room / 4 - PAGE_BYTES;
-        this.parser = new LogParser(room, this::accept);
+        int capacity = Posix.enlargePipe(pipePath, PIPE_BYTES);
+        this.doubtfulBytesMin = capacity / 4 - PAGE_BYTES;
+        this.parser = new LogParser(capacity, this::accept);
         this.sink = sink;
         this.parameters = parameters;
         clients.configure(parameters.chosen());

@@ -61,7 +61,7 @@ class ServerLogTest {
             Files.writeString(pipe, LINE);
             await().atMost(WAIT_MAX).until(disk::hasQueuedThreads);
             long before = log.waitsCutShort();
-            // Each takes a page of its own, so a pipe is full with little more than half its room.
+            // Each takes a page of its own, so a pipe is full with little more than half its capacity.
             String halfPage = TestLog.part(7, "LOG", "x".repeat(2_048)).substring(0, 2_048) + "\n";
             String warning = TestLog.part(8, "WARNING", "canceling wait for synchronous replication");
 
