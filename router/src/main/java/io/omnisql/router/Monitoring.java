@@ -56,10 +56,10 @@ final class Monitoring {
 
     private final PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final Map<MultiGauge, Function<Group, Number>> gauges = Map.of(
-            gauge("up"), group -> group.up ? 1 : 0,
-            gauge("ranges"), Group::ranges,
-            gauge("bytes"), Group::bytes,
-            gauge("oldest.prepared.seconds"), Group::oldestPreparedSeconds);
+            gauge("omnisql.shard.group.up"), group -> group.up ? 1 : 0,
+            gauge("omnisql.shard.group.ranges"), Group::ranges,
+            gauge("omnisql.shard.group.bytes"), Group::bytes,
+            gauge("omnisql.shard.group.oldest.prepared.seconds"), Group::oldestPreparedSeconds);
     private final AtomicInteger connections = new AtomicInteger();
     private final RouterSecret secret;
     private volatile @Nullable Parts parts;
@@ -90,7 +90,7 @@ final class Monitoring {
     }
 
     private MultiGauge gauge(String name) {
-        return MultiGauge.builder("omnisql.shard.group." + name).register(metrics);
+        return MultiGauge.builder(name).register(metrics);
     }
 
     MeterRegistry metrics() {

@@ -17,7 +17,7 @@ public interface BackupConfig extends StoreConfig {
     /** The age public keys for which the archive is encrypted. */
     Optional<List<String>> ageRecipients();
 
-    /** When the newest base backup is restored on trial; like {@link #schedule}. */
+    /** When the newest base backup is restored on trial, in the form of {@link #schedule}. */
     @WithDefault("off")
     String verificationSchedule();
 }

@@ -259,9 +259,9 @@ final class NodeMetrics {
     /** Dashboards and alerts of users may name these metrics, so they have the values of a healthy node. */
     private void unused() {
         gauge("omnisql.divergences", "Always 0: nodes are physical copies", () -> 0);
-        for (String name : List.of("omnisql.compared.slots", "omnisql.tables.confirmed.slot")) {
-            gauge(name, "The applied index: nodes are physical copies", replicator::appliedIndex);
-        }
+        String applied = "The applied index: nodes are physical copies";
+        gauge("omnisql.compared.slots", applied, replicator::appliedIndex);
+        gauge("omnisql.tables.confirmed.slot", applied, replicator::appliedIndex);
         Gauge.builder("omnisql.slow", () -> 0)
                 .baseUnit("seconds")
                 .description("Always 0: a slow write does not hold up the log")

@@ -14,19 +14,33 @@ import org.jspecify.annotations.Nullable;
 record BackupMetrics(MeterRegistry registry, Supplier<Optional<Summary>> summary) {
 
     void bind() {
-        time("last.success", "End of the newest base backup", Summary::lastBackupAt);
-        time("next", "When the next base backup is due", Summary::nextBackupAt);
-        time("last.verification", "End of the last successful verification", Summary::lastVerifiedAt);
-        time("next.verification", "When the next verification is due", Summary::nextVerificationAt);
-        listed("last.size.bytes", "Stored size of the newest base backup", Summary::lastStoredBytes);
-        gauge("archive.lag.seconds", known -> known.wal().lagSeconds())
+        time(
+                "omnisql.backup.last.success.timestamp.seconds",
+                "End of the newest base backup; 0 if there is none",
+                Summary::lastBackupAt);
+        time(
+                "omnisql.backup.next.timestamp.seconds",
+                "When the next base backup is due; 0 if there is none",
+                Summary::nextBackupAt);
+        time(
+                "omnisql.backup.last.verification.timestamp.seconds",
+                "End of the last successful verification; 0 if there is none",
+                Summary::lastVerifiedAt);
+        time(
+                "omnisql.backup.next.verification.timestamp.seconds",
+                "When the next verification is due; 0 if there is none",
+                Summary::nextVerificationAt);
+        listed("omnisql.backup.last.size.bytes", "Stored size of the newest base backup", Summary::lastStoredBytes);
+        gauge("omnisql.backup.archive.lag.seconds", known -> known.wal().lagSeconds())
                 .description("Time since all decided WAL was last in the store")
                 .register(registry);
-        gauge("archive.lag.bytes", known -> known.wal().lagBytes())
+        gauge("omnisql.backup.archive.lag.bytes", known -> known.wal().lagBytes())
                 .description("Decided WAL that is not in the store")
                 .register(registry);
         for (Problem.Code code : Problem.Code.values()) {
-            gauge("problem", known -> known.problem() != null && known.problem().code() == code ? 1 : 0)
+            gauge(
+                            "omnisql.backup.problem",
+                            known -> known.problem() != null && known.problem().code() == code ? 1 : 0)
                     .description("1 for the current problem of backups")
                     .tag("code", code.toString())
                     .register(registry);
@@ -34,7 +48,7 @@ record BackupMetrics(MeterRegistry registry, Supplier<Optional<Summary>> summary
     }
 
     private void time(String name, String description, Function<Summary, @Nullable Instant> time) {
-        listed(name + ".timestamp.seconds", description + "; 0 if there is none", known -> {
+        listed(name, description, known -> {
             Instant at = time.apply(known);
             return at == null ? 0 : at.getEpochSecond();
         });
@@ -47,7 +61,6 @@ record BackupMetrics(MeterRegistry registry, Supplier<Optional<Summary>> summary
     }
 
     private Gauge.Builder<Supplier<Number>> gauge(String name, Function<Summary, @Nullable Number> value) {
-        return Gauge.builder(
-                "omnisql.backup." + name, () -> summary.get().<Number>map(value).orElse(Double.NaN));
+        return Gauge.builder(name, () -> summary.get().<Number>map(value).orElse(Double.NaN));
     }
 }

@@ -90,14 +90,14 @@ public interface NodeConfig {
 
     /** This node. */
     interface Node {
-        /** Its id among {@code omnisql.cluster.members}, only to bootstrap a cluster. The data folder's identity takes precedence. */
+        /** The id of this node among {@code omnisql.cluster.members}, only to bootstrap a cluster. The data folder's identity takes precedence. */
         OptionalLong id();
 
-        /** Its location (a zone, a region); a label in status and metrics. */
+        /** The location of this node, such as a zone; a label in status and metrics. */
         @WithDefault("local")
         String location();
 
-        /** Folder of its log and its PostgreSQL data. Only a gateway needs none. */
+        /** Folder of the log and of PostgreSQL's data. Only a gateway needs none. */
         Optional<Path> dataFolder();
 
         /** How long the node keeps running, unready, after a termination signal, so that load balancers stop sending clients to it. */
@@ -141,7 +141,7 @@ public interface NodeConfig {
         /** Addresses, host:port, of the ports for peers of some members. If present, this process is a gateway. */
         Optional<List<String>> members();
 
-        /** How long it keeps its clients' connections after a termination signal. */
+        /** How long a gateway keeps its clients' connections after a termination signal. */
         @WithDefault("30m")
         Duration stopTimeout();
     }
@@ -299,7 +299,7 @@ public interface NodeConfig {
 
     /** The cache of a follower. */
     interface Prewarm {
-        /** Maximum rate at which it reads the leader's cached pages from its own disk, in KiB/s; 0 turns that off. */
+        /** Maximum rate at which a follower reads the leader's cached pages from its own disk, in KiB/s; 0 turns that off. */
         @WithDefault("8192")
         int rateKib();
     }
@@ -324,7 +324,7 @@ public interface NodeConfig {
 
     /** Logging. */
     interface Logging {
-        /** Whether each line is a JSON object. */
+        /** Whether each line of the node's log is a JSON object. */
         @WithDefault("false")
         boolean json();
 
