@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Checks the links of the documents, the copies of the version, the workflows, and the format and style of all shell, Python, Go, TypeScript
-# and Java files.
+# Checks the links and generated tables of the documents, the copies of the version, the workflows, and the format and style of all shell,
+# Python, Go, TypeScript and Java files.
 # A linter that is not installed is skipped with a message.
 # Usage: scripts/lint.sh [ARGUMENT...]   (goals and options for a second run of Maven)
 set -euo pipefail
@@ -57,6 +57,9 @@ if has mypy 'pip install mypy'; then
 fi
 if has python3 'Debian: python3'; then
   scripts/check-links.py || status=1
+  if python3 -c 'import yaml' 2>/dev/null || has PyYAML 'Debian: python3-yaml'; then
+    scripts/check-reference.py || status=1
+  fi
 fi
 if has gofmt 'Debian: golang-go'; then
   differences=$(sources '*.go' | xargs -d '\n' gofmt -d) || status=1

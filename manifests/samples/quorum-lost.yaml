@@ -1,5 +1,5 @@
 # Recovery after a permanent loss of the quorum: the remaining member with a usable PostgreSQL and the most log entries continues as a new cluster.
-# Read docs/troubleshooting.md#a-lost-quorum-on-kubernetes first. Replace the uid by the value of status.clusterUid; with another uid nothing happens.
+# Read docs/kubernetes-troubleshooting.md#a-lost-quorum first. Replace the uid by the value of status.clusterUid; with another uid nothing happens.
 apiVersion: omnisql.io/v1alpha1
 kind: OmniSqlCluster
 metadata:
