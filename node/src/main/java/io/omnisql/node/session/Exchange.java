@@ -184,7 +184,7 @@ final class Exchange {
             case 'S' -> output.report(frame.bytes());
             default -> {
                 track(frame);
-                output.pass(frame);
+                output.pass(ExtensionHint.addedTo(frame));
             }
         }
         if (input == Input.SYNC_DEFERRED && expected.isEmpty()) {

@@ -140,6 +140,17 @@ public final class BackendMessage {
         return field(message, 'C');
     }
 
+    /** A copy of a whole ErrorResponse whose hint, if it has one, ends with this text. All other bytes stay. */
+    public static Buffer withLongerHint(Buffer error, String addition) {
+        Buffer copy = begin('E');
+        for (int at = Frames.HEADER_BYTES; at < error.length() && error.getByte(at) != 0; ) {
+            String field = text(error, at);
+            appendTexts(copy, field.startsWith("H") ? field + raw(addition) : field);
+            at += field.length() + 1;
+        }
+        return end(copy.appendByte((byte) 0));
+    }
+
     /** Whether the current frame starts an error with which PostgreSQL ends the session. */
     public static boolean isFatal(Frames frame) {
         if (frame.type() != 'E' || !frame.isFirst()) {
