@@ -5,6 +5,7 @@ import io.omnisql.postgres.sql.Dialect;
 import io.omnisql.postgres.sql.Lexer;
 import io.omnisql.postgres.sql.Lexer.Token;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -101,20 +102,45 @@ public final class Secrets {
         };
     }
 
+    /** The log does not tell the session's standard_conforming_strings, so only what is outside of strings with both values stays. */
     private static String outline(String sql) {
-        var lexer = new Lexer(sql.getBytes(StandardCharsets.ISO_8859_1), Dialect.STANDARD);
+        byte[] bytes = sql.getBytes(StandardCharsets.ISO_8859_1);
+        BitSet code = outsideOfStrings(bytes, Dialect.STANDARD);
+        code.and(outsideOfStrings(bytes, new Dialect(true, Dialect.STANDARD.encoding())));
+        var lexer = new Lexer(bytes, Dialect.STANDARD);
         var kept = new StringBuilder();
+        boolean followsMask = false;
         for (int end = 0; lexer.next() != Token.END; end = lexer.end()) {
             String gap = sql.substring(end, lexer.start());
-            kept.append(gap.isBlank() ? gap : " ")
-                    .append(
-                            lexer.token() == Token.STRING
-                                    ? "'" + MASK + "'"
-                                    : sql.substring(lexer.start(), lexer.end()));
+            boolean isCode = code.get(lexer.start(), lexer.end()).cardinality() == lexer.end() - lexer.start();
+            if (isCode || !followsMask) {
+                kept.append(gap.isBlank() ? gap : " ")
+                        .append(isCode ? sql.substring(lexer.start(), lexer.end()) : "'" + MASK + "'");
+            }
+            followsMask = !isCode;
         }
         return ABOUT_ROLE.matcher(kept).find()
                 ? NEXT_WORD.matcher(kept).replaceAll("$1'" + MASK + "'")
                 : kept.toString();
+    }
+
+    /** The bytes of all tokens but strings. A string that touches a word or operator may end at a quote within the password, so the rest is left out. */
+    private static BitSet outsideOfStrings(byte[] sql, Dialect dialect) {
+        var code = new BitSet(sql.length);
+        var lexer = new Lexer(sql, dialect);
+        int stringEnd = -1;
+        while (lexer.next() != Token.END && (lexer.start() != stringEnd || mayFollowString(lexer))) {
+            if (lexer.token() == Token.STRING) {
+                stringEnd = lexer.end();
+            } else {
+                code.set(lexer.start(), lexer.end());
+            }
+        }
+        return code;
+    }
+
+    private static boolean mayFollowString(Lexer lexer) {
+        return lexer.token() == Token.SYMBOL && ",;):|]".contains(lexer.value());
     }
 
     private static String masked(Pattern rest, String text, String gap) {
