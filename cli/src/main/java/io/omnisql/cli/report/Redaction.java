@@ -11,14 +11,31 @@ final class Redaction {
     private static final String SECRET_NAME = "[\\w.-]{0,80}(?:password|passwd|secret|token|credentials?|[-_.]key|sig)";
     private static final int SECRET_LENGTH_MIN = 4;
 
+    /** The messages about the server itself. They quote files and positions, but no client's data. */
+    private static final String ABOUT_SERVER =
+            "(?:(?:checkpoint|restartpoint|recovery|redo|consistent recovery|starting|started streaming"
+                    + "|listening on|database system|last completed transaction|invalid record|parameter|temporary file|automatic \\w+"
+                    + "|could not (?:open|read|write|fsync|extend|truncate|remove|rename|link|fork|send|receive|resize|map)"
+                    + "|[a-z ]{1,40} \\(PID)\\b)";
+
+    /**
+     * The start of any other message, up to its first colon or quote. PostgreSQL and its libraries, such as pgaudit, put values and
+     * statements after one of these. The time of a statement stays.
+     */
+    private static final String BEFORE_DATA = "(?!" + ABOUT_SERVER + ")(?:duration: \\S{1,20} ms)?+[^:\"'\\\\\\n]*+";
+
+    private static final String SEVERITY = "(?:DEBUG\\d?|INFO|NOTICE|WARNING|ERROR|LOG)";
+
     /** The first group of each match stays, and the rest is masked. */
     private static final List<Pattern> RULES = Stream.of(
                     // PostgreSQL's lines with statements or values. It indents their further lines with a tab.
                     "(?d)((?:STATEMENT|DETAIL|HINT|CONTEXT|QUERY): {2}|\\b(?:statement|plan|(?:execute|parse|bind) \\S{1,80}):\\s).*+(?:\\n\\t.*+)*+",
-                    // What the node runs in a client's session, such as a copy of its PREPARE.
-                    "(?d)((?:LOG: {2}(?:\\w{5}: )?|\"message\":\")node(?: \\(\\S{1,20} ms\\))?: ).*+(?:\\n\\t.*+)*+",
+                    "(?d)(\\b" + SEVERITY + ": {2}(?:[0-9A-Z]{2}[0-9P][0-9A-Z]{2}: )?+" + BEFORE_DATA
+                            + "(?:: ?)?+)(?=.|\\n\\t).*+(?:\\n\\t.*+)*+",
                     // The same in its JSON lines.
                     "(\"(?:statement|detail|hint|context|internal_query)\":\"|\\bplan:(?=\\\\n))(?:[^\"\\\\]++|\\\\.)*+",
+                    "(\"error_severity\":\"" + SEVERITY + "\",(?:\"state_code\":\"\\w{5}\",)?\"message\":\""
+                            + BEFORE_DATA + "(?:: ?)?+)(?:[^\"\\\\]++|\\\\.)++",
                     "(?d)(at or near |invalid input [^:\\n]{0,80}: )\\\\?\".*+(?:\\n\\t.*+)*+",
                     "(?s)(-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----).*?(?:-----END [A-Z ]{0,20}PRIVATE KEY-----|\\z)",
                     "(?i)(\\bpassword\\s+)(?:E?'|\\$\\w*\\$).*",
