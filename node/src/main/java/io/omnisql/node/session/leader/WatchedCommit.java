@@ -36,8 +36,11 @@ final class WatchedCommit {
 
     private static final int RESULT_BYTES_MAX = WatchedWrite.CONTENT_BYTES_MAX - WatchedWrite.ID_CHARS - (1 << 10);
 
+    /** Tells the node's statements from the client's, in the log and in pg_stat_activity. */
+    private static final String OWN = " /* omnisql:node */";
+
     /** If this fails, PostgreSQL skips the Query that follows. As a Query of its own, it would not. */
-    private static final Buffer BEGIN = FrontendMessage.parse("", "BEGIN", List.of())
+    private static final Buffer BEGIN = FrontendMessage.parse("", "BEGIN" + OWN, List.of())
             .appendBuffer(FrontendMessage.bind("", List.of(), List.of(), List.of()))
             .appendBuffer(FrontendMessage.execute(""));
 
@@ -57,8 +60,8 @@ final class WatchedCommit {
             .appendBuffer(FrontendMessage.SYNC);
 
     private static final Buffer NONE = Buffer.buffer(0);
-    private static final Buffer COMMIT = FrontendMessage.query("COMMIT");
-    private static final Buffer ROLLBACK = FrontendMessage.query("ROLLBACK");
+    private static final Buffer COMMIT = FrontendMessage.query("COMMIT" + OWN);
+    private static final Buffer ROLLBACK = FrontendMessage.query("ROLLBACK" + OWN);
 
     private enum Phase {
         /** The node's BEGIN runs. */
