@@ -61,8 +61,12 @@ public final class Classifier {
     private final Set<String> routines = new HashSet<>();
     private final Set<Clause> clauses = EnumSet.noneOf(Clause.class);
     private final Words.Builder words = new Words.Builder();
+    private final TriggerEvents events = new TriggerEvents(words);
     private String previous = "";
     private String beforePrevious = "";
+    /** The token before the previous one, if that is a dot. */
+    private String qualifier = "";
+
     private String lastCall = "";
     /** The calls of {@link #ID_FUNCTIONS}, without those that only a test such as IS NULL sees. */
     private int idCalls;
@@ -236,6 +240,7 @@ public final class Classifier {
             words.add(Words.code(value));
             mark(Clause.UNUSUAL, lexer.isEscapedName());
         }
+        events.take(lexer, value);
         if (token == Token.WORD) {
             keyword(value);
         } else if (token == Token.STRING && (traits.contains(Trait.SET_CONFIG) || head(0).equals("do"))) {
@@ -247,6 +252,8 @@ public final class Classifier {
         }
         mark(Trait.RESOURCES, isName && value.equals("pg_temp"));
         mark(Trait.SETTINGS, isName && value.equals("pg_settings") && head(0).equals("update"));
+        mark(Trait.SESSIONS_VIEW, isName && value.equals("sessions") && qualifier.equals("pg_omnisql"));
+        qualifier = value.equals(".") ? previous : "";
         followsName = isName;
         // The name of a schema does not separate a table from INTO.
         if (!value.equals(".") && !previous.equals(".")) {
@@ -260,7 +267,8 @@ public final class Classifier {
             case "insert", "update", "delete", "merge", "share" -> {
                 boolean isClause = switch (previous) {
                     case "(", ")", "for", "key", "analyze", "analyse", "verbose" -> true;
-                    default -> false;
+                    // The clauses CYCLE and SEARCH of WITH end with the name of a column.
+                    default -> beforePrevious.equals("using") || beforePrevious.equals("set");
                 };
                 mark(Clause.CHANGES_ROWS, isClause);
             }

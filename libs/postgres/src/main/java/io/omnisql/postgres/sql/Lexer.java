@@ -37,6 +37,20 @@ public final class Lexer {
         this.dialect = dialect;
     }
 
+    private Lexer(Lexer other) {
+        this.original = other.original;
+        this.text = other.text;
+        this.dialect = other.dialect;
+        this.at = other.at;
+    }
+
+    /** Another lexer, at the token after the current one. */
+    Lexer ahead() {
+        var ahead = new Lexer(this);
+        Token _ = ahead.next();
+        return ahead;
+    }
+
     /** Moves to the next token. */
     public Token next() {
         skipSpace();

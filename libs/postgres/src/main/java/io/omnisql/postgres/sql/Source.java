@@ -69,9 +69,11 @@ final class Source {
     private Words.Builder split(String text, Dialect dialect) {
         tokens.clear();
         var names = new Words.Builder();
+        var events = new TriggerEvents(names);
         var lexer = new Lexer(text.getBytes(StandardCharsets.ISO_8859_1), dialect);
         while (lexer.next() != Token.END && tokens.size() < TOKENS_MAX) {
             String value = lexer.value();
+            events.take(lexer, value);
             if (lexer.token() == Token.STRING) {
                 boolean isQuoted = text.charAt(lexer.start()) != '$';
                 addIf(isQuoted && at(0).equals("do") && value.contains("\\"), Reason.UNREAD_CODE);

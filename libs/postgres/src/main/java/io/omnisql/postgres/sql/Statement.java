@@ -133,6 +133,8 @@ public record Statement(
         /** It may catch an error that the primary does not raise in a READ ONLY transaction either. */
         CATCHES_STANDBY_ERROR,
         CREATES_TABLESPACE,
+        /** It names the view pg_omnisql.sessions, which the node creates on demand. */
+        SESSIONS_VIEW,
         READ_ONLY,
         /** It asks for READ WRITE or SERIALIZABLE, or for pg_prepared_xacts, which is empty on a standby. */
         NEEDS_PRIMARY,

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The names by which a statement can reach code of one database that is not harmless. A name has the {@link Footprint} of its own code and
- * of all names in that code. It stands for all objects of that name, in any schema. Immutable.
+ * of all names in that code. It stands for all objects of that name, in any schema; only a write that names the schema
+ * of its target reaches no other's triggers. Immutable.
  */
 public final class StoredCode {
     /** The functions of PostgreSQL and of well-known extensions that affect a session or a slot, apart from set_config. */
@@ -31,21 +32,40 @@ public final class StoredCode {
     /** How a statement must use a name to run its code. */
     public enum Use {
         ANY,
+        /** Anywhere in a statement that writes or locks rows. */
         WRITE,
-        CALL;
+        CALL,
+        /** As the target of this kind of write, like the following ones. */
+        INSERT,
+        UPDATE,
+        DELETE,
+        TRUNCATE,
+        TRUNCATE_CASCADE;
+
+        private boolean isEvent() {
+            return compareTo(INSERT) >= 0;
+        }
 
         private int code(String name) {
-            return Words.code(name) | (this == WRITE ? Words.WRITTEN : this == CALL ? Words.CALLED : 0);
+            return code("", name);
+        }
+
+        private int code(String schema, String name) {
+            return isEvent()
+                    ? TriggerEvents.code(this, schema, name) | Words.WRITTEN
+                    : Words.code(name) | (this == WRITE ? Words.WRITTEN : this == CALL ? Words.CALLED : 0);
         }
     }
 
     /**
      * Code behind a name, as raw texts.
      *
+     * @param schema that of the target of a write; otherwise empty
      * @param name empty if any statement may run the code, like that of an operator
      * @param source null if the node cannot read its language
      */
-    public record Definition(String name, Use use, @Nullable String source) {}
+    public record Definition(
+            String schema, String name, Use use, @Nullable String source) {}
 
     /** Reads the definitions, which can take too long for an event loop. */
     public StoredCode(List<Definition> definitions) {
@@ -57,7 +77,11 @@ public final class StoredCode {
         var caught = new CaughtErrors();
         var rowless = new RowlessEffects();
         for (Definition definition : definitions) {
-            int user = definition.use.code(definition.name);
+            int user = definition.use.code(definition.schema, definition.name);
+            if (definition.use.isEvent()) {
+                users.computeIfAbsent(user, _ -> new HashSet<>())
+                        .addAll(List.of(definition.use.code(definition.name), TriggerEvents.UNKNOWN | Words.WRITTEN));
+            }
             Footprint own = Footprint.of(Reason.FOREIGN_CODE);
             if (definition.source != null) {
                 var source = new Source(definition.source, Dialect.STANDARD);

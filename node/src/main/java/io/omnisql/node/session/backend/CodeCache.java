@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,8 @@ public final class CodeCache {
               UNION ALL SELECT oid, xmin::text FROM pg_type WHERE oid >= 16384 AND typtype = 'd'
               UNION ALL SELECT inhrelid, xmin::text FROM pg_inherits
               UNION ALL SELECT objid, xmin::text FROM pg_depend WHERE refclassid = 'pg_proc'::regclass
-              UNION ALL SELECT oid, concat(relname, relpersistence) FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'f')
+              UNION ALL SELECT oid, nspname::text FROM pg_namespace WHERE nspname !~ '^pg_'
+              UNION ALL SELECT oid, concat(relname, relpersistence, relnamespace) FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'p', 'v', 'm', 'f')
                 AND (relpersistence <> 't' OR relhastriggers OR relhasrules)) AS part (oid, version)""".formatted(Origin.DATABASE);
 
     private static final String DEFINITIONS = Script.resource("stored-code.sql");
@@ -177,12 +179,16 @@ public final class CodeCache {
         return answer.isCut()
                 ? StoredCode.unread()
                 : new StoredCode(
-                        answer.rows().stream().map(CodeCache::definition).toList());
+                        answer.rows().stream().flatMap(CodeCache::definitions).toList());
     }
 
-    private static Definition definition(List<byte @Nullable []> row) {
-        return new Definition(
-                raw(row.get(0)), StoredCode.Use.valueOf(raw(row.get(1))), row.get(2) == null ? null : raw(row.get(2)));
+    /** The second column has uses with commas between them, and for the events of triggers a dot and the schema. */
+    private static Stream<Definition> definitions(List<byte @Nullable []> row) {
+        String[] usesAndSchema = raw(row.get(1)).split("\\.", 2);
+        String schema = usesAndSchema.length == 2 ? usesAndSchema[1] : "";
+        String source = row.get(2) == null ? null : raw(row.get(2));
+        return Stream.of(usesAndSchema[0].split(",", -1))
+                .map(use -> new Definition(schema, raw(row.get(0)), StoredCode.Use.valueOf(use), source));
     }
 
     private static Script script() {

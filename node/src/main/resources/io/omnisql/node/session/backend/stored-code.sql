@@ -1,6 +1,6 @@
 -- The code of a database, as rows of StoredCode.Definition. $1 lists the built-in functions that affect a session.
--- A dependency becomes a source too: "f(" calls a function, "t" reads a relation, and "update t" writes it.
-WITH harmless_extension AS (
+-- A dependency becomes a source too: "f(" calls a function, "t" reads a relation, and "refresh t" may write it, but fires no trigger.
+WITH RECURSIVE harmless_extension AS (
   SELECT oid FROM pg_extension WHERE extname = ANY ('{
     amcheck, autoinc, bloom, btree_gin, btree_gist, citext, cube, dict_int, dict_xsyn, earthdistance, file_fdw, fuzzystrmatch, hstore,
     insert_username, intagg, intarray, isn, lo, ltree, moddatetime, pageinspect, pg_buffercache, pg_freespacemap, pg_prewarm,
@@ -19,6 +19,28 @@ routine AS MATERIALIZED (
     -- The compiled functions of types, operators and indexes.
     AND NOT (lanname IN ('c', 'internal') AND prokind <> 'a'
       AND (provolatile = 'i' OR (proargtypes::oid[] || prorettype) && '{internal, cstring}'::regtype[]::oid[]))),
+-- The writes that fire triggers, with their bit in pg_trigger.tgtype.
+event (name, mask, statement) AS (VALUES ('INSERT', 4, 'insert into %I.%I'), ('DELETE', 8, 'delete from %I.%I'), ('UPDATE', 16, 'update %I.%I'),
+  ('TRUNCATE', 32, 'truncate %I.%I'), ('TRUNCATE_CASCADE', 32, 'truncate %I.%I cascade')),
+-- A write of one relation that can cause a write of another.
+cause (relation, event, next_relation, next_event) AS MATERIALIZED (
+  SELECT inhparent, first.name, inhrelid, next.name FROM pg_inherits JOIN pg_class parent ON parent.oid = inhparent, event first, event next
+    WHERE relkind <> 'I' AND CASE WHEN first.name = next.name THEN first.name <> 'INSERT' OR relkind = 'p'
+        ELSE relkind = 'p' AND first.name = 'UPDATE' AND next.name IN ('DELETE', 'INSERT') END -- A row moves to another partition.
+  UNION SELECT confrelid, first, conrelid, next FROM pg_constraint, LATERAL (VALUES
+      ('DELETE', CASE WHEN confdeltype = 'c' THEN 'DELETE' WHEN confdeltype IN ('n', 'd') THEN 'UPDATE' END),
+      ('UPDATE', CASE WHEN confupdtype IN ('c', 'n', 'd') THEN 'UPDATE' END),
+      ('TRUNCATE_CASCADE', 'TRUNCATE_CASCADE')) AS action (first, next)
+    WHERE contype = 'f' AND next IS NOT NULL
+  -- A view passes a write on to a relation that it names. Another rule can do any write there.
+  UNION SELECT ev_class, first.name, refobjid, next.name
+    FROM pg_rewrite r JOIN pg_depend ON classid = r.tableoid AND objid = r.oid AND refclassid = 'pg_class'::regclass, event first, event next
+    WHERE r.oid >= 16384 AND first.mask < 32 AND next.mask < 32
+      AND first.name = CASE ev_type WHEN '1' THEN next.name WHEN '2' THEN 'UPDATE' WHEN '3' THEN 'INSERT' ELSE 'DELETE' END),
+-- The writes that lead to a trigger.
+firing (relation, event) AS (
+  SELECT tgrelid, name FROM pg_trigger JOIN event ON tgtype & mask <> 0 WHERE NOT tgisinternal
+  UNION SELECT cause.relation, cause.event FROM cause JOIN firing ON (next_relation, next_event) = (firing.relation, firing.event)),
 -- The objects that run code, each with the name by which statements reach it, and with its parsed expressions.
 object (class, id, name, use, writes, tree) AS MATERIALIZED (
   SELECT class, id, coalesce(relname, ''), CASE WHEN relname IS NULL OR (is_read AND relkind <> 'm') THEN 'ANY' ELSE 'WRITE' END, NOT is_read, tree
@@ -26,15 +48,14 @@ object (class, id, name, use, writes, tree) AS MATERIALIZED (
     SELECT tableoid, oid, ev_class, ev_type = '1', concat(ev_qual, ev_action) FROM pg_rewrite WHERE oid >= 16384
     UNION ALL SELECT tableoid, oid, ev_class, false, NULL FROM pg_rewrite WHERE oid >= 16384
     UNION ALL SELECT tableoid, oid, polrelid, true, concat(polqual, polwithcheck) FROM pg_policy
-    UNION ALL SELECT tableoid, oid, tgrelid, false, tgqual::text FROM pg_trigger WHERE NOT tgisinternal
     UNION ALL SELECT tableoid, oid, adrelid, false, adbin::text FROM pg_attrdef
     UNION ALL SELECT tableoid, oid, conrelid, false, conbin::text FROM pg_constraint WHERE conbin IS NOT NULL
     UNION ALL SELECT tableoid, oid, 0, false, typdefaultbin::text FROM pg_type WHERE typdefaultbin IS NOT NULL
     UNION ALL SELECT 'pg_class'::regclass::oid, indexrelid, indrelid, false, NULL FROM pg_index WHERE coalesce(indexprs, indpred) IS NOT NULL
   ) AS part (class, id, relation, is_read, tree) LEFT JOIN pg_class c ON c.oid = relation
   UNION ALL SELECT p.tableoid, oid, p.proname, use, provolatile = 'v', concat(prosqlbody, proargdefaults) FROM routine JOIN pg_proc p USING (oid)
-  -- TRUNCATE ... CASCADE need not name the table.
-  UNION ALL SELECT tableoid, oid, 'truncate', 'ANY', false, NULL FROM pg_trigger WHERE tgtype & 32 <> 0
+  UNION ALL SELECT t.tableoid, t.oid, relname, (SELECT string_agg(name, ',') FROM event WHERE tgtype & mask <> 0) || '.' || nspname, false, tgqual::text
+    FROM pg_trigger t JOIN pg_class c ON c.oid = tgrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE NOT tgisinternal
   UNION ALL SELECT tableoid, oid, verb, 'ANY', false, NULL
     FROM pg_event_trigger, unnest('{create, alter, drop, grant, revoke, reindex}'::name[]) AS verb WHERE evtevent <> 'login'),
 definition (name, use, source) AS (
@@ -43,10 +64,17 @@ definition (name, use, source) AS (
     FROM routine JOIN pg_depend ON refclassid = 'pg_proc'::regclass AND refobjid = routine.oid
       LEFT JOIN object ON class = classid AND id = objid
     WHERE name IS NOT NULL OR classid <> ALL ('{pg_proc, pg_language, pg_foreign_data_wrapper, pg_event_trigger}'::regclass[])
-  UNION ALL SELECT name, use, format(CASE WHEN writes THEN 'update %I' ELSE 'table %I' END, relname)
+  UNION ALL SELECT name, use, format(CASE WHEN NOT writes THEN 'table %2$I'
+      WHEN class = 'pg_proc'::regclass AND tree ~ ':resultRelation [1-9]' THEN 'merge into %I.%I insert update delete;' ELSE 'refresh %2$I' END, nspname, relname)
     FROM object JOIN pg_depend ON classid = class AND objid = id JOIN pg_class c ON refclassid = c.tableoid AND refobjid = c.oid
+      JOIN pg_namespace n ON n.oid = relnamespace
     WHERE class = ANY ('{pg_rewrite, pg_policy, pg_proc}'::regclass[])
-  UNION ALL SELECT parent.relname, 'WRITE', format('update %I', child.relname)
+  UNION ALL SELECT c.relname, cause.event || '.' || n.nspname, string_agg(format(statement, next_schema.nspname, next.relname), ';')
+    FROM cause JOIN firing ON (next_relation, next_event) = (firing.relation, firing.event) JOIN event ON event.name = next_event
+      JOIN pg_class c ON c.oid = cause.relation JOIN pg_namespace n ON n.oid = c.relnamespace
+      JOIN pg_class next ON next.oid = next_relation JOIN pg_namespace next_schema ON next_schema.oid = next.relnamespace
+    GROUP BY 1, 2, next_relation::int8 % 16 -- No source becomes too long to be read.
+  UNION ALL SELECT parent.relname, 'WRITE', format('refresh %I', child.relname)
     FROM (SELECT inhparent, inhrelid FROM pg_inherits
       UNION ALL SELECT confrelid, conrelid FROM pg_constraint WHERE confupdtype IN ('c', 'n', 'd') OR confdeltype IN ('c', 'n', 'd')) AS link
       JOIN pg_class parent ON parent.oid = inhparent JOIN pg_class child ON child.oid = inhrelid
@@ -77,4 +105,4 @@ definition (name, use, source) AS (
       ELSE concat(pg_get_function_arguments(id), ';', pg_get_function_sqlbody(id)) END END
     FROM object, regexp_matches(tree, (SELECT ':funcid (' || string_agg(oid::text, '|') || ') ' FROM pg_proc
       WHERE proname = ANY (string_to_array('set_config,' || convert_from($1, 'UTF8'), ',')::name[])), 'g') AS called)
-SELECT DISTINCT convert_to(name, getdatabaseencoding()), use::bytea, convert_to(source, getdatabaseencoding()) FROM definition
+SELECT DISTINCT convert_to(name, getdatabaseencoding()), convert_to(use, getdatabaseencoding()), convert_to(source, getdatabaseencoding()) FROM definition
