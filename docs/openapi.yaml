@@ -851,6 +851,34 @@ components:
         totalBytes: {type: integer, format: int64}
         backupId: {type: string}
         message: {type: string}
+    SessionList:
+      type: object
+      properties:
+        sessions: {type: array, items: {$ref: "#/components/schemas/ListedSession"}}
+        gaps: {type: array, items: {$ref: "#/components/schemas/SessionGap"}, description: The nodes whose sessions are missing.}
+    ListedSession:
+      type: object
+      properties:
+        node: {type: string, description: "The id of the client's node, or gateway HOST:PORT."}
+        role: {type: string}
+        roleId: {type: string}
+        database: {type: string}
+        application: {type: string}
+        clientAddress: {type: [string, "null"]}
+        clientPort: {type: [integer, "null"], format: int32}
+        state: {type: [string, "null"]}
+        statement: {type: [string, "null"]}
+        connectedMillis: {type: [integer, "null"], format: int64}
+        statementMillis: {type: [integer, "null"], format: int64}
+        primaryPid: {type: [integer, "null"], format: int32}
+        standbyPid: {type: [integer, "null"], format: int32}
+        pinReason: {type: [string, "null"]}
+        pinObject: {type: [string, "null"]}
+    SessionGap:
+      type: object
+      properties:
+        node: {type: string}
+        reason: {type: string}
     ShardReport:
       type: object
       properties:
@@ -1378,6 +1406,16 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/RestorePointRequest"}}}}
       responses:
         "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/RestorePoint"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/sessions:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    get:
+      summary: Returns the sessions of all members, read replicas and gateways
+      operationId: sessions
+      tags: [Administration]
+      security: [{adminToken: []}]
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/SessionList"}}}}
         default: {$ref: "#/components/responses/Refused"}
   /admin/v1/shards:
     servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]

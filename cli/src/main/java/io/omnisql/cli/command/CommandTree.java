@@ -62,6 +62,7 @@ public final class CommandTree {
                 new RouterCommand(invocation),
                 new LoadCommand(invocation),
                 new StatusCommand(invocation),
+                new SessionsCommand(invocation),
                 new ShardsCommand(invocation),
                 new MembersCommand(invocation),
                 new LeaderCommand(invocation),

@@ -8,7 +8,9 @@ public enum ExitCode {
     UNREACHABLE(3, "no cluster was found, or the node does not answer"),
     UNAUTHORIZED(4, "the admin token is missing or wrong"),
     TIMEOUT(5, "the work did not end in time; it may continue"),
-    DEGRADED(6, "status: the cluster has a leader, but a node is not ready, is not connected, or has a warning"),
+    DEGRADED(
+            6,
+            "status: the cluster has a leader, but a node is not ready, is not connected, or has a warning; sessions: a node is missing"),
     NO_LEADER(7, "nodes answer, but the cluster has no leader");
 
     private final int number;

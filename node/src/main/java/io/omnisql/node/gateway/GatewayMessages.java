@@ -1,6 +1,7 @@
 package io.omnisql.node.gateway;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.omnisql.admin.SessionList;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.transport.GatewayLink;
 import io.omnisql.node.replication.decided.LogPoint;
@@ -30,7 +31,9 @@ final class GatewayMessages {
         /** Gateway to member: a {@link Search}. The answer is a {@link Found}. */
         SEARCH(2),
         /** A client's cancel key. A member passes it to its other gateways, and answers when they have handled it. */
-        CANCEL(3);
+        CANCEL(3),
+        /** Member to gateway: asks for its {@link Sessions}. */
+        SESSIONS(4);
 
         private final byte code;
 
@@ -46,7 +49,11 @@ final class GatewayMessages {
         }
 
         CompletionStage<byte[]> send(GatewayLink link, Object request) {
-            return link.call(code, Json.write(request), ANSWER_MAX);
+            return send(link, request, ANSWER_MAX);
+        }
+
+        CompletionStage<byte[]> send(GatewayLink link, Object request, Duration timeout) {
+            return link.call(code, Json.write(request), timeout);
         }
     }
 
@@ -76,7 +83,10 @@ final class GatewayMessages {
 
     /** What a gateway says about itself. Its id is random, and lasts until it stops. */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    record Load(UUID gateway, int sqlConnections) {}
+    record Load(UUID gateway, String name, int sqlConnections) {}
+
+    /** The sessions of a gateway's clients, in the form in which members list theirs. */
+    record Sessions(List<SessionList.Session> sessions, List<String> neighbours) {}
 
     /** Asks for the outcomes of watched writes that were sent to the bookmark's term after the bookmark was decided. */
     @JsonIgnoreProperties(ignoreUnknown = true)

@@ -20,8 +20,10 @@ import io.vertx.core.Context;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -87,6 +89,24 @@ public final class GatewayService {
         return clientsByGateway().values().stream().mapToInt(Integer::intValue).sum();
     }
 
+    /** The names of the connected gateways. */
+    public Set<String> names() {
+        return linksByName().keySet();
+    }
+
+    /** Asks each connected gateway for its sessions. The keys are the {@link #names}, and the answers are JSON. */
+    public Map<String, CompletionStage<byte[]>> sessions(Duration timeout) {
+        return linksByName().entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, link -> Kind.SESSIONS.send(link.getValue(), Map.of(), timeout)));
+    }
+
+    private Map<String, GatewayLink> linksByName() {
+        Map<String, GatewayLink> links = new HashMap<>();
+        gateways.forEach((link, load) -> load.ifPresent(known -> links.put(known.name(), link)));
+        return links;
+    }
+
     /** A gateway that knows this member under two names has two links. */
     private Map<UUID, Integer> clientsByGateway() {
         return gateways.values().stream()
@@ -102,7 +122,7 @@ public final class GatewayService {
             }
             case SEARCH -> find(request);
             case CANCEL -> cancel(from, Json.read(request, CancelKey.class));
-            case REPORT -> throw new IOException("a member takes no report");
+            case REPORT, SESSIONS -> throw new IOException("only a gateway takes this call: " + kind);
         };
     }
 

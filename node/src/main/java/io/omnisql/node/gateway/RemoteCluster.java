@@ -1,5 +1,6 @@
 package io.omnisql.node.gateway;
 
+import io.omnisql.admin.SessionList;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.cluster.transport.GatewayDialler;
@@ -88,6 +89,12 @@ public final class RemoteCluster implements Replication, AutoCloseable {
 
     /** The gateway's own clients. No method blocks. */
     public interface Clients {
+        /** The name of the gateway in lists of sessions. */
+        String node();
+
+        /** Their sessions. */
+        CompletionStage<List<SessionList.Session>> list();
+
         /** Their number. */
         int count();
 
@@ -389,10 +396,16 @@ public final class RemoteCluster implements Replication, AutoCloseable {
                     reports.received(address, report, System.nanoTime());
                     update();
                     yield CompletableFuture.completedFuture(
-                            Json.write(new Load(id, clients().count())));
+                            Json.write(new Load(id, clients().node(), clients().count())));
                 }
                 case CANCEL ->
                     clients().cancel(Json.read(request, CancelKey.class)).thenApply(_ -> GatewayMessages.NOTHING);
+                case SESSIONS ->
+                    clients()
+                            .list()
+                            .thenApplyAsync(
+                                    sessions -> Json.write(new GatewayMessages.Sessions(sessions, List.of())),
+                                    Thread::startVirtualThread);
                 case REFRESH, SEARCH -> throw new IOException("a gateway has no log");
             };
         }

@@ -1,5 +1,6 @@
 package io.omnisql.node.runtime;
 
+import io.omnisql.admin.SessionList;
 import io.omnisql.base.concurrent.Periodic;
 import io.omnisql.node.api.admin.GatewayFacts;
 import io.omnisql.node.api.http.SqlService;
@@ -11,7 +12,10 @@ import io.omnisql.postgres.protocol.SqlError;
 import io.omnisql.postgres.protocol.StartupPacket.CancelKey;
 import io.omnisql.postgres.server.ClientLog;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jboss.logging.Logger;
 
@@ -20,6 +24,9 @@ public final class Gateway implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(Gateway.class);
     private static final Duration STOP_GRACE = Duration.ofSeconds(5);
     private static final Duration WARNINGS_PERIOD = Duration.ofSeconds(2);
+
+    /** The JDK has the name only together with a lookup in DNS, which may fail. */
+    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     private final NodeParts parts;
     private final GatewaySettings settings;
@@ -46,7 +53,9 @@ public final class Gateway implements AutoCloseable {
 
     /** Returns when the ports are open. */
     public void start() throws IOException {
-        cluster.start(new SqlClients(server));
+        String host = Files.readString(HOST_NAME).strip();
+        cluster.start(new SqlClients(
+                server, "gateway " + host + ":" + parts.config().sql().port()));
         ports.listen(server, loops);
         parts.sqlApi().serve(http);
         parts.view().openGateway(new GatewayFacts(cluster, server));
@@ -54,7 +63,12 @@ public final class Gateway implements AutoCloseable {
         periodic.start("warnings", WARNINGS_PERIOD, parts.view().warnings()::publish);
     }
 
-    private record SqlClients(PgServer server) implements RemoteCluster.Clients {
+    private record SqlClients(PgServer server, String node) implements RemoteCluster.Clients {
+        @Override
+        public CompletionStage<List<SessionList.Session>> list() {
+            return server.listSessions(node);
+        }
+
         @Override
         public int count() {
             return server.sessions();

@@ -6,6 +6,8 @@ import io.omnisql.node.api.admin.NodeFacts;
 import io.omnisql.node.api.admin.NodeWarnings;
 import io.omnisql.node.api.admin.NodeWatch;
 import io.omnisql.node.api.http.SqlService;
+import io.omnisql.node.api.sessions.ClusterSessions;
+import io.omnisql.node.api.sessions.SessionsFile;
 import io.omnisql.node.backup.BackupParts;
 import io.omnisql.node.backup.Backups;
 import io.omnisql.node.cluster.membership.Configurations;
@@ -309,9 +311,12 @@ final class NodeRuntime implements AutoCloseable {
         var prewarmer =
                 new Prewarmer(replicator, transport, built.postgres.files().data());
         prewarmer.start(closing(new Periodic()), settings.prewarmRateKib());
+        var sessions =
+                new ClusterSessions(replicator, built.sqlServer, transport, gateways, built.configuration::others);
+        new SessionsFile(sessions, built.postgres.files()).start(closing(new Periodic()));
         PeerCalls.Handler calls = prewarmer.answering(LimitCalls.answering(
                 built.postgres.limits(),
-                replicator.damage().answering(parts.console().answering(built))));
+                replicator.damage().answering(sessions.answering(parts.console().answering(built)))));
         components = built;
         transport.start(
                 cluster.directory(built.configuration.current()),

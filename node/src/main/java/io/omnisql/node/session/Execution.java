@@ -256,6 +256,10 @@ final class Execution {
                         && run.settings().replays()
                         && session.shared().defaults().replays());
         send(begin(run, target), run, request);
+        if (watch == Watch.Kind.WRITE
+                && (request.last().type() == 'Q' || session.targets().pipelineOpensBlock())) {
+            target.endsWithOwnStatement(); // The leader's COMMIT.
+        }
     }
 
     private Watch.@Nullable Kind watchFor(Route.Run run, Target target) {

@@ -1,5 +1,6 @@
 package io.omnisql.node.session;
 
+import io.omnisql.admin.SessionList;
 import io.omnisql.base.hba.HbaRules;
 import io.omnisql.base.hba.RoleRules;
 import io.omnisql.node.replication.ClientSessions;
@@ -221,6 +222,11 @@ public final class PgServer implements ClientSessions {
     /** Number of authenticated clients of the SQL port. */
     public int sessions() {
         return registry.clients();
+    }
+
+    /** The sessions of this node's clients, with this name for the node. */
+    public CompletionStage<List<SessionList.Session>> listSessions(String node) {
+        return SessionListing.of(registry, node);
     }
 
     /**

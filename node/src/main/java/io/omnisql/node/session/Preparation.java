@@ -85,6 +85,7 @@ final class Preparation {
 
     private boolean needsPrimary;
     private boolean hasReadAhead;
+    private boolean hasSessionsView;
     private long sinceNanos = System.nanoTime();
 
     Preparation(Session session, Request request, RequestRecovery recovery) {
@@ -110,9 +111,25 @@ final class Preparation {
         switch (route(request, block == null ? null : block.site())) {
             case Route.Refuse(SqlError error) -> attempt.complete(new Refused(error));
             case Route.Wait(ClientSettings settings) -> awaitServer(settings);
-            case Route.Run run -> awaitReadLevel(run, block);
+            case Route.Run run -> provideSessionsView(run, block);
         }
         return attempt.future();
+    }
+
+    private void provideSessionsView(Route.Run run, @Nullable Target block) {
+        if (hasSessionsView || !request.mentions(Trait.SESSIONS_VIEW)) {
+            awaitReadLevel(run, block);
+            return;
+        }
+        hasSessionsView = true;
+        var everything =
+                new ReadRequest(ReadLevel.LINEARIZABLE, 0, Duration.ZERO, System.nanoTime() + CALL_MIN.toNanos());
+        Future<?> installed =
+                session.shared().sessionsView().install(session.targets(), CALL_MIN, () -> read(everything));
+        await(Wait.CALL, installed, _ -> {
+            restartTimeout();
+            awaitReadLevel(run, block);
+        });
     }
 
     /** Ends the current wait without a result. */

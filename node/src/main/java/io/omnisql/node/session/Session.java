@@ -1,6 +1,8 @@
 package io.omnisql.node.session;
 
+import io.omnisql.node.session.backend.ActivityText;
 import io.omnisql.node.session.backend.BlockJournal;
+import io.omnisql.node.session.backend.LastStatement;
 import io.omnisql.node.session.backend.SessionState;
 import io.omnisql.node.session.backend.Target;
 import io.omnisql.node.session.backend.Targets;
@@ -13,6 +15,7 @@ import io.omnisql.node.session.routing.RequestRouter;
 import io.omnisql.node.session.routing.RequestRouter.ClusterView;
 import io.omnisql.node.session.routing.Site;
 import io.omnisql.node.session.wire.Link;
+import io.omnisql.node.session.wire.SocketLink;
 import io.omnisql.node.session.wire.Stages;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.login.Startup;
@@ -26,6 +29,7 @@ import io.omnisql.postgres.sql.Pin;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.SocketAddress;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -83,6 +87,9 @@ final class Session implements Link.Listener, Target.Owner {
     private final RequestReader reader;
     private final ClientOutput output;
     private final Targets targets;
+    private final LastStatement lastStatement;
+    private final ActivityText activityText;
+    private final long connectedMillis = System.currentTimeMillis();
     private State current = new Opening();
     private boolean isHandling;
     private boolean isClientGone;
@@ -104,6 +111,14 @@ final class Session implements Link.Listener, Target.Owner {
         this.reader = new RequestReader(statements, shared.requestMemory(), shared.defaults());
         this.output = new ClientOutput(client, state, shared.replication());
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
+        this.lastStatement = new LastStatement(statements);
+        this.activityText = new ActivityText(
+                loop,
+                targets,
+                state,
+                lastStatement,
+                shared.replication(),
+                () -> Preparation.callLimit(state.view(null).settings()));
     }
 
     Startup startup() {
@@ -136,6 +151,35 @@ final class Session implements Link.Listener, Target.Owner {
 
     boolean isLocal() {
         return isLocal;
+    }
+
+    LastStatement lastStatement() {
+        return lastStatement;
+    }
+
+    long connectedMillis() {
+        return connectedMillis;
+    }
+
+    /** The client's end of the connection; null for a client within this process. */
+    @Nullable
+    SocketAddress remote() {
+        return client instanceof SocketLink link ? link.remote() : null;
+    }
+
+    /** The state in the words of pg_stat_activity; null before the session is open, and after its end. */
+    @Nullable
+    String activity() {
+        return switch (current) {
+            case Opening _, Closed _ -> null;
+            case Passing _, Busy _, Skipping _ -> "active";
+            case Ready(Transaction transaction) ->
+                switch (transaction.status()) {
+                    case 'I' -> "idle";
+                    case 'T' -> "idle in transaction";
+                    default -> "idle in transaction (aborted)";
+                };
+        };
     }
 
     /** The session will end if its client turns out to be pg_dump. */
@@ -288,6 +332,8 @@ final class Session implements Link.Listener, Target.Owner {
             output.release();
             reader.releaseMemory();
             current = new Passing(thin);
+            lastStatement.bound(thin.request().bytes());
+            activityText.busy();
             thin.send();
         }
         return thin != null;
@@ -321,6 +367,7 @@ final class Session implements Link.Listener, Target.Owner {
         if (request.last().type() == 'X') {
             close();
         } else if (current instanceof Busy busy) {
+            lastStatement.sent(request.messages());
             busy.execution.resume(request);
         } else if (current instanceof Skipping(Transaction transaction)
                 && request.last().type() == 'S') {
@@ -343,6 +390,8 @@ final class Session implements Link.Listener, Target.Owner {
         var execution = new Execution(this, isSyncOwn ? request.synced() : request, transaction);
         output.release();
         current = new Busy(execution, isSyncOwn);
+        lastStatement.sent(request.messages());
+        activityText.busy();
         execution.dispatch();
     }
 
@@ -353,6 +402,9 @@ final class Session implements Link.Listener, Target.Owner {
         }
         state.confirm();
         count(state.pin());
+        if (hasFailed) {
+            activityText.failed();
+        }
         boolean hasClientsSync = isReadyDue && !busy.isSyncOwn;
         if (hasFailed && !hasClientsSync) {
             current = new Skipping(transaction);
@@ -373,6 +425,9 @@ final class Session implements Link.Listener, Target.Owner {
     private void becomeReady(Transaction transaction, boolean tellsClient) {
         current = new Ready(transaction);
         reader.requestEnded(!(transaction instanceof Transaction.Block));
+        if (transaction instanceof Transaction.None && !isLocal) {
+            activityText.idle();
+        }
         if (tellsClient) {
             output.reportLeader();
             output.reportVersion(targets.serverVersion());

@@ -125,11 +125,11 @@ final class SessionRegistry {
 
     /** Runs the action for each session, on its event loop. */
     void forEach(Consumer<Session> action) {
-        List<Session> all;
-        synchronized (this) {
-            all = List.copyOf(keys.keySet());
-        }
-        all.forEach(session -> session.loop().runOnContext(ignored -> action.accept(session)));
+        all().forEach(session -> session.loop().runOnContext(ignored -> action.accept(session)));
+    }
+
+    synchronized List<Session> all() {
+        return List.copyOf(keys.keySet());
     }
 
     boolean isDraining() {

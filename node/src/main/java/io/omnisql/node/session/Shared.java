@@ -3,6 +3,7 @@ package io.omnisql.node.session;
 import io.omnisql.node.replication.Replication;
 import io.omnisql.node.session.backend.CodeCache;
 import io.omnisql.node.session.backend.Servers;
+import io.omnisql.node.session.backend.SessionsView;
 import io.omnisql.node.session.routing.MemoryBudget;
 import io.omnisql.postgres.login.ClientSettings;
 import java.util.concurrent.atomic.AtomicReference;
@@ -13,6 +14,7 @@ record Shared(
         ClientSettings defaults,
         SessionRegistry registry,
         CodeCache.All code,
+        SessionsView sessionsView,
         MemoryBudget statementMemory,
         MemoryBudget requestMemory,
         MemoryBudget journalMemory,
@@ -26,6 +28,7 @@ record Shared(
                 defaults,
                 registry,
                 new CodeCache.All(),
+                new SessionsView(),
                 new MemoryBudget(HEAP_BYTES / 6),
                 new MemoryBudget(HEAP_BYTES / 10),
                 new MemoryBudget(HEAP_BYTES / 16),

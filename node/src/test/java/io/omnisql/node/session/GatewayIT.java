@@ -99,6 +99,20 @@ class GatewayIT {
     }
 
     @Test
+    void viewHasTheSessionsOfAllGateways() throws IOException {
+        try (WireClient client = WireClient.open(CLUSTER, gateway, "application_name=watched");
+                WireClient viewer = WireClient.open(CLUSTER, other)) {
+            client.run("LISTEN news");
+
+            assertThat(
+                            viewer.value(
+                                    "SELECT node, client_addr, query, pin_reason FROM pg_omnisql.sessions WHERE application_name = 'watched'"))
+                    .startsWith("gateway ")
+                    .endsWith(":" + gateway.sqlPort() + "|127.0.0.1|LISTEN news|resources");
+        }
+    }
+
+    @Test
     void membersAndGatewaysReportEachOther() throws IOException {
         try (WireClient _ = WireClient.open(CLUSTER, gateway)) {
             await().atMost(TIMEOUT).untilAsserted(() -> {

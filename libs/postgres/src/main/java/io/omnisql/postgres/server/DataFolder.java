@@ -16,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * into {@code pgdata} only by renaming: an attacker who controls PostgreSQL could otherwise redirect its writes with symbolic links.
  */
 public final class DataFolder {
+    private static final String TRANSIENT = "pg_stat_tmp";
     /** The name of a WAL file begins with its timeline. */
     static final int TIMELINE_DIGITS = 8;
 
@@ -318,6 +320,29 @@ public final class DataFolder {
         Files.writeString(fresh, text);
         user.give(fresh);
         Files.move(fresh, data().resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Replaces a file that PostgreSQL can read, and that neither backups nor pg_rewind copy. It is not durable. */
+    public void writeTransient(String name, String text) throws IOException {
+        Path fresh = folder.resolve(name + ".new");
+        Files.deleteIfExists(fresh);
+        try {
+            Files.createFile(fresh, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.writeString(fresh, text);
+            user.give(fresh);
+            Folders.moveInto(fresh, data(), TRANSIENT, name);
+        } finally {
+            Files.deleteIfExists(fresh);
+        }
+    }
+
+    /** Deletes a file in the folder of {@link #writeTransient}, and returns whether it existed. */
+    public boolean deleteTransient(String name) throws IOException {
+        boolean exists = Files.exists(data().resolve(TRANSIENT).resolve(name), LinkOption.NOFOLLOW_LINKS);
+        if (exists) {
+            Folders.deleteIn(data(), TRANSIENT, name::equals);
+        }
+        return exists;
     }
 
     void delete(String name) throws IOException {

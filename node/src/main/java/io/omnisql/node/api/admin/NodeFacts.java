@@ -1,5 +1,6 @@
 package io.omnisql.node.api.admin;
 
+import io.omnisql.node.api.sessions.ClusterSessions;
 import io.omnisql.node.cluster.membership.Progress;
 import io.omnisql.node.cluster.transport.PeerTransport;
 import io.omnisql.node.gateway.GatewayService;
@@ -26,6 +27,11 @@ public record NodeFacts(
         Progress progress,
         NodeWatch watch,
         GatewayService gateways) {
+
+    /** The sessions of the whole cluster. */
+    public ClusterSessions sessions() {
+        return new ClusterSessions(replicator, sqlServer, transport, gateways, peers);
+    }
 
     /** The status of the replica, which has started before the node reports anything. */
     Status status() {

@@ -37,12 +37,12 @@ public final class KeyedWrite {
     private static final Duration INSTALLATION_MAX = Duration.ofSeconds(30);
     private static final String EXPIRY = Script.resource("idempotency-key-expiry.sql");
 
+    /** Creates the schema pg_omnisql with the store. */
+    static final String STORE = Script.resource("idempotency-keys.sql") + EXPIRY;
+
     /** What the database lacks, by the SQLSTATE of a claim. */
-    private static final Map<String, String> INSTALLATIONS = Map.of(
-            SqlState.INVALID_SCHEMA_NAME,
-            Script.resource("idempotency-keys.sql") + EXPIRY,
-            SqlState.UNDEFINED_FUNCTION,
-            EXPIRY);
+    private static final Map<String, String> INSTALLATIONS =
+            Map.of(SqlState.INVALID_SCHEMA_NAME, STORE, SqlState.UNDEFINED_FUNCTION, EXPIRY);
 
     private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
 
@@ -147,7 +147,7 @@ public final class KeyedWrite {
             if (installationsLeft > 0 && missing != null) {
                 // If this fails, another session has won the race, or the last claim reports why.
                 return rollBack()
-                        .compose(ignored -> targets.runBeside(target, INSTALLER, missing, INSTALLATION_MAX)
+                        .compose(ignored -> targets.runBeside(target.server(), INSTALLER, missing, INSTALLATION_MAX)
                                 .otherwiseEmpty())
                         .compose(ignored -> claim(probe, readsDefaults, installationsLeft - 1));
             }

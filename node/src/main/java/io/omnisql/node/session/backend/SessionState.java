@@ -239,6 +239,16 @@ public final class SessionState {
         return dialect;
     }
 
+    /** The session's application_name. PostgreSQL keeps it in ASCII. */
+    public String applicationName() {
+        return reported.getOrDefault("application_name", "");
+    }
+
+    /** The settings that differ from those at the start. The map never changes. */
+    Map<String, String> changedSettings() {
+        return changed;
+    }
+
     /** The node whose PostgreSQL ran the last request; null if there is none. */
     public @Nullable NodeId lastNode() {
         return last == null ? null : last.server().node();

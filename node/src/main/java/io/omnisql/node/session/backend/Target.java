@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,9 @@ public final class Target {
         private int bytesMax = ANSWER_BYTES_MAX;
     }
 
+    /** The messages of {@link #showStatement} are under way. The leader takes one request at a time, so others wait here. */
+    private record Showing(Outbox waiting, Duration limit) {}
+
     private final Context loop;
     private final Server server;
     private final Owner owner;
@@ -83,6 +87,8 @@ public final class Target {
     private @Nullable Call call;
     private @Nullable Predicate<Buffer> answerTaker;
     private @Nullable Loss loss;
+    private @Nullable Showing showing;
+    private boolean showsOwnStatement;
     private boolean isOpen;
     private boolean marksCommits;
     private long appliedIndex;
@@ -177,9 +183,51 @@ public final class Target {
 
     /** Sends messages whose answers go to the owner. */
     public void write(Buffer messages) {
-        if (link != null && loss == null) {
+        showsOwnStatement = call != null;
+        if (showing != null) {
+            hold(showing, messages);
+        } else if (link != null && loss == null) {
             link.write(messages);
         }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An equal one may be a later one.
+    private void hold(Showing earlier, Buffer messages) {
+        if (earlier.waiting.size() == 0) {
+            long _ = Stages.schedule(loop, earlier.limit, () -> {
+                if (showing == earlier) {
+                    owner.handle(() -> lose(new Loss(true, true, null, null)));
+                }
+            });
+        }
+        earlier.waiting.add(messages);
+    }
+
+    /** The leader will run a statement of its own after the messages that were just written. */
+    public void endsWithOwnStatement() {
+        showsOwnStatement = true;
+    }
+
+    /** Whether pg_stat_activity shows a statement of the node in place of the client's. */
+    boolean showsOwnStatement() {
+        return showsOwnStatement && call == null;
+    }
+
+    /**
+     * Sends an idle target messages with one Sync whose answer nobody needs. The target can be used meanwhile. It is given up only if that
+     * makes other messages wait longer than the limit.
+     */
+    void showStatement(Buffer messages, Duration limit) {
+        if (showing == null) {
+            showing = new Showing(new Outbox(), limit);
+            showsOwnStatement = false;
+            Objects.requireNonNull(link).write(messages);
+        }
+    }
+
+    private void shown(Showing ended) {
+        showing = null;
+        ended.waiting.flush(Objects.requireNonNull(link)::write);
     }
 
     /**
@@ -224,7 +272,7 @@ public final class Target {
 
     /** Whether the client should wait before it sends more. */
     public boolean isFull() {
-        return link != null && link.isFull();
+        return showing != null || (link != null && link.isFull());
     }
 
     void setPaused(boolean isPaused) {
@@ -258,7 +306,7 @@ public final class Target {
     /** Ends the session without telling the owner. Only an idle one gets Terminate, which could continue an incomplete message. */
     public void close(boolean isIdle) {
         if (loss == null) {
-            if (isIdle && call == null) {
+            if (isIdle && call == null && showing == null) {
                 write(FrontendMessage.TERMINATE);
             }
             loss = Loss.UNEXPLAINED;
@@ -275,6 +323,7 @@ public final class Target {
         if (call != null) {
             throw new IllegalStateException("Another call is open");
         }
+        showsOwnStatement = true;
         call = new Call();
         call.syncs = syncs;
         return call.answer.future();
@@ -287,6 +336,9 @@ public final class Target {
 
     /** Returns whether the taker of {@link #pass} has taken these bytes. */
     private boolean offer(Buffer bytes) {
+        if (showing != null) {
+            return false;
+        }
         Predicate<Buffer> taker = answerTaker;
         answerTaker = null;
         if (taker == null || answers.unread() > 0 || !answers.isLast()) {
@@ -327,6 +379,10 @@ public final class Target {
             lose(new Loss(false, false, fatal, null));
         } else if (type == 'N' && answers.isFirst() && announcesShutdown(BackendMessage.sqlState(answers.bytes()))) {
             lose(Loss.UNEXPLAINED);
+        } else if (showing != null && type != 'A') {
+            if (type == 'Z') {
+                shown(showing);
+            }
         } else if (call != null && type != 'A') {
             collect(call);
         } else {

@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.base.settings.PostgresVersion;
 import io.omnisql.base.time.ClusterTime;
 import io.omnisql.node.session.leader.PrimarySessions;
 import io.omnisql.node.session.routing.Site;
@@ -15,6 +16,7 @@ import io.omnisql.postgres.protocol.SqlFailure;
 import io.omnisql.postgres.protocol.SqlState;
 import io.omnisql.postgres.protocol.StartupPacket;
 import io.omnisql.postgres.protocol.StartupPacket.StartupMessage;
+import io.omnisql.postgres.server.Internals;
 import io.omnisql.postgres.server.Names;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -25,6 +27,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +58,7 @@ public final class Targets {
     private final Map<Site, Target> bySite = new EnumMap<>(Site.class);
     private @Nullable Origin origin;
     private String serverVersion = "";
+    private boolean pipelineOpensBlock;
 
     /** A new target and the answer to its startup. */
     public record Opened(Target target, Answer greeting) {}
@@ -105,6 +109,9 @@ public final class Targets {
             if (message.getByte(0) == 'S'
                     && Messages.text(message, Frames.HEADER_BYTES).equals(SERVER_VERSION)) {
                 serverVersion = Messages.text(message, Frames.HEADER_BYTES + SERVER_VERSION.length() + 1);
+                pipelineOpensBlock = PostgresVersion.find(serverVersion.replaceFirst("\\D.*", ""))
+                        .filter(version -> Internals.of(version).pipelineOpensBlock())
+                        .isPresent();
             }
         }
         return new Opened(target, greeting);
@@ -113,6 +120,29 @@ public final class Targets {
     /** That of the target that was opened last; empty before the first. */
     public String serverVersion() {
         return serverVersion;
+    }
+
+    /** {@link Internals#pipelineOpensBlock} for that version. */
+    public boolean pipelineOpensBlock() {
+        return pipelineOpensBlock;
+    }
+
+    /** Whether the client has the node's own role. */
+    public boolean isSuperuser() {
+        return isSuperuser;
+    }
+
+    /** The object id of the role that has logged in. Requires that a target has been opened. */
+    public String roleId() {
+        return Objects.requireNonNull(origin).roleId();
+    }
+
+    String databaseId() {
+        return Objects.requireNonNull(origin).database();
+    }
+
+    Servers servers() {
+        return servers;
     }
 
     /** Whether the failure is {@link #DATABASE_REPLACED}. */
@@ -124,14 +154,14 @@ public final class Targets {
         return servers.replication().time();
     }
 
-    /** Runs one Query in a superuser's session of its own, on the server and in the database of the target. */
-    Future<Answer> runBeside(Target target, Map<String, String> startup, String sql, Duration limit) {
+    /** Runs one Query in a superuser's session of its own, in the client's database. */
+    Future<Answer> runBeside(Server server, Map<String, String> startup, String sql, Duration limit) {
         var all = new HashMap<>(startup);
         String database = parameters.getOrDefault("database", "");
         all.put("database", database.isEmpty() ? parameters.getOrDefault("user", "") : database);
         all.put("application_name", PrimarySessions.CHORE);
         // The owner only handles its events: the messages and the loss of this target are not the client's.
-        var beside = new Target(loop, target.server(), event -> owner.handle(event));
+        var beside = new Target(loop, server, event -> owner.handle(event));
         return beside.open(startup(all), FrontendMessage.query(SessionDefaults.IGNORE + ";" + sql), limit)
                 .andThen(done -> beside.close(true));
     }

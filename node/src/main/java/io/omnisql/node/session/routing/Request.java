@@ -74,6 +74,16 @@ public record Request(List<Message> messages, boolean isComplete, List<Statement
         return executed.stream().anyMatch(statement -> statement.kind() == Statement.Kind.PREPARE);
     }
 
+    /** Whether one of the statements that it mentions has this trait. */
+    public boolean mentions(Statement.Trait trait) {
+        for (Statement statement : mentioned) {
+            if (statement.has(trait)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether it runs {@code SHOW omnisql.applied_index}. */
     public boolean showsAppliedIndex() {
         for (Statement statement : executed) {

@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.NetSocketInternal;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,11 @@ public final class SocketLink implements Link {
     /** The channel, only for its options. */
     public Channel channel() {
         return ((NetSocketInternal) socket).channelHandlerContext().channel();
+    }
+
+    /** The other end; null if the connection was reset before it was accepted. */
+    public @Nullable SocketAddress remote() {
+        return socket.remoteAddress();
     }
 
     @Override

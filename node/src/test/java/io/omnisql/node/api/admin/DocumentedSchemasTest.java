@@ -25,6 +25,7 @@ import io.omnisql.admin.Refusal;
 import io.omnisql.admin.RoleRequest;
 import io.omnisql.admin.RollbackRequest;
 import io.omnisql.admin.SchemaRequest;
+import io.omnisql.admin.SessionList;
 import io.omnisql.admin.SuperuserRequest;
 import io.omnisql.admin.UpgradeRequest;
 import io.omnisql.admin.UpgradeStatus;
@@ -104,10 +105,13 @@ class DocumentedSchemasTest {
                         SuperuserRequest.class,
                         Refusal.class,
                         Finding.class,
+                        SessionList.class,
                         ShardReport.class)
                 .forEach(type -> records.put(type.getSimpleName(), type));
         records.put("RefusalCause", Refusal.Cause.class);
         records.put("RecoveryResult", QuorumLossRecovery.Outcome.class);
+        records.put("ListedSession", SessionList.Session.class);
+        records.put("SessionGap", SessionList.Gap.class);
         records.put("CopyCheck", FullCheck.Report.class);
         records.put("BackupSummary", Report.Summary.class);
         records.put("ArchivedWal", Report.Wal.class);

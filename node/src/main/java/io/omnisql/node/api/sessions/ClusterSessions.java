@@ -1,0 +1,148 @@
+package io.omnisql.node.api.sessions;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.omnisql.admin.SessionList;
+import io.omnisql.admin.SessionList.Gap;
+import io.omnisql.admin.SessionList.Session;
+import io.omnisql.node.cluster.membership.Json;
+import io.omnisql.node.cluster.transport.PeerCalls;
+import io.omnisql.node.cluster.transport.PeerTransport;
+import io.omnisql.node.gateway.GatewayService;
+import io.omnisql.node.replication.Replication;
+import io.omnisql.node.session.PgServer;
+import io.omnisql.omnipaxos.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Collects the sessions of all members, read replicas and gateways. It needs neither a leader nor PostgreSQL. Thread-safe.
+ *
+ * @param members the other members
+ */
+public record ClusterSessions(
+        Replication replication,
+        PgServer server,
+        PeerTransport transport,
+        GatewayService gateways,
+        Supplier<List<NodeId>> members) {
+    private static final Duration ANSWER_MAX = Duration.ofMillis(1_200);
+    private static final Duration MEMBERS_ANSWER_MAX = Duration.ofMillis(1_600);
+    private static final Executor THREADS = Thread::startVirtualThread;
+
+    /** The payloads of requests for progress that ask for sessions. A node of release 0.1.0 would close its link after a new kind of request. */
+    private static final byte OWN = 's';
+
+    private static final byte ALL = 'S';
+
+    /**
+     * The sessions of one node.
+     *
+     * @param neighbours the nodes to which it is connected. The asking node may lack a link to some of them
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Part(List<Session> sessions, List<String> neighbours) {
+        Part {
+            sessions = List.copyOf(sessions);
+            neighbours = List.copyOf(neighbours);
+        }
+    }
+
+    /** Asks the nodes now. Completes within three seconds, and never fails: the result names the nodes that have not answered. */
+    public CompletionStage<SessionList> collect() {
+        return CompletableFuture.supplyAsync(
+                () -> replication.isReadReplica() ? askMember().orElseGet(this::askAll) : askAll(), THREADS);
+    }
+
+    /** A handler that answers the requests of peers for sessions, and passes all others on. */
+    public PeerCalls.Handler answering(PeerCalls.Handler others) {
+        return (from, kind, payload) -> switch (kind == PeerCalls.Kind.PROGRESS && payload.length == 1
+                ? payload[0]
+                : 0) {
+            case OWN -> own().thenApplyAsync(Json::write, THREADS);
+            case ALL -> CompletableFuture.supplyAsync(() -> Json.write(askAll()), THREADS);
+            default -> others.handle(from, kind, payload);
+        };
+    }
+
+    /** A read replica has no links to gateways or to other read replicas. */
+    private Optional<SessionList> askMember() {
+        return transport.connectedPeers().stream()
+                .findFirst()
+                .flatMap(member -> within(MEMBERS_ANSWER_MAX, call(member, ALL, MEMBERS_ANSWER_MAX))
+                        .join())
+                .flatMap(answer -> decode(answer, SessionList.class));
+    }
+
+    private SessionList askAll() {
+        Map<String, CompletableFuture<Optional<byte[]>>> answers = new TreeMap<>();
+        answers.put(name(replication.self()), within(ANSWER_MAX, own().thenApplyAsync(Json::write, THREADS)));
+        transport
+                .connectedPeers()
+                .forEach(peer -> answers.put(name(peer), within(ANSWER_MAX, call(peer, OWN, ANSWER_MAX))));
+        gateways.sessions(ANSWER_MAX).forEach((gateway, answer) -> answers.put(gateway, within(ANSWER_MAX, answer)));
+
+        List<Session> sessions = new ArrayList<>();
+        List<Gap> gaps = new ArrayList<>();
+        Set<String> unasked = new TreeSet<>();
+        members.get().forEach(member -> unasked.add(name(member)));
+        answers.forEach((node, answer) -> {
+            Optional<Part> part = answer.join().flatMap(bytes -> decode(bytes, Part.class));
+            part.ifPresent(found -> {
+                sessions.addAll(found.sessions);
+                unasked.addAll(found.neighbours);
+            });
+            if (part.isEmpty()) {
+                gaps.add(new Gap(node, answer.join().isEmpty() ? "it does not answer" : "it has an earlier release"));
+            }
+        });
+        unasked.removeAll(answers.keySet());
+        unasked.forEach(node -> gaps.add(new Gap(node, "node " + name(replication.self()) + " has no link to it")));
+        sessions.sort(Comparator.comparing(Session::node)
+                .thenComparing(session -> Objects.requireNonNullElse(session.connectedMillis(), 0L)));
+        return new SessionList(sessions, gaps);
+    }
+
+    private CompletionStage<Part> own() {
+        List<String> neighbours = Stream.concat(
+                        transport.connectedPeers().stream().map(ClusterSessions::name), gateways.names().stream())
+                .toList();
+        return server.listSessions(name(replication.self())).thenApply(sessions -> new Part(sessions, neighbours));
+    }
+
+    private CompletionStage<byte[]> call(NodeId peer, byte request, Duration timeout) {
+        return transport.call(peer, PeerCalls.Kind.PROGRESS, new byte[] {request}, timeout);
+    }
+
+    private static CompletableFuture<Optional<byte[]>> within(Duration timeout, CompletionStage<byte[]> call) {
+        return call.handle((answer, _) -> Optional.ofNullable(answer))
+                .toCompletableFuture()
+                .completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static <T> Optional<T> decode(byte[] answer, Class<T> type) {
+        try {
+            return Optional.of(Json.read(answer, type));
+        } catch (IOException otherAnswer) {
+            return Optional.empty();
+        }
+    }
+
+    private static String name(NodeId node) {
+        return Long.toString(node.value());
+    }
+}

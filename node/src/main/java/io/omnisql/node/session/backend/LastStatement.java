@@ -1,0 +1,142 @@
+package io.omnisql.node.session.backend;
+
+import io.omnisql.node.session.routing.Message;
+import io.omnisql.node.session.routing.Prepared;
+import io.omnisql.node.session.routing.PreparedStatements;
+import io.omnisql.node.session.routing.RequestReader;
+import io.omnisql.postgres.protocol.Frames;
+import io.omnisql.postgres.protocol.Messages;
+import io.omnisql.postgres.sql.Statement;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The statement that a client has sent last, as pg_stat_activity would have it. It reuses one buffer. Event loop only. */
+public final class LastStatement {
+    /** PostgreSQL's default of track_activity_query_size. */
+    private static final int SHOWN_BYTES_MAX = 1 << 10;
+
+    private static final int BYTES_MAX = 2 << 10;
+
+    private final PreparedStatements prepared;
+
+    /** The text with its final zero, and for a Parse the types of its parameters. */
+    private final byte[] bytes = new byte[BYTES_MAX];
+
+    private int length;
+    private @Nullable Statement only = Statement.EMPTY;
+    private long startMillis;
+
+    /** For a session with these prepared statements. */
+    public LastStatement(PreparedStatements prepared) {
+        this.prepared = prepared;
+    }
+
+    /** The client has sent these messages. */
+    public void sent(List<Message> messages) {
+        for (int i = 0; i < messages.size(); i++) {
+            Message message = messages.get(i);
+            if (message.type() == 'Q') {
+                List<Statement> statements = message.statements();
+                keep(message.bytes(), Frames.HEADER_BYTES, statements.size() == 1 ? statements.getFirst() : null);
+            } else if (message.type() == 'P') {
+                keepParse(message.bytes(), message.statements().getFirst());
+            } else if (message.type() == 'B' && !followsItsParse(messages, i)) {
+                bound(message.bytes());
+            }
+        }
+    }
+
+    /** The session learns a definition only from PostgreSQL's answer. */
+    private static boolean followsItsParse(List<Message> messages, int bind) {
+        int before = bind - (bind > 1 && messages.get(bind - 1).type() == 'D' ? 2 : 1);
+        return before >= 0
+                && messages.get(before).type() == 'P'
+                && statementOf(messages.get(bind).bytes())
+                        .equals(messages.get(before).name());
+    }
+
+    /** The client has sent bytes that begin with a Bind. */
+    public void bound(Buffer bind) {
+        Prepared definition = prepared.all().get(statementOf(bind));
+        Buffer parse = definition == null ? null : definition.parse();
+        String sql = definition == null ? null : definition.sql();
+        if (definition != null && parse != null) {
+            keepParse(parse, definition.statement());
+        } else if (sql != null) {
+            keep(Buffer.buffer(sql, StandardCharsets.ISO_8859_1.name()), 0, null);
+        }
+    }
+
+    private static String statementOf(Buffer bind) {
+        return RequestReader.truncated(Messages.text(bind, afterText(bind, Frames.HEADER_BYTES)));
+    }
+
+    private static int afterText(Buffer message, int start) {
+        int at = start;
+        while (at < message.length() && message.getByte(at) != 0) {
+            at++;
+        }
+        return Math.min(at + 1, message.length());
+    }
+
+    private void keepParse(Buffer parse, Statement statement) {
+        keep(parse, afterText(parse, Frames.HEADER_BYTES), statement);
+    }
+
+    private void keep(Buffer message, int start, @Nullable Statement statement) {
+        length = Math.min(message.length() - start, BYTES_MAX);
+        message.getBytes(start, start + length, bytes);
+        only = length < BYTES_MAX ? statement : null;
+        startMillis = System.currentTimeMillis();
+    }
+
+    /** When it was sent, since 1970; null before the first statement. */
+    public @Nullable Long startMillis() {
+        return startMillis == 0 ? null : startMillis;
+    }
+
+    /** The beginning of the text, for a client with this encoding. Characters that Java cannot decode are replaced. */
+    public String text(String encoding) {
+        Charset charset = Charset.forName(encoding.replace("WIN", "windows-"), StandardCharsets.UTF_8);
+        return new String(bytes, 0, Math.min(textBytes(), SHOWN_BYTES_MAX), charset);
+    }
+
+    /** What the text does; null unless it is one whole statement. */
+    public @Nullable Statement only() {
+        return only;
+    }
+
+    /** Appends a Parse of the statement, which must be the {@link #only} one and have succeeded. */
+    public Script parse(Script script) {
+        Buffer kept = Buffer.buffer(bytes);
+        List<Integer> types = new ArrayList<>();
+        for (int at = textBytes() + 1 + Short.BYTES; at + Integer.BYTES <= length; at += Integer.BYTES) {
+            types.add(kept.getInt(at));
+        }
+        return script.prepare(raw(), types);
+    }
+
+    /** Appends a Parse of the text as a comment, which cannot fail. For that it replaces the bytes that may be invalid in the encoding. */
+    public Script parseAsComment(Script script, boolean hasSucceeded) {
+        String line = raw().replaceAll("[\\r\\n]", " ");
+        boolean isValid = hasSucceeded && length < BYTES_MAX;
+        return script.prepare(
+                line.isEmpty() ? "" : "-- " + (isValid ? line : line.replaceAll("\\P{ASCII}", "?")), List.of());
+    }
+
+    private String raw() {
+        return new String(bytes, 0, textBytes(), StandardCharsets.ISO_8859_1);
+    }
+
+    private int textBytes() {
+        int end = 0;
+        while (end < length && bytes[end] != 0) {
+            end++;
+        }
+        return end;
+    }
+}
