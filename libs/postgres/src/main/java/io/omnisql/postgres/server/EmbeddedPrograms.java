@@ -156,6 +156,11 @@ final class EmbeddedPrograms implements Programs {
     }
 
     @Override
+    public boolean hasContrib(String library) {
+        return binaries.hasLibrary(library);
+    }
+
+    @Override
     public void rewind(int port) throws IOException {
         // pg_rewind turns the other timeouts off itself.
         String source = "--source-server=" + ServerSettings.connection(socketFolder, port)

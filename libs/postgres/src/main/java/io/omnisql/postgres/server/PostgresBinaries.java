@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +87,18 @@ public record PostgresBinaries(Path folder, PostgresVersion version) {
     /** The path of a program: initdb, postgres or pg_rewind. */
     public String program(String name) {
         return folder.resolve(name).toString();
+    }
+
+    /** Whether the library is in one of the folders that the usual packages have beside that of the programs. */
+    boolean hasLibrary(String name) {
+        Path home;
+        try {
+            home = Path.of(program("postgres")).toRealPath().resolve("../..").normalize();
+        } catch (IOException missing) {
+            return false;
+        }
+        return Stream.of("lib", "lib/postgresql", "lib64", "lib64/pgsql")
+                .anyMatch(libraries -> Files.exists(home.resolve(libraries).resolve(name + ".so")));
     }
 
     private static String archiveArchitecture() {

@@ -25,7 +25,8 @@ public final class PostgresParameters {
     /** The sessions of clients. PostgreSQL gets a higher value, which includes the node's own. */
     static final String CONNECTIONS = "max_connections";
 
-    private static final String LIBRARIES = "shared_preload_libraries";
+    static final String LIBRARIES = "shared_preload_libraries";
+
     private static final String SIZE = "(\\d{1,9}) ?(kB|MB|GB|TB)?";
     private static final String KEY = ParameterCatalog.KEY_PREFIX;
     private static final Pattern TIME = Pattern.compile("(0|[1-9]\\d{0,9}) ?(ms|s|min|h|d|)");

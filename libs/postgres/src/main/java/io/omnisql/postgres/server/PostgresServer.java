@@ -95,6 +95,7 @@ public final class PostgresServer implements AutoCloseable {
                 chosen.clientConnectionsMax,
                 programs instanceof SidecarPrograms,
                 chosen.logsClientData,
+                programs.hasContrib(ServerSettings.STATEMENT_COUNTERS),
                 Map.copyOf(chosen.parameters));
         this.limits = new ReplayLimits(programs.version(), files, settings.values());
         if (socket(PORT).toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {

@@ -35,6 +35,9 @@ interface Programs extends AutoCloseable {
 
     boolean canRewind();
 
+    /** Whether the installation has this library of PostgreSQL's contrib. In doubt it has not. */
+    boolean hasContrib(String library);
+
     /** Runs pg_rewind against the server whose socket has this port in the socket folder. */
     void rewind(int port) throws IOException;
 

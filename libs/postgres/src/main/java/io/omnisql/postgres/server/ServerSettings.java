@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
  * needs no change that takes a restart.
  *
  * @param isSmall whether PostgreSQL must fit into a container with little memory and a small volume
+ * @param canCountStatements whether the installation has pg_stat_statements
  * @param chosen the administrator's settings; they override the node's values
  */
 record ServerSettings(
@@ -24,7 +25,10 @@ record ServerSettings(
         int clientConnectionsMax,
         boolean isSmall,
         boolean logsClientData,
+        boolean canCountStatements,
         Map<String, String> chosen) {
+    static final String STATEMENT_COUNTERS = "pg_stat_statements";
+
     /** Number of the node's own sessions, in addition to those of clients. */
     private static final int INTERNAL_SESSIONS = 64;
 
@@ -52,7 +56,14 @@ record ServerSettings(
 
     ServerSettings with(Map<String, String> parameters) {
         return new ServerSettings(
-                version, files, socketFolder, clientConnectionsMax, isSmall, logsClientData, Map.copyOf(parameters));
+                version,
+                files,
+                socketFolder,
+                clientConnectionsMax,
+                isSmall,
+                logsClientData,
+                canCountStatements,
+                Map.copyOf(parameters));
     }
 
     LogParameters log() {
@@ -65,6 +76,9 @@ record ServerSettings(
         var values = new LinkedHashMap<>(ofLog); // First, so that the objections to other values have a header.
         putGeneral(values);
         putReplication(values);
+        if (canCountStatements && !chosen.containsKey(PostgresParameters.LIBRARIES)) {
+            putStatementCounters(values);
+        }
         values.putAll(chosen);
         if (hasLogicalWal()) { // The anchor takes no slot away from clients.
             values.put(SLOTS, Integer.toString(Integer.parseInt(chosen.getOrDefault(SLOTS, SLOTS_DEFAULT)) + 1));
@@ -139,6 +153,13 @@ record ServerSettings(
         values.put("log_timezone", "UTC");
         values.put("datestyle", "ISO, MDY");
         values.put("default_text_search_config", "pg_catalog.english");
+    }
+
+    /** An administrator who lists the library gets PostgreSQL's defaults instead. */
+    private static void putStatementCounters(Map<String, String> values) {
+        values.put(PostgresParameters.LIBRARIES, STATEMENT_COUNTERS);
+        values.put("pg_stat_statements.track_utility", "off"); // It would keep the password of CREATE ROLE.
+        values.put("compute_query_id", "regress"); // Like auto, but the output of EXPLAIN VERBOSE stays the same.
     }
 
     private void putReplication(Map<String, String> values) {

@@ -104,6 +104,11 @@ final class SidecarPrograms implements Programs {
     }
 
     @Override
+    public boolean hasContrib(String library) {
+        return true; // Every image has all of contrib.
+    }
+
+    @Override
     public void rewind(int port) throws IOException {
         runProgram("rewind:" + port, REWIND_MAX);
     }

@@ -59,7 +59,7 @@ class ServerParametersTest {
         var allowed = new ArrayList<>(ParameterCatalog.names());
         allowed.removeAll(ParameterCatalog.missingIn(TestPostgres.VERSION));
 
-        assertThat(names("context <> 'internal' AND category <> 'Developer Options'"))
+        assertThat(names("context <> 'internal' AND category !~ '^(Developer|Customized) Options'"))
                 .filteredOn(name -> !name.matches(reserved))
                 .containsExactlyInAnyOrderElementsOf(allowed);
     }
@@ -113,6 +113,20 @@ class ServerParametersTest {
         assertThat(show("wal_retrieve_retry_interval")).isEqualTo(WorkerRestarts.NEVER);
         postgres.restart();
         assertThat(show("work_mem")).isEqualTo("9MB");
+    }
+
+    @Test
+    void statementsAreCountedWithoutPasswordsUnlessTheAdministratorListsTheLibraries() throws IOException {
+        assertThat(show("shared_preload_libraries")).isEqualTo("pg_stat_statements");
+        assertThat(show("pg_stat_statements.track_utility")).isEqualTo("off");
+
+        var usual = new ServerSettings(
+                TestPostgres.VERSION, postgres.server().files(), postgres.folder(), 1, false, false, true, Map.of());
+        var withoutContrib = new ServerSettings(
+                usual.version(), usual.files(), usual.socketFolder(), 1, false, false, false, Map.of());
+        assertThat(usual.with(Map.of("shared_preload_libraries", "")).text(Map.of()))
+                .doesNotContain("pg_stat_statements");
+        assertThat(withoutContrib.text(Map.of())).doesNotContain("pg_stat_statements");
     }
 
     private static String show(String name) throws IOException {
