@@ -1,6 +1,7 @@
 package io.omnisql.node.session.backend;
 
 import io.omnisql.postgres.protocol.FrontendMessage;
+import io.omnisql.postgres.sql.OwnStatements;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,12 +30,17 @@ public final class Script {
         return new Script().add("SET transaction_isolation = 'read committed'");
     }
 
-    /** Appends a statement with a raw text. */
+    /** Appends a statement of the node, with a raw text. */
     public Script add(String sql, byte[]... parameters) {
-        return prepare(sql, List.of()).execute(Arrays.<byte @Nullable []>asList(parameters));
+        return prepareOwn(sql, List.of()).execute(Arrays.<byte @Nullable []>asList(parameters));
     }
 
-    /** Prepares a statement for {@link #execute}. */
+    /** Prepares a statement of the node for {@link #execute}. Insights leaves it out. */
+    Script prepareOwn(String sql, List<Integer> types) {
+        return prepare(OwnStatements.marked(sql), types);
+    }
+
+    /** Prepares a client's statement for {@link #execute}. */
     Script prepare(String sql, List<Integer> types) {
         messages.appendBuffer(CLOSE).appendBuffer(FrontendMessage.parse(STATEMENT, sql, types));
         return this;
@@ -42,7 +48,7 @@ public final class Script {
 
     /** Prepares a query that returns its parameters, by which PostgreSQL converts values between their formats. */
     Script prepareEcho(List<Integer> types) {
-        return prepare(
+        return prepareOwn(
                 IntStream.rangeClosed(1, types.size())
                         .mapToObj(number -> "$" + number)
                         .collect(Collectors.joining(", ", "SELECT ", "")),

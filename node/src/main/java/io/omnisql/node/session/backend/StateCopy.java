@@ -34,7 +34,7 @@ final class StateCopy {
         if (present.equals(wanted)) {
             return Future.succeededFuture();
         }
-        Script script = Script.readCommitted().prepare(SET, List.of());
+        Script script = Script.readCommitted().prepareOwn(SET, List.of());
         // Other settings may need the rights of the login role. A change of the authorization also changes the role.
         List<String> roles = ROLES.stream()
                 .dropWhile(name -> !present.containsKey(name) && !wanted.containsKey(name))
@@ -78,7 +78,9 @@ final class StateCopy {
 
     private static @Nullable Buffer defining(Prepared definition) {
         String sql = definition.sql();
-        return sql == null ? definition.parse() : new Script().add(sql).closed();
+        return sql == null
+                ? definition.parse()
+                : new Script().prepare(sql, List.of()).execute(List.of()).closed();
     }
 
     /** Each definition ends with either an error or the NoData of its confirmation. */
