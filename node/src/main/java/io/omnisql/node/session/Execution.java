@@ -1,6 +1,7 @@
 package io.omnisql.node.session;
 
 import io.omnisql.node.replication.Replication;
+import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.reads.ReadGrant;
 import io.omnisql.node.session.RequestListener.ReadPlace;
 import io.omnisql.node.session.RequestListener.WriteOutcome;
@@ -70,6 +71,7 @@ final class Execution {
     private record Ended() implements Step {}
 
     private static final Step PREPARING = new Preparing();
+    private static final Set<Kind> WITHIN_TRANSACTION = Set.of(Kind.BEGIN, Kind.SET, Kind.READ, Kind.WRITE);
 
     private final Session session;
     private final SessionState state;
@@ -245,7 +247,11 @@ final class Execution {
     private void send(Route.Run run, Target target) {
         Watch.Kind watch = watchFor(run, target);
         if (watch != null && target.server() instanceof Server.OfTerm primary) {
-            recovery.watch(primary.term(), watch, run.settings().timeout());
+            WatchedWrite begun = session.blockWatch().takeForCommit(target);
+            recovery.watch(
+                    begun != null ? begun : replication.watch(primary.term()),
+                    watch,
+                    run.settings().timeout());
         }
         boolean isHere = !(target.server() instanceof Server.OfTerm primary) || primary.isHere();
         reportRead(run.settings(), isHere ? ReadPlace.HERE : ReadPlace.LEADER);
@@ -296,7 +302,11 @@ final class Execution {
         var toTarget = new Outbox();
         if (run.site() == Site.LEADER
                 && (exchange.hasOnePart() || !part.executed().isEmpty())) {
-            toTarget.add(start(run, exchange.effects(), part).encode());
+            Watch watch = exchange.hasOnePart() && endsWithWriteInBlock()
+                    ? session.blockWatch()
+                            .write(exchange.target(), request.executed().getLast())
+                    : recovery.watch();
+            toTarget.add(start(run, exchange.effects(), part, watch).encode());
         }
         exchange.pass(part, toTarget);
         if (toTarget.size() > 0) {
@@ -306,7 +316,17 @@ final class Execution {
         }
     }
 
-    private Control.Start start(Route.Run run, Effects sent, Request part) {
+    private boolean endsWithWriteInBlock() {
+        return effects.endsInBlock()
+                && !effects.mayCommit()
+                && effects.hasOnly(WITHIN_TRANSACTION)
+                && request.isOneTransaction()
+                && request.last().type() == 'S'
+                && !request.executed().isEmpty()
+                && request.executed().getLast().kind() == Kind.WRITE;
+    }
+
+    private Control.Start start(Route.Run run, Effects sent, Request part, @Nullable Watch watch) {
         Set<Trait> reached = state.planAtPrimary(part.executed());
         if (reached.contains(Trait.HIDDEN_WRITE)) {
             sent.addHiddenWrite();
@@ -332,7 +352,7 @@ final class Execution {
                 showsIds,
                 commitsAsynchronously,
                 run.settings().timeout(),
-                recovery.watch());
+                watch);
     }
 
     private boolean mayWrite(Effects sent) {
@@ -394,7 +414,8 @@ final class Execution {
         var probe = new SettingsProbe(session.startup().settingNames(), state, request.executed());
         Exchange exchange = announced(target);
         String key = Objects.requireNonNull(run.settings().idempotencyKey());
-        var write = new KeyedWrite(session.targets(), target, request, key, start(run, exchange.effects(), request));
+        var write =
+                new KeyedWrite(session.targets(), target, request, key, start(run, exchange.effects(), request, null));
         Footprint reached = state.footprintAtPrimary(request.executed());
         Future<List<Buffer>> answers = write.run(effects.mayCommit(), content, probe);
         await(new Calling(target), answers, answered -> {
@@ -523,6 +544,9 @@ final class Execution {
         if (exchange.effects().mayCommit()) {
             reportWrite(exchange.hasFailed() ? WriteOutcome.FAILED : WriteOutcome.DONE);
         }
+        if (exchange.effects().mayCommit() || exchange.effects().has(Kind.ROLLBACK)) {
+            session.blockWatch().clear();
+        }
         char status = exchange.status();
         if (status != 'I') {
             journal.end(state.view(null).settings());
@@ -641,6 +665,7 @@ final class Execution {
         close();
         if (!(next instanceof Transaction.Block)) {
             journal.clear();
+            session.blockWatch().clear();
         }
         if (failure != null) {
             session.shared().listener().get().failed(failure);

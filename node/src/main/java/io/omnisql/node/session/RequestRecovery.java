@@ -1,6 +1,5 @@
 package io.omnisql.node.session;
 
-import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.WatchedWrite.Outcome;
 import io.omnisql.node.session.backend.KeyedWrite;
@@ -83,8 +82,8 @@ final class RequestRecovery {
     }
 
     /** Watches the log for the outcome of the next attempt. After a loss, the request waits for it at most for the timeout. */
-    void watch(Term term, Watch.Kind kind, Duration timeout) {
-        watch = session.shared().replication().watch(term);
+    void watch(WatchedWrite write, Watch.Kind kind, Duration timeout) {
+        watch = write;
         watchKind = kind;
         watchTimeout = timeout;
     }

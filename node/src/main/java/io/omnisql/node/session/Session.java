@@ -84,6 +84,7 @@ final class Session implements Link.Listener, Target.Owner {
     private final boolean isLocal;
     private final SessionState state;
     private final BlockJournal journal;
+    private final BlockWatch blockWatch;
     private final RequestReader reader;
     private final ClientOutput output;
     private final Targets targets;
@@ -108,6 +109,7 @@ final class Session implements Link.Listener, Target.Owner {
         var statements = new PreparedStatements(shared.statementMemory());
         this.state = new SessionState(statements, shared.defaults(), shared.code());
         this.journal = new BlockJournal(statements, shared.journalMemory());
+        this.blockWatch = new BlockWatch(shared.replication());
         this.reader = new RequestReader(statements, shared.requestMemory(), shared.defaults());
         this.output = new ClientOutput(client, state, shared.replication());
         this.targets = new Targets(loop, shared.servers(), this, startup.parameters());
@@ -139,6 +141,10 @@ final class Session implements Link.Listener, Target.Owner {
 
     BlockJournal journal() {
         return journal;
+    }
+
+    BlockWatch blockWatch() {
+        return blockWatch;
     }
 
     ClientOutput output() {
@@ -546,6 +552,7 @@ final class Session implements Link.Listener, Target.Owner {
         count(null);
         reader.releaseMemory();
         journal.clear();
+        blockWatch.clear();
         state.statements().close();
         shared.registry().remove(this);
         client.close();

@@ -73,8 +73,9 @@ record ThinRequest(
         }
         Buffer messages = request.bytes();
         if (run.site() == Site.LEADER) {
+            Control.Watch watch = request.isRead() ? null : session.blockWatch().write(target, request.statement());
             messages = Control.Start.plain(
-                            level != ReadLevel.LOCAL, run.settings().timeout())
+                            level != ReadLevel.LOCAL, run.settings().timeout(), watch)
                     .encode()
                     .appendBuffer(messages);
         }

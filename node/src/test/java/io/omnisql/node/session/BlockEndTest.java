@@ -7,8 +7,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.WatchedWrite.Outcome;
+import io.omnisql.node.session.ClientMessage.Close;
 import io.omnisql.node.session.ClientMessage.Describe;
 import io.omnisql.node.session.ClientMessage.Parse;
 import io.omnisql.node.session.ClientMessage.Target;
@@ -20,6 +20,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,7 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BlockEndTest {
     private static final int LEADER = 1;
     private static final int FOLLOWER = 2;
-    private static final String ID = "0".repeat(WatchedWrite.ID_CHARS);
+    private static final String ID = "LAST";
+    private static final String EARLIER_ID = "EARLIER";
     private static final Outcome COMMITTED = new Outcome.Committed(ByteBuffer.allocate(0), 1);
     private static final String GATED = "INSERT INTO gated VALUES (1)";
 
@@ -89,13 +91,14 @@ class BlockEndTest {
         TestCluster.execute(superuser, sql);
     }
 
-    /** The contents of the node's messages since the last call, with TOP for the id of their top-level transaction. */
+    /** The contents of the node's messages since the last call, with words for their ids and for their top-level transaction. */
     private static List<String> loggedMessages() throws SQLException {
         return TestCluster.query(superuser, """
-                SELECT replace(split_part(data, 'content:', 2), '#' || top, '#TOP') FROM (
+                SELECT regexp_replace(replace(replace(split_part(data, 'content:', 2), '#' || top, '#TOP'), 'WATCH', 'LAST'),
+                    '^[0-9]{32}', 'EARLIER') FROM (
                     SELECT data, max(xid::text::bigint) FILTER (WHERE data LIKE 'BEGIN%') OVER (ORDER BY n) AS top
                     FROM pg_logical_slot_get_changes('wal', NULL, NULL) WITH ORDINALITY AS change (lsn, xid, data, n)) AS changes
-                WHERE data LIKE 'message:%prefix: omnisql%'""");
+                WHERE data LIKE 'message:%prefix: omnisql%'""".replace("WATCH", "%032d".formatted(cluster.watches.get())));
     }
 
     /** Sends a request, and ends the term while it waits for the lock. */
@@ -126,7 +129,7 @@ class BlockEndTest {
             assertThat(writer.prepared("END")).isEqualTo("1 2 n C[COMMIT] Z[I]");
         }
 
-        assertThat(loggedMessages()).containsExactly(ID, ID);
+        assertThat(loggedMessages()).containsExactly(EARLIER_ID, ID);
     }
 
     @ParameterizedTest
@@ -156,6 +159,113 @@ class BlockEndTest {
         assertThat(client.query("COMMIT")).isEqualTo("C[COMMIT] Z[I]");
 
         assertThat(loggedMessages()).isEmpty();
+    }
+
+    /** Runs the statements in the extended protocol, with names if they are to take the thin path. */
+    private void runPrepared(boolean isThin, String statements) {
+        for (String sql : statements.split("; ", -1)) {
+            if (isThin) {
+                client.exchange(new Close(Target.STATEMENT, "s"), new Parse("s", sql, List.of()), SYNC);
+            }
+            String answer = isThin ? client.exchange(bind("s"), EXECUTE, SYNC) : client.prepared(sql);
+            assertThat(answer).as(sql).matches("(N\\[.*] )?(1 )?2 (n )?C\\[[A-Z0-9 ]+] Z\\[[IT]]");
+        }
+    }
+
+    /** A COMMIT AND CHAIN is not watched, so it shows what the writes before it have logged. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            INSERT INTO t VALUES (1); INSERT INTO t VALUES (2)                | COMMIT AND CHAIN | LAST
+            INSERT INTO t SELECT 1; UPDATE t SET id = 2; DELETE FROM t        | COMMIT AND CHAIN | LAST
+            INSERT INTO t SELECT 1                                            | COMMIT AND CHAIN |
+            SAVEPOINT open; INSERT INTO t VALUES (1)                          | COMMIT AND CHAIN |
+            INSERT INTO t SELECT 1                                            | COMMIT           | LAST
+            SAVEPOINT open; INSERT INTO t VALUES (1)                          | COMMIT           | LAST#TOP
+            UPDATE t SET id = 2; DELETE FROM t; INSERT INTO t TABLE t         | COMMIT           |
+            INSERT INTO t VALUES (1) LIMIT 0                                  | COMMIT           |
+            """)
+    void writeInTheExtendedProtocolLogsTheIdOnceIfARowChanges(String writes, String end, String logged) {
+        for (boolean isThin : new boolean[] {false, true}) {
+            whileTheBlockIsYoung(() -> {
+                direct("DELETE FROM t");
+                runPrepared(isThin, "BEGIN; " + writes + "; " + end + "; ROLLBACK");
+
+                assertThat(String.join(" ", loggedMessages())).isEqualTo(logged == null ? "" : logged);
+            });
+            assertThat(cluster.openWatches).isEmpty();
+        }
+    }
+
+    /** An old block needs a new id, so a slow machine may need several attempts. */
+    private static void whileTheBlockIsYoung(ThrowingRunnable check) {
+        await().atMost(Duration.ofSeconds(20))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .untilAsserted(check);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"COMMIT AND CHAIN", "ROLLBACK AND CHAIN", "COMMIT; BEGIN", "ROLLBACK; BEGIN"})
+    void idOfAWriteDoesNotServeTheNextTransaction(String end) throws SQLException {
+        runPrepared(false, "BEGIN; INSERT INTO t VALUES (1)");
+        long first = cluster.watches.get();
+
+        client.run(end, "INSERT INTO t VALUES (2)", "COMMIT");
+
+        assertThat(cluster.watches.get()).isGreaterThan(first);
+        assertThat(loggedMessages()).endsWith(ID);
+    }
+
+    @Test
+    void commitOfAnOldBlockLogsANewId() throws SQLException {
+        runPrepared(false, "BEGIN; INSERT INTO t VALUES (1)");
+
+        client.run("SELECT pg_sleep(0.5)", "COMMIT");
+
+        assertThat(loggedMessages()).containsExactly(EARLIER_ID, ID);
+        assertThat(cluster.openWatches).isEmpty();
+    }
+
+    @Test
+    void commitUsesTheIdThatAWriteHasLogged() {
+        whileTheBlockIsYoung(() -> {
+            runPrepared(true, "BEGIN; INSERT INTO gated VALUES (1); SAVEPOINT later; COMMIT");
+
+            assertThat(loggedMessages()).containsExactly(ID);
+        });
+    }
+
+    @Test
+    void writeThatLogsTheIdHasPostgresAnswers() {
+        var insert = new Parse("", "INSERT INTO t VALUES (1 / $1) RETURNING id", List.of());
+        var close = new Close(Target.STATEMENT, "none");
+        var begin = new Parse("", "BEGIN", List.of());
+
+        assertThat(client.exchange(begin, bind(""), EXECUTE, close, insert, bind("", "1"), EXECUTE, close, SYNC))
+                .isEqualTo("1 2 C[BEGIN] 3 1 2 D[1] C[INSERT 0 1] 3 Z[T]");
+        client.run("ROLLBACK", "BEGIN");
+        assertThat(client.exchange(close, insert, bind("", "0"), EXECUTE, close, SYNC))
+                .isEqualTo("3 1 E[22012 division by zero] Z[E]");
+        client.run("ROLLBACK", "BEGIN");
+        assertThat(client.exchange(insert, bind("", "1"), EXECUTE, new Describe(Target.PORTAL, "none"), SYNC))
+                .matches("1 2 D\\[1] C\\[INSERT 0 1] E\\[34000 .*] Z\\[E]");
+        assertThat(client.query("ROLLBACK")).isEqualTo("C[ROLLBACK] Z[I]");
+    }
+
+    @Test
+    void writeThatCannotLogTheIdFails() throws SQLException {
+        String privilege = "EXECUTE ON FUNCTION pg_logical_emit_message(boolean, text, bytea, boolean)";
+        direct("REVOKE " + privilege + " FROM PUBLIC");
+        try {
+            client.run("BEGIN");
+
+            assertThat(client.prepared("INSERT INTO t VALUES (1)"))
+                    .contains("E[42501")
+                    .endsWith("] Z[E]");
+            assertThat(client.query("COMMIT")).isEqualTo("C[ROLLBACK] Z[I]");
+        } finally {
+            direct("GRANT " + privilege + " TO PUBLIC");
+        }
     }
 
     @Test

@@ -41,11 +41,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +75,11 @@ final class ScriptedCluster implements AutoCloseable {
     volatile CompletableFuture<Void> capacity = completedFuture(null);
     /** The grant for linearizable reads at the leader. */
     volatile CompletableFuture<ReadGrant> confirmation = completedFuture(new ReadGrant.Local(1));
+
+    /** The number of watched writes, which is the id of the last one. */
+    final AtomicLong watches = new AtomicLong();
+
+    final Set<String> openWatches = ConcurrentHashMap.newKeySet();
 
     /** The outcome of all watched writes. */
     volatile CompletableFuture<WatchedWrite.Outcome> outcome = completedFuture(new WatchedWrite.Outcome.RolledBack());
@@ -346,10 +354,12 @@ final class ScriptedCluster implements AutoCloseable {
 
         @Override
         public WatchedWrite watch(Term term) {
+            String id = "%032d".formatted(watches.incrementAndGet());
+            openWatches.add(id);
             return new WatchedWrite() {
                 @Override
                 public String id() {
-                    return "0".repeat(ID_CHARS);
+                    return id;
                 }
 
                 @Override
@@ -358,7 +368,9 @@ final class ScriptedCluster implements AutoCloseable {
                 }
 
                 @Override
-                public void close() {}
+                public void close() {
+                    openWatches.remove(id);
+                }
             };
         }
 

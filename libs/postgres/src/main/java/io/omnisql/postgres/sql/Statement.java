@@ -64,6 +64,9 @@ public record Statement(
     /** The text of a Parse message without a statement. */
     public static final Statement EMPTY = of(Kind.SESSION, Set.of());
 
+    private static final Set<String> MAY_INSERT_NOTHING =
+            Set.of("nothing", "select", "merge", "limit", "offset", "fetch", "except", "intersect");
+
     /** What a statement does. */
     public enum Kind {
         /** A query. Its functions may still write. */
@@ -166,6 +169,15 @@ public record Statement(
     /** Whether it has the trait. */
     public boolean has(Trait trait) {
         return traits.contains(trait);
+    }
+
+    /** Whether it is an INSERT with VALUES that writes or fails, unless a trigger, a rule or a foreign table takes the row. */
+    public boolean insertsRow() {
+        Words words = names.words;
+        return kind == Kind.WRITE
+                && words.has("insert")
+                && words.has("values")
+                && MAY_INSERT_NOTHING.stream().noneMatch(words::has);
     }
 
     /** This EXECUTE as the statement that it runs. */

@@ -31,6 +31,17 @@ public final class Words {
         return codes;
     }
 
+    /** Whether it may have this word, in any position. */
+    boolean has(String word) {
+        int wanted = code(word);
+        for (int each : codes) {
+            if ((each & ~(WRITTEN | CALLED)) == wanted) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     Words with(Words other) {
         var both = new Builder();
         both.add(this);

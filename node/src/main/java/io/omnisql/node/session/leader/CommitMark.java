@@ -11,7 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a session's transaction block log the id of a {@link WatchedWrite} just before the client's COMMIT. Event loop only.
+ * Lets a session's transaction block log the id of a {@link WatchedWrite}: with a write in the extended protocol, or else
+ * just before the client's COMMIT. Event loop only.
  *
  * <p>A block that has only read must log nothing, and the message of one with a savepoint must name its top-level transaction. So the
  * COMMIT waits while PostgreSQL is asked for the transaction's id, unless the earlier answers show a changed row and no savepoint.
@@ -40,20 +41,41 @@ final class CommitMark {
     private String id = "";
     private @Nullable String transaction;
     private @Nullable SqlError failure;
+    private @Nullable ReplacedSync withWrite;
+
+    /** The id that a write has logged in its top-level transaction. */
+    private @Nullable String logged;
 
     CommitMark(Outbox toPostgres) {
         this.toPostgres = toPostgres;
     }
 
-    /** The next request is the COMMIT. */
+    /** The next request is a write in the block, or its COMMIT. */
     void begin(Control.Watch watch) {
         id = watch.id();
         transaction = null;
-        if (hasChangedRows && !hasSavepoint) {
+        if (id.equals(logged)) {
+            return;
+        }
+        boolean inserts = watch.kind() == Control.Watch.Kind.INSERT_IN_BLOCK;
+        if (inserts || watch.kind() == Control.Watch.Kind.WRITE_IN_BLOCK) {
+            if ((inserts || hasChangedRows) && !hasSavepoint) {
+                withWrite = new ReplacedSync(WatchedCommit.message(id, Buffer.buffer(0)), toPostgres);
+            }
+        } else if (hasChangedRows && !hasSavepoint) {
             log(Buffer.buffer(0));
         } else if (hasWorked) {
             toPostgres.add(watch.kind() == Control.Watch.Kind.NOTIFYING_COMMIT ? ASSIGN_ID : FIND_ID);
             phase = Phase.ASKING;
+        }
+    }
+
+    /** Passes on a frame of a request. */
+    void request(Frames frame) {
+        if (withWrite == null) {
+            frame.passTo(toPostgres);
+        } else {
+            withWrite.request(frame);
         }
     }
 
@@ -72,7 +94,7 @@ final class CommitMark {
     boolean take(Frames frame) {
         if (phase == Phase.IDLE) {
             observe(frame);
-            return false;
+            return withWrite != null && takeWithWrite(withWrite, frame);
         }
         if (frame.type() == 'V') {
             transaction = isAsking() ? transactionIn(frame.bytes()) : null;
@@ -87,6 +109,14 @@ final class CommitMark {
             phase = Phase.IDLE;
         }
         return true;
+    }
+
+    private boolean takeWithWrite(ReplacedSync call, Frames frame) {
+        if (frame.type() == 'Z') {
+            logged = call.hasResult() && !hasSavepoint ? id : null;
+            withWrite = null;
+        }
+        return call.take(frame);
     }
 
     /** A stale flag costs only a message or a question, so it lasts until the session is idle. */

@@ -51,17 +51,24 @@ public sealed interface Control {
             @Nullable Watch watch)
             implements Control {
         /** For a request that needs neither a wait before it nor a barrier after it. */
-        public static Start plain(boolean needsMajority, Duration timeout) {
-            return new Start(false, false, needsMajority, false, false, false, timeout, null);
+        public static Start plain(boolean needsMajority, Duration timeout, @Nullable Watch watch) {
+            return new Start(false, false, needsMajority, false, false, false, timeout, watch);
         }
     }
 
     /** The id that a transaction logs, so that the client's node finds its outcome. */
     record Watch(Kind kind, String id) {
-        /** What the request is. Only a leader that {@link Applied#marksCommits} may get a commit. */
+        /** What the request is. Only a leader that {@link Applied#marksCommits} may get those of a block. */
         public enum Kind {
             /** A write in autocommit mode, which logs its result too. */
             WRITE,
+            /**
+             * Messages of the extended protocol that end with a write and a Sync, and leave a block open. It logs the id only if the block
+             * has changed a row before. The block's later writes and its COMMIT may have the same id.
+             */
+            WRITE_IN_BLOCK,
+            /** The same, but this write changes a row itself. */
+            INSERT_IN_BLOCK,
             /** The COMMIT of a block, which logs nothing if it has no transaction id. */
             COMMIT,
             /** The COMMIT of a block that may have notifications. They get their transaction id only within the commit. */
@@ -146,23 +153,33 @@ public sealed interface Control {
 
     private static Buffer append(Buffer out, Start start) {
         Watch watch = start.watch;
-        return out.appendByte(bits(
+        Watch.Kind kind = watch == null ? null : watch.kind;
+        boolean isInBlock = kind == Watch.Kind.WRITE_IN_BLOCK || kind == Watch.Kind.INSERT_IN_BLOCK;
+        out.appendByte(bits(
                         start.needsConfirmation,
                         start.needsBarrier,
                         start.needsMajority,
                         !start.usesSlots,
                         start.showsIds,
                         start.commitsAsynchronously,
-                        watch != null && watch.kind == Watch.Kind.COMMIT,
-                        watch != null && watch.kind == Watch.Kind.NOTIFYING_COMMIT))
+                        kind == Watch.Kind.COMMIT || isInBlock,
+                        kind == Watch.Kind.NOTIFYING_COMMIT || isInBlock))
                 .appendLong(start.timeout.toMillis())
                 .appendString(watch == null ? "" : watch.id);
+        return isInBlock ? out.appendByte((byte) 0).appendByte(bits(kind == Watch.Kind.INSERT_IN_BLOCK)) : out;
     }
 
     private static @Nullable Watch watch(Buffer start, String id) {
+        if (id.isEmpty()) {
+            return null;
+        }
+        if (bit(start, 6) && bit(start, 7)) {
+            boolean inserts = start.getByte(start.length() - 1) != 0;
+            return new Watch(inserts ? Watch.Kind.INSERT_IN_BLOCK : Watch.Kind.WRITE_IN_BLOCK, id);
+        }
         Watch.Kind kind =
                 bit(start, 6) ? Watch.Kind.COMMIT : bit(start, 7) ? Watch.Kind.NOTIFYING_COMMIT : Watch.Kind.WRITE;
-        return id.isEmpty() ? null : new Watch(kind, id);
+        return new Watch(kind, id);
     }
 
     private static byte bits(boolean... lowestFirst) {

@@ -200,7 +200,7 @@ final class PrimaryLink implements Link {
         if (running != null && running.watched != null) {
             running.watched.request(request);
         } else {
-            request.passTo(toPostgres);
+            mark.request(request);
         }
     }
 
