@@ -1,4 +1,4 @@
-"""Prints the table of continuity.sh, and fails if a client has had an error that it must not get. Usage: continuity_report.py FOLDER"""
+"""Prints the table of the benchmarks of continuity, and fails if a client has had an error that it must not get. Usage: continuity_report.py FOLDER"""
 
 import sys
 from bisect import bisect_right
