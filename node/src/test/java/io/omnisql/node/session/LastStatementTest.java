@@ -99,6 +99,19 @@ class LastStatementTest {
     }
 
     @Test
+    void lastStatementOfAPipelineIsNotParsedWithoutTheOthers() throws IOException {
+        String sql = "SELECT FROM schemata, pg_advisory_lock_shared(3) LIMIT 1";
+        try (WireClient client = cluster.open(2)) {
+            WireClient.extended("SELECT set_config('search_path', 'information_schema', true)")
+                    .forEach(client::send);
+
+            assertThat(client.prepared(sql)).doesNotContain("E[");
+
+            awaitActivity(client, "-- " + sql);
+        }
+    }
+
+    @Test
     void requestWaitsForTheRestorationOfTheTextAndGetsOnlyItsOwnAnswer() throws IOException {
         try (WireClient client = cluster.open(2)) {
             client.run("SET work_mem = '6MB'");

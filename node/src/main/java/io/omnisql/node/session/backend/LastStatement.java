@@ -37,8 +37,10 @@ public final class LastStatement {
 
     /** The client has sent these messages. */
     public void sent(List<Message> messages) {
+        int executions = 0;
         for (int i = 0; i < messages.size(); i++) {
             Message message = messages.get(i);
+            executions += message.executes() ? 1 : 0;
             if (message.type() == 'Q') {
                 List<Statement> statements = message.statements();
                 keep(message.bytes(), Frames.HEADER_BYTES, statements.size() == 1 ? statements.getFirst() : null);
@@ -47,6 +49,9 @@ public final class LastStatement {
             } else if (message.type() == 'B' && !followsItsParse(messages, i)) {
                 bound(message.bytes());
             }
+        }
+        if (executions > 1) {
+            only = null; // The last one may depend on local settings of the others.
         }
     }
 
@@ -105,7 +110,7 @@ public final class LastStatement {
         return new String(bytes, 0, Math.min(textBytes(), SHOWN_BYTES_MAX), charset);
     }
 
-    /** What the text does; null unless it is one whole statement. */
+    /** What the text does; null unless it is whole, and the one statement of its request. */
     public @Nullable Statement only() {
         return only;
     }
