@@ -5,7 +5,6 @@ import io.omnisql.node.cluster.transport.GatewayLink;
 import io.omnisql.node.gateway.GatewayMessages.Bookmark;
 import io.omnisql.node.gateway.GatewayMessages.Found;
 import io.omnisql.node.gateway.GatewayMessages.Kind;
-import io.omnisql.node.gateway.GatewayMessages.Search;
 import io.omnisql.node.replication.Term;
 import io.omnisql.node.replication.WatchedWrite;
 import io.omnisql.node.replication.WatchedWrite.Outcome;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,15 +28,14 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the outcomes of a gateway's writes whose answers are lost. It asks all members, because any of them may be silent or may lag, and
- * asks for all writes of a term at once, because each question makes a member read its log. Thread-safe.
+ * Finds the outcomes of a gateway's writes whose answers are lost. It asks all members, because any of them may be silent or may lag.
+ * Thread-safe.
  */
 final class LostWrites {
     private static final Logger LOG = Logger.getLogger(LostWrites.class);
     private static final Duration PAUSE_MIN = Duration.ofMillis(20);
     private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
     private static final long NO_TIMER = -1;
-    private static final int IDS_PER_SEARCH_MAX = 256;
 
     /** A session learns of a new term a moment after the gateway. */
     private static final int TERMS_MAX = 4;
@@ -51,9 +48,12 @@ final class LostWrites {
     private volatile List<Bookmark> bookmarks = List.of();
 
     // Event loop only.
-    private final Set<GatewayLink> searching = new HashSet<>();
+    private final Set<Lane> searching = new HashSet<>();
     private Duration pause = PAUSE_MIN;
     private long timer = NO_TIMER;
+
+    /** A member has at most one round of searches for each age. */
+    private record Lane(GatewayLink member, Searches.Age age) {}
 
     LostWrites(Context loop, Supplier<List<GatewayLink>> members) {
         this.loop = loop;
@@ -98,35 +98,25 @@ final class LostWrites {
         timer = NO_TIMER;
         if (!lost.isEmpty()) {
             timer = loop.owner().setTimer(pause.toMillis(), _ -> {
-                members.get().stream().filter(searching::add).forEach(this::ask);
+                members.get().stream()
+                        .flatMap(member -> Stream.of(Searches.Age.values()).map(age -> new Lane(member, age)))
+                        .filter(searching::add)
+                        .forEach(this::ask);
                 pause = pause.compareTo(PAUSE_MAX.dividedBy(2)) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
                 askAfterPause();
             });
         }
     }
 
-    private void ask(GatewayLink member) {
-        var answers = lost.values().stream()
-                .collect(Collectors.groupingBy(
-                        watch -> Objects.requireNonNull(watch.bookmark().point().term())))
-                .values()
-                .stream()
-                .map(ofTerm -> Kind.SEARCH
-                        .send(member, search(ofTerm))
+    private void ask(Lane lane) {
+        var places = lost.values().stream().collect(Collectors.toMap(Watch::id, Watch::bookmark, (first, _) -> first));
+        var answers = Searches.of(places, bookmarks, lane.age).stream()
+                .map(search -> Kind.SEARCH
+                        .send(lane.member, search)
                         .thenAccept(this::take)
                         .toCompletableFuture())
                 .toArray(CompletableFuture[]::new);
-        var _ = CompletableFuture.allOf(answers)
-                .whenComplete((_, _) -> loop.runOnContext(_ -> searching.remove(member)));
-    }
-
-    private static Search search(List<Watch> ofTerm) {
-        List<Watch> asked = ofTerm.subList(0, Math.min(ofTerm.size(), IDS_PER_SEARCH_MAX));
-        Bookmark earliest = asked.stream()
-                .map(Watch::bookmark)
-                .min(Comparator.comparingLong(Bookmark::index))
-                .orElseThrow();
-        return new Search(earliest, asked.stream().map(Watch::id).toList());
+        var _ = CompletableFuture.allOf(answers).whenComplete((_, _) -> loop.runOnContext(_ -> searching.remove(lane)));
     }
 
     private void take(byte[] answer) {
