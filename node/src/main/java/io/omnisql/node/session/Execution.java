@@ -300,18 +300,21 @@ final class Execution {
     private void send(Exchange exchange, Route.Run run, Request part) {
         exchange.announce(part);
         var toTarget = new Outbox();
+        Control.Start start = null;
         if (run.site() == Site.LEADER
                 && (exchange.hasOnePart() || !part.executed().isEmpty())) {
             Watch watch = exchange.hasOnePart() && endsWithWriteInBlock()
                     ? session.blockWatch()
                             .write(exchange.target(), request.executed().getLast())
                     : recovery.watch();
-            toTarget.add(start(run, exchange.effects(), part, watch).encode());
+            start = start(run, exchange.effects(), part, watch);
+            toTarget.add(start.encode());
         }
+        int startBytes = toTarget.size();
         exchange.pass(part, toTarget);
         if (toTarget.size() > 0) {
             Buffer bytes = toTarget.take();
-            journal.sent(part, bytes);
+            journal.sent(part, start, bytes.slice(startBytes, bytes.length()));
             exchange.target().write(bytes);
         }
     }

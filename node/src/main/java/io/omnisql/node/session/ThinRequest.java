@@ -71,19 +71,16 @@ record ThinRequest(
                     .get()
                     .readRouted(level, isHere ? ReadPlace.HERE : ReadPlace.LEADER, Duration.ZERO);
         }
-        Buffer messages = request.bytes();
+        Control.Start start = null;
         if (run.site() == Site.LEADER) {
             Control.Watch watch = request.isRead() ? null : session.blockWatch().write(target, request.statement());
-            messages = Control.Start.plain(
-                            level != ReadLevel.LOCAL, run.settings().timeout(), watch)
-                    .encode()
-                    .appendBuffer(messages);
+            start = Control.Start.plain(level != ReadLevel.LOCAL, run.settings().timeout(), watch);
         }
         if (transaction instanceof Transaction.Block) {
             session.journal().begin(true, true);
-            session.journal().sent(request.statement(), messages);
+            session.journal().sent(request.statement(), start, request.bytes());
         }
-        target.pass(messages, this::take);
+        target.pass(start == null ? request.bytes() : start.encode().appendBuffer(request.bytes()), this::take);
     }
 
     /** Stored code may have changed while the statement ran. */

@@ -235,6 +235,26 @@ class BlockEndTest {
         });
     }
 
+    /** A leader of an earlier release would take a request with an id for a write in autocommit mode, and commit it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replaySendsNoId(boolean isThin) throws SQLException {
+        client.run("SET omnisql.replay = on");
+        runPrepared(isThin, "BEGIN; INSERT INTO t VALUES (1)");
+
+        cluster.beginTerm();
+
+        assertThat(client.query("COMMIT")).isEqualTo("C[COMMIT] Z[I]");
+        assertThat(loggedMessages()).containsExactly(ID);
+    }
+
+    @Test
+    void chainedBlockCanChooseItsIsolationLevelAfterANotification() {
+        runPrepared(false, "BEGIN; INSERT INTO t VALUES (1); ROLLBACK AND CHAIN; NOTIFY news");
+
+        assertThat(client.query("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE")).isEqualTo("C[SET] Z[T]");
+    }
+
     @Test
     void writeThatLogsTheIdHasPostgresAnswers() {
         var insert = new Parse("", "INSERT INTO t VALUES (1 / $1) RETURNING id", List.of());

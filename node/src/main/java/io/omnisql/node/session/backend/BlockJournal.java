@@ -1,5 +1,6 @@
 package io.omnisql.node.session.backend;
 
+import io.omnisql.node.session.leader.Control;
 import io.omnisql.node.session.routing.MemoryBudget;
 import io.omnisql.node.session.routing.Message;
 import io.omnisql.node.session.routing.Prepared;
@@ -86,8 +87,8 @@ public final class BlockJournal {
         }
     }
 
-    /** A part of the request goes to the leader, with these bytes. */
-    public void sent(Request part, Buffer bytes) {
+    /** A part of the request goes to the leader, with these bytes after its start. */
+    public void sent(Request part, Control.@Nullable Start start, Buffer bytes) {
         if (open == null) {
             return;
         }
@@ -102,7 +103,7 @@ public final class BlockJournal {
                 remember(statement.name());
             }
         }
-        record(part.executed(), part.mentioned().stream().anyMatch(BlockJournal::mayTakeSnapshot), bytes);
+        record(part.executed(), part.mentioned().stream().anyMatch(BlockJournal::mayTakeSnapshot), start, bytes);
     }
 
     private void remember(@Nullable String name) {
@@ -111,20 +112,24 @@ public final class BlockJournal {
         }
     }
 
-    /** A request that only runs a prepared query or write goes to the leader, with these bytes. */
-    public void sent(Statement statement, Buffer bytes) {
+    /** A request that only runs a prepared query or write goes to the leader, with these bytes after its start. */
+    public void sent(Statement statement, Control.@Nullable Start start, Buffer bytes) {
         if (open != null) {
             open.leavesPortal = false;
         }
-        record(List.of(statement), true, bytes);
+        record(List.of(statement), true, start, bytes);
     }
 
-    private void record(List<Statement> executed, boolean mayTakeSnapshot, Buffer bytes) {
+    private void record(
+            List<Statement> executed, boolean mayTakeSnapshot, Control.@Nullable Start start, Buffer bytes) {
         Entry entry = open;
         // The bytes count twice, because the statements have their words.
         if (entry == null || !reserve(2L * bytes.length() + OVERHEAD_BYTES * (executed.size() + 1L))) {
             open = null;
             return;
+        }
+        if (start != null) {
+            entry.messages.appendBuffer(start.unwatched().encode());
         }
         entry.messages.appendBuffer(bytes);
         entry.executed.addAll(executed);

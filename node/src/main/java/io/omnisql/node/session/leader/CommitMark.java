@@ -35,8 +35,8 @@ final class CommitMark {
 
     private final Outbox toPostgres;
     private boolean hasWorked;
-    private boolean hasChangedRows;
     private boolean hasSavepoint;
+    private boolean hasChangedRows;
     private Phase phase = Phase.IDLE;
     private String id = "";
     private @Nullable String transaction;
@@ -119,7 +119,7 @@ final class CommitMark {
         return call.take(frame);
     }
 
-    /** A stale flag costs only a message or a question, so it lasts until the session is idle. */
+    /** After AND CHAIN, hasWorked and hasSavepoint are stale, which only costs a question. */
     private void observe(Frames frame) {
         if (frame.type() == 'Z' && frame.firstByte() == 'I') {
             hasWorked = false;
@@ -131,6 +131,7 @@ final class CommitMark {
             String tag = frame.bytes().getString(Frames.HEADER_BYTES, frame.size() - 1);
             hasWorked |= !IDLE_TAGS.contains(tag);
             hasSavepoint |= tag.equals("SAVEPOINT");
+            hasChangedRows &= !tag.equals("COMMIT") && !tag.equals("ROLLBACK");
             hasChangedRows |= !tag.endsWith(" 0")
                     && (tag.startsWith("INSERT ") || tag.startsWith("UPDATE ") || tag.startsWith("DELETE "));
         }

@@ -54,6 +54,19 @@ public sealed interface Control {
         public static Start plain(boolean needsMajority, Duration timeout, @Nullable Watch watch) {
             return new Start(false, false, needsMajority, false, false, false, timeout, watch);
         }
+
+        /** The same for a second run of the request. A leader of an earlier release would commit any request that has an id. */
+        public Start unwatched() {
+            return new Start(
+                    needsConfirmation,
+                    needsBarrier,
+                    needsMajority,
+                    usesSlots,
+                    showsIds,
+                    commitsAsynchronously,
+                    timeout,
+                    null);
+        }
     }
 
     /** The id that a transaction logs, so that the client's node finds its outcome. */
