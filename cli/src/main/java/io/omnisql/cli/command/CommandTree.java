@@ -72,6 +72,7 @@ public final class CommandTree {
                 new ConsoleCommand(invocation),
                 new LogsCommand(invocation),
                 new MetricsCommand(invocation),
+                new InsightsCommand(invocation),
                 new SupportBundleCommand(invocation),
                 new VerifyCommand(invocation),
                 new BackupCommand(invocation),

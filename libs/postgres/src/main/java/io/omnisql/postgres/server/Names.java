@@ -17,6 +17,9 @@ public final class Names {
     /** The node's own logical replication slot, from which a new primary restores those of clients. */
     public static final String ANCHOR_SLOT = "omnisql_anchor";
 
+    /** The schema in the {@link #MAINTENANCE_DATABASE} whose functions read pg_stat_statements. No data depend on it. */
+    public static final String INSIGHTS_SCHEMA = "pg_omnisql_insights";
+
     private Names() {}
 
     /** The name as an SQL identifier. */

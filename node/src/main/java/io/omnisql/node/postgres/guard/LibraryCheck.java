@@ -2,6 +2,7 @@ package io.omnisql.node.postgres.guard;
 
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.jdbc.JdbcSession;
+import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.server.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,8 +27,11 @@ public final class LibraryCheck {
     private static final long INCOMPLETE = -1;
     private static final Pattern LOAD_FAILURE =
             Pattern.compile("(?:could not access file|could not load library|incompatible library) \"([^\"]+)\"");
-    private static final String LOAD_STATEMENTS =
-            "SELECT DISTINCT format('LOAD %L', probin) FROM pg_proc WHERE oid >= 16384 AND probin IS NOT NULL";
+
+    /** A node can lead without the library of Insights. */
+    private static final String LOAD_STATEMENTS = """
+            SELECT DISTINCT format('LOAD %%L', probin) FROM pg_proc
+            WHERE oid >= 16384 AND probin IS NOT NULL AND pronamespace IS DISTINCT FROM to_regnamespace('%s')""".formatted(Names.INSIGHTS_SCHEMA);
 
     private final PostgresServer server;
     private final Queue<String> unchecked = new ArrayDeque<>();

@@ -562,6 +562,11 @@ public final class Replicator implements Replication, Applier, ReplicaListener, 
         return parts.server.queries();
     }
 
+    /** The data directory of this node's PostgreSQL, which itself may know it under another path. */
+    public Path postgresData() {
+        return parts.server.files().data();
+    }
+
     @Override
     public void onChange(Runnable listener) {
         listeners.add(listener);
