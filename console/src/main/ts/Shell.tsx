@@ -9,6 +9,7 @@ import { BackupsPage } from "./backups/BackupsPage";
 import { ClusterPage } from "./cluster/ClusterPage";
 import { healthOf, nameOf } from "./cluster/nodes";
 import { paceOf, QUICK } from "./cluster/pace";
+import { InsightsPage } from "./insights/InsightsPage";
 import { Outage } from "./Outage";
 import { ShardsPage } from "./shards/ShardsPage";
 import { useShards } from "./shards/useShards";
@@ -22,6 +23,7 @@ const TITLES = {
   shards: "Shards",
   sql: "SQL",
   activity: "Activity",
+  insights: "Insights",
   backups: "Backups",
   administration: "Administration",
 } as const;
@@ -63,7 +65,8 @@ export function Shell({ session, onLogout }: { session: Session; onLogout: () =>
   const forgetToken = () => setToken(undefined);
   const content = () => {
     if (page === "sql") return null;
-    if (page === "activity") return <ActivityPage database={database} pace={pace} />;
+    if (page === "activity") return <ActivityPage database={database} pace={pace} cluster={cluster} />;
+    if (page === "insights") return <InsightsPage />;
     if (page === "shards") return <ShardsPage {...shards} />;
     if (page === "cluster") return cluster ? <ClusterPage cluster={cluster} /> : <Empty>Loading …</Empty>;
     if (token === undefined) return <TokenForm onToken={setToken} />;

@@ -1,6 +1,6 @@
 /** Three real nodes, started by run-local-cluster.sh in a temporary folder. */
 
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -46,10 +46,22 @@ export class LocalCluster {
     return stdout.trim();
   }
 
+  /** Runs a command of "omnisql", and returns its output. */
+  async omnisql(...words: string[]): Promise<string> {
+    return (await promisify(execFile)(COMMAND_LINE, ["--data", this.data, ...words], { timeout: WAIT_MILLIS_MAX })).stdout;
+  }
+
+  /** Sends a script to psql at a node. Its session stays open until the returned function is called. */
+  connect(node: number, script: string): () => void {
+    const psql = spawn(COMMAND_LINE, ["--data", this.data, "psql", "--node", String(node)], { stdio: ["pipe", "ignore", "inherit"] });
+    psql.stdin.write(`${script}\n`);
+    return () => psql.kill();
+  }
+
   /** Waits until the output of "omnisql status" matches. */
   async awaitStatus(pattern: RegExp): Promise<void> {
     await eventually(async () => {
-      const { stdout } = await promisify(execFile)(COMMAND_LINE, ["--data", this.data, "status"], { timeout: WAIT_MILLIS_MAX });
+      const stdout = await this.omnisql("status");
       if (!pattern.test(stdout)) throw new Error(stdout);
     });
   }

@@ -70,6 +70,14 @@ describe("the console", () => {
     }
   }
 
+  /** Checks that nothing in the main part scrolls sideways, so all buttons are within their cards. */
+  async function assertFits() {
+    const overflowing = await page
+      .locator("main, main .data-table, dialog")
+      .evaluateAll((boxes) => boxes.filter((box) => box.scrollWidth > box.clientWidth).map((box) => box.ariaLabel ?? box.tagName));
+    assert.deepEqual(overflowing, []);
+  }
+
   before(async () => {
     cluster = await LocalCluster.start();
     cleanUps.unshift(() => cluster.remove());
@@ -208,6 +216,70 @@ GROUP BY month ORDER BY month;`);
     }
   });
 
+  it("shows who a session of another node is, and why it is pinned, at 1,024 pixels", async () => {
+    await run(`CREATE FUNCTION "${HOSTILE}"() RETURNS void LANGUAGE plpgsql AS $$ BEGIN EXECUTE 'SELECT ' || 1; END $$`);
+    const long = `SELECT id AS "${HOSTILE}", '${"x".repeat(300)}'${",\n nickname".repeat(200)} FROM pet LIMIT 1 FOR UPDATE;`;
+    const disconnect = cluster.connect(3, `SET application_name = '${HOSTILE}'; SELECT "${HOSTILE}"(); BEGIN; ${long}`);
+    cleanUps.unshift(() => Promise.resolve(disconnect()));
+    await page.setViewportSize({ width: 1024, height: 768 });
+    await open("Activity");
+    const session = page.getByRole("row", {
+      name: /via Node 3 .*127\.0\.0\.1:\d+ .*idle in transaction .*SELECT id AS .*runs dynamic SQL/,
+    });
+    await session.waitFor();
+    await page.getByRole("group", { name: "Locks" }).getByText("public.pet", { exact: true }).waitFor();
+    assert.ok(((await session.boundingBox())?.height ?? Infinity) < 150, "a long statement takes a few lines");
+    await assertFits();
+    await inspect("activity-1024");
+    await session.getByRole("button", { name: "SELECT id AS" }).click();
+    await page.getByRole("dialog").getByText(HOSTILE).waitFor();
+    await confirm("Close");
+    await open("Cluster");
+    await page.getByText("connections, 1 pinned").waitFor();
+    assert.equal(await page.locator("img[src=x]").count(), 0);
+  });
+
+  it("shows the costliest statements, a plan and advice, at 1,024 pixels and in the command line", async () => {
+    const card = (name: string) => page.getByRole("region", { name });
+    await open("SQL");
+    await run(`CREATE TABLE "${HOSTILE}" WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 1000) AS n;
+      CREATE INDEX ON "${HOSTILE}" ((n + 1)); DELETE FROM "${HOSTILE}" WHERE n > 10;
+      SELECT pg_sleep(2) AS "${HOSTILE}", (SELECT count(${"n + ".repeat(300)}n) FROM "${HOSTILE}")`);
+    await open("Insights");
+    const statement = card("Costliest statements").getByRole("row", { name: `SELECT pg_sleep($1) AS "${HOSTILE}"` });
+    await statement.waitFor();
+    await card("Indexes without a scan")
+      .getByRole("row", { name: /onerror.* not certain/ })
+      .waitFor();
+    await card("Tables that vacuum has not reached")
+      .getByRole("row", { name: /onerror.* autovacuum is off 990/ })
+      .waitFor();
+    await card("What pins sessions")
+      .getByRole("row", { name: /onerror.* runs dynamic SQL 1$/ })
+      .waitFor();
+    assert.ok(((await statement.boundingBox())?.height ?? Infinity) < 100, "a long statement takes a few lines");
+    await assertFits();
+    await inspect("insights-1024");
+    await statement.getByRole("button", { name: "Plan", exact: true }).click();
+    await page.getByRole("dialog").getByText(`Seq Scan on ${HOSTILE}`).waitFor();
+    await assertFits();
+    await inspect("insights-plan");
+    assert.equal(await page.locator("img[src=x]").count(), 0);
+    await confirm("Close");
+
+    const id = /^(\w{12}) .*SELECT pg_sleep/m.exec(await cluster.omnisql("insights", "--order", "mean"))?.[1] ?? "";
+    assert.match(await cluster.omnisql("insights", "plan", id), /as the role app:\nResult .*Seq Scan/s);
+  });
+
+  it("ends the session of another node", async () => {
+    await open("Activity");
+    await button("Pinned").click();
+    await button("End session").click();
+    await confirm("End session");
+    await page.getByText("No session is pinned.").waitFor();
+    await page.setViewportSize({ width: 1280, height: 860 });
+  });
+
   it("shows the lag of a replication slot, as the command line does", async () => {
     const slots = page.getByRole("group", { name: "Replication slots" });
     await cluster.administer(2, "roles", '{"name": "app", "replication": true}');
@@ -252,7 +324,7 @@ GROUP BY month ORDER BY month;`);
 
   it("fits on a phone", async () => {
     await page.setViewportSize({ width: 375, height: 740 });
-    for (const name of ["SQL", "Activity", "Backups", "Administration", "Cluster"]) {
+    for (const name of ["SQL", "Activity", "Insights", "Backups", "Administration", "Cluster"]) {
       await open(name);
       await page.getByRole("heading", { name, level: 1 }).waitFor();
       assert.equal(await page.getByRole("main").evaluate((main) => main.scrollWidth - main.clientWidth), 0, name);
@@ -290,6 +362,8 @@ GROUP BY month ORDER BY month;`);
     await leaderIs(`[^${leader}]`);
     await nodeRow(Number(leader)).getByText("Unreachable").waitFor();
     await inspect("failover");
+    await open("Insights");
+    await page.getByText(`Node ${leader}: No statistics`).waitFor();
     await cluster.command("start", leader);
   });
 

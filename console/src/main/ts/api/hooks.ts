@@ -36,6 +36,24 @@ export function usePoll<T>(load: () => Promise<T>, pauseMillis: () => number): P
   return { ...polled, refresh: () => setRound((old) => old + 1) };
 }
 
+/** Loads a value once, and again for a new argument and at `refresh`. A failure replaces the value. */
+export function useLoad<T>(load: () => Promise<T>): Polled<T> & { readonly busy: boolean; readonly refresh: () => void } {
+  const [round, setRound] = useState(0);
+  const [loaded, setLoaded] = useState<Polled<T> & { readonly busy: boolean }>({ busy: true });
+  useEffect(() => {
+    let stopped = false;
+    setLoaded(({ value }) => ({ value, busy: true }));
+    load().then(
+      (value) => stopped || setLoaded({ value, busy: false }),
+      (failure: unknown) => stopped || setLoaded({ failure: asApiError(failure), busy: false }),
+    );
+    return () => {
+      stopped = true;
+    };
+  }, [load, round]);
+  return { ...loaded, refresh: () => setRound((old) => old + 1) };
+}
+
 /** Something that a user starts, at most once at a time. */
 export interface Action {
   readonly busy: boolean;

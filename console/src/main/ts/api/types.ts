@@ -64,6 +64,8 @@ export interface Report {
   readonly lagEntries: number;
   readonly lagBytes: number;
   readonly sqlConnections: number;
+  /** Earlier releases report none. */
+  readonly pinnedSessions?: number;
   /** The gateways that are connected to the node, and their SQL clients. Earlier releases report none. */
   readonly gateways?: number;
   readonly gatewayClients?: number;
@@ -131,9 +133,31 @@ export interface SqlProblem {
   readonly offset: number;
 }
 
+/** `clients` are the first of `clientCount`. `gaps` are the nodes whose clients are missing. */
 export interface Activity {
   readonly time: number;
   readonly servers: readonly Server[];
+  readonly clients: readonly Client[];
+  readonly clientCount: number;
+  readonly pinnedCount: number;
+  readonly gaps: readonly { readonly node: string; readonly reason: string }[];
+}
+
+/** A client's session as its node or gateway knows it. The state is null if the viewer may not see it. */
+export interface Client {
+  readonly node: string;
+  readonly role: string;
+  readonly database: string;
+  readonly application: string;
+  readonly clientAddress: string | null;
+  readonly clientPort: number | null;
+  readonly state: string | null;
+  readonly statement: string | null;
+  readonly statementMillis: number | null;
+  readonly primaryPid: number | null;
+  readonly standbyPid: number | null;
+  readonly pinReason: string | null;
+  readonly pinObject: string | null;
 }
 
 export interface Server {
@@ -159,13 +183,83 @@ export interface Backend {
   readonly blockedBy: readonly number[];
 }
 
+/** Without a schema, `relation` is the number of a table whose name is unknown. */
 export interface Lock {
   readonly pid: number | null;
   readonly type: string;
   readonly mode: string;
   readonly granted: boolean;
   readonly database: string | null;
+  readonly schema: string | null;
   readonly relation: string | null;
+}
+
+/** The statistics of the nodes that have answered. A gap is a sentence about what is missing or uncertain. */
+export interface Insights {
+  readonly time: number;
+  readonly nodes: readonly { readonly id: number; readonly statementsSince: number | null }[];
+  readonly gaps: readonly string[];
+  readonly databases: readonly string[];
+  readonly statements: Section<Statement> & { readonly calls: number; readonly totalMillis: number; readonly hidesRoles: boolean };
+  readonly indexes: Section<UnscannedIndex>;
+  readonly tables: Section<OverdueTable>;
+  readonly pins: Section<PinCount>;
+}
+
+export interface Section<T> {
+  readonly entries: readonly T[];
+  readonly gaps: readonly string[];
+}
+
+export interface Statement {
+  readonly id: string;
+  readonly database: string;
+  readonly role: string;
+  readonly text: string;
+  readonly cut: boolean;
+  readonly calls: number;
+  readonly totalMillis: number;
+  readonly maxMillis: number;
+  readonly rows: number;
+  readonly blocksHit: number;
+  readonly blocksRead: number;
+  readonly nodes: readonly { readonly node: number; readonly calls: number; readonly totalMillis: number }[];
+}
+
+/** It is `unused` only if all nodes have answered, and have counted for long enough. */
+export interface UnscannedIndex {
+  readonly database: string;
+  readonly name: string;
+  readonly table: string;
+  readonly bytes: number;
+  readonly unused: boolean;
+  readonly countedSeconds: number;
+}
+
+export interface OverdueTable {
+  readonly database: string;
+  readonly name: string;
+  readonly liveRows: number;
+  readonly deadRows: number;
+  readonly transactionIdAge: number;
+  readonly needsFreezing: boolean;
+  readonly vacuumedAt: number | null;
+  readonly autovacuum: boolean;
+}
+
+export interface PinCount {
+  readonly database: string;
+  readonly reason: string;
+  readonly object: string | null;
+  readonly sessions: number;
+}
+
+/** The output of EXPLAIN, or the reason why there is none. */
+export interface GenericPlan {
+  readonly text: string;
+  readonly plannedAs: string;
+  readonly plan: string | null;
+  readonly problem: string | null;
 }
 
 /** The state of the backups. Lists have the oldest entry first. */

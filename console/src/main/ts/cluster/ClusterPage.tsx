@@ -17,6 +17,7 @@ function Figures({ cluster, traffic }: { cluster: Cluster; traffic: Traffic }) {
   const rate = (column: readonly (number | null)[]) => formatRate(column.at(-1) ?? 0);
   const median = traffic.writeMillisP50.at(-1);
   const connections = nodes.reduce((sum, node) => sum + (node.reachable ? (node.report?.sqlConnections ?? 0) : 0), 0);
+  const pinned = nodes.reduce((sum, node) => sum + (node.reachable ? (node.report?.pinnedSessions ?? 0) : 0), 0);
   const decided = Math.max(0, ...nodes.map((node) => node.report?.decidedIndex ?? 0));
   return (
     <dl class="figures">
@@ -37,7 +38,11 @@ function Figures({ cluster, traffic }: { cluster: Cluster; traffic: Traffic }) {
         value={rate(traffic.writesPerSecond)}
         note={typeof median === "number" ? `median ${formatDuration(median)}` : "idle"}
       />
-      <Figure label="Reads per second" value={rate(traffic.readsPerSecond)} note={`${formatCount(connections)} SQL connections`} />
+      <Figure
+        label="Reads per second"
+        value={rate(traffic.readsPerSecond)}
+        note={`${formatCount(connections)} connections, ${formatCount(pinned)} pinned`}
+      />
     </dl>
   );
 }
@@ -57,7 +62,10 @@ function NodeRow({ node, cluster }: { node: ClusterNode; cluster: Cluster }) {
         {current?.problem && <div class="problem">{current.problem}</div>}
       </td>
       <td>{lagOf(node)}</td>
-      <td>{current ? formatCount(current.sqlConnections) : "–"}</td>
+      <td>
+        {current ? formatCount(current.sqlConnections) : "–"}
+        {current?.pinnedSessions ? <span class="muted"> · {formatCount(current.pinnedSessions)} pinned</span> : null}
+      </td>
       <td>{current ? formatDuration(current.uptimeSeconds * 1000) : "–"}</td>
       <td>
         <code>{node.report?.address ?? cluster.configuration.members.find((member) => member.memberId === node.id)?.address}</code>

@@ -22,9 +22,10 @@ export interface Catalog {
 /** The largest number of relations in a catalog. */
 export const RELATIONS_MAX = 2000;
 
+// The comments keep the queries out of Insights.
 const QUERIES = `
 SET search_path = pg_catalog;
-SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate AND has_database_privilege(oid, 'CONNECT') ORDER BY 1;
+SELECT datname FROM pg_database WHERE datallowconn AND NOT datistemplate AND has_database_privilege(oid, 'CONNECT') ORDER BY 1 /* omnisql */;
 SELECT json_build_object(
   'schema', n.nspname, 'name', c.relname, 'quoted', format('%I.%I', n.nspname, c.relname), 'view', c.relkind IN ('v', 'm'),
   'columns', ARRAY(
@@ -35,7 +36,7 @@ SELECT json_build_object(
 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 'p', 'f', 'v', 'm') AND NOT c.relispartition AND n.nspname !~ '^(pg_|(information_schema|omnisql)$)'
   AND has_schema_privilege(n.oid, 'USAGE')
-ORDER BY n.nspname, c.relname LIMIT ${RELATIONS_MAX + 1}`;
+ORDER BY n.nspname, c.relname LIMIT ${RELATIONS_MAX + 1} /* omnisql */`;
 
 /** Reads the catalog of a database. Fails with an ApiError. */
 export async function loadCatalog(database: string, readLevel: ReadLevel, signal: AbortSignal): Promise<Catalog> {

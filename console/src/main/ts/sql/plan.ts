@@ -97,6 +97,11 @@ function nodeOf(step: Fields, total: number): PlanNode {
 export function planIn({ columns, rows }: Table): Plan | undefined {
   const text = rows[0]?.[0];
   if (columns.length !== 1 || columns[0]?.name !== "QUERY PLAN" || columns[0].type !== "json" || !text) return undefined;
+  return parsePlan(text);
+}
+
+/** The plan in the output of EXPLAIN (FORMAT JSON), or undefined if it has none. */
+export function parsePlan(text: string): Plan | undefined {
   const parsed: unknown = JSON.parse(text);
   const first: unknown = Array.isArray(parsed) ? parsed[0] : undefined;
   if (!isFields(first) || !isFields(first["Plan"])) return undefined;

@@ -4,6 +4,7 @@ const PATHS = {
   shards: "M3 5h5v14H3zM11 5h10v5.5H11zM11 13.5h10V19H11z",
   sql: "M3 5h18v14H3zM7 9.5l3 2.5-3 2.5M12.5 15H17",
   activity: "M2 13h4l3-8 5 14 3-8 1 2h4",
+  insights: "M3 10.5a7.5 7.5 0 1 0 15 0 7.5 7.5 0 1 0-15 0M16 16l5 5M7.5 13v-2M10.5 13V7.5M13.5 13V9.5",
   backups: "M3 4h18v5H3zM5 9v11h14V9M10 13h4",
   administration: "M3 7h9M18 7h3M3 17h3M12 17h9M12 7a3 3 0 1 0 6 0 3 3 0 1 0-6 0M6 17a3 3 0 1 0 6 0 3 3 0 1 0-6 0",
   theme: "M4 12a8 8 0 1 0 16 0 8 8 0 1 0-16 0M12 4v16M12 9l5-3M12 14l7.5-4.5M12 19l8-5",

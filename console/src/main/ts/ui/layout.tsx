@@ -50,10 +50,18 @@ export function Empty({ children }: { children: ComponentChildren }) {
   return <p class="empty">{children}</p>;
 }
 
+interface DataTableProps {
+  label: string;
+  headings: readonly string[];
+  /** A class that sets the widths of the columns. Longer texts then wrap. */
+  layout?: string;
+  children: ComponentChildren;
+}
+
 /** A table that scrolls sideways on a narrow screen. The children are its rows. */
-export function DataTable({ label, headings, children }: { label: string; headings: readonly string[]; children: ComponentChildren }) {
+export function DataTable({ label, headings, layout, children }: DataTableProps) {
   return (
-    <div class="data-table" role="group" aria-label={label} tabIndex={0}>
+    <div class={layout ? `data-table fitted ${layout}` : "data-table"} role="group" aria-label={label} tabIndex={0}>
       <table>
         <thead>
           <tr>

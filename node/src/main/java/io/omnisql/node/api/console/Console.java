@@ -10,7 +10,11 @@ import io.omnisql.node.api.http.RequestBodies;
 import io.omnisql.node.api.http.RequestRefused;
 import io.omnisql.node.api.http.ResultMemory;
 import io.omnisql.node.api.http.SqlService;
+import io.omnisql.node.api.insights.Insights;
+import io.omnisql.node.api.insights.InsightsRequest;
+import io.omnisql.node.api.insights.PlanRequest;
 import io.omnisql.node.api.shards.ShardReport;
+import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.server.Names;
 import io.vertx.core.http.HttpServerRequest;
@@ -21,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the calls of the page while the node runs. Methods block. Thread-safe. */
@@ -35,6 +40,7 @@ final class Console {
     private final OwnNode own;
     private final SqlService service;
     private final ClusterWatch cluster;
+    private final Insights insights;
     private final RoleClients clients;
     private final ServerActivity activity;
     private final BrowserSessions sessions = new BrowserSessions();
@@ -79,12 +85,13 @@ final class Console {
         }
     }
 
-    Console(OwnNode own, SqlService service, ClusterWatch cluster) {
+    Console(OwnNode own, SqlService service, ClusterWatch cluster, Insights insights) {
         this.own = own;
         this.service = service;
         this.cluster = cluster;
+        this.insights = insights;
         this.clients = new RoleClients(own.facts().sqlServer());
-        this.activity = new ServerActivity(clients, own.facts().replicator());
+        this.activity = new ServerActivity(clients, own.facts());
     }
 
     /** This node's report for a peer. Does not block. */
@@ -145,6 +152,18 @@ final class Console {
         return session.login();
     }
 
+    /** The databases to which the rules admit this call. */
+    private static Predicate<String> admitted(Call call, BrowserSession session) {
+        return database -> {
+            try {
+                Login _ = loginTo(database, call, session);
+                return true;
+            } catch (RequestRefused _) {
+                return false;
+            }
+        };
+    }
+
     void session(Call call, BrowserSession session) throws IOException {
         call.send(describe(session));
     }
@@ -199,8 +218,38 @@ final class Console {
             throw CallRefusal.badRequest("the query of the address is malformed");
         }
         try (SqlService.Place _ = service.admit()) {
-            call.sendJson(activity.list(loginTo(database, call, session), database));
+            call.sendJson(activity.list(loginTo(database, call, session), database, admitted(call, session)));
         }
+    }
+
+    void insights(Call call, BrowserSession session) throws CallRefusal, RequestRefused, IOException {
+        InsightsRequest request = call.read(InsightsRequest.class, bodies);
+        try (SqlService.Place _ = service.admit()) {
+            call.send(bodyOf(insights.report(viewer(call, session), request)));
+        }
+    }
+
+    void plan(Call call, BrowserSession session) throws CallRefusal, RequestRefused, IOException {
+        PlanRequest request = call.read(PlanRequest.class, bodies);
+        try (SqlService.Place _ = service.admit()) {
+            call.send(bodyOf(insights.plan(viewer(call, session), request)));
+        }
+    }
+
+    private static Insights.Viewer viewer(Call call, BrowserSession session) {
+        return new Insights.Viewer(session.login().role(), admitted(call, session));
+    }
+
+    private static Object bodyOf(Reply reply) throws CallRefusal {
+        return switch (reply) {
+            case Reply.Done(Object body) -> body;
+            case Reply.Refused refused ->
+                throw new CallRefusal(
+                        refused.reason() == Reply.Reason.CONFLICT
+                                ? CallRefusal.Reason.NOT_FOUND
+                                : CallRefusal.Reason.UNAVAILABLE,
+                        refused.message());
+        };
     }
 
     void shards(Call call, BrowserSession session) throws CallRefusal, RequestRefused, IOException {

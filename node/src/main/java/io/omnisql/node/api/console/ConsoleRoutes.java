@@ -8,6 +8,7 @@ import io.omnisql.node.api.admin.NodeView;
 import io.omnisql.node.api.console.Console.Check;
 import io.omnisql.node.api.http.RequestRefused;
 import io.omnisql.node.api.http.SqlService;
+import io.omnisql.node.api.insights.Insights;
 import io.omnisql.node.cluster.transport.Identity;
 import io.omnisql.node.cluster.transport.PeerCalls;
 import io.omnisql.node.cluster.transport.PeerTransport;
@@ -49,6 +50,7 @@ public class ConsoleRoutes {
     private final HttpConnections connections;
     private final NodeView view;
     private final MeterRegistry registry;
+    private final Insights insights;
     private final int httpPort;
     private final Pages pages = new Pages();
     private volatile @Nullable Router management;
@@ -61,10 +63,12 @@ public class ConsoleRoutes {
     }
 
     @Inject
-    ConsoleRoutes(HttpConnections connections, NodeView view, MeterRegistry registry, Config config) {
+    ConsoleRoutes(
+            HttpConnections connections, NodeView view, MeterRegistry registry, Insights insights, Config config) {
         this.connections = connections;
         this.view = view;
         this.registry = registry;
+        this.insights = insights;
         boolean isPlain = config.getOptionalValue("quarkus.http.insecure-requests", String.class)
                 .map("enabled"::equalsIgnoreCase)
                 .orElse(true);
@@ -78,7 +82,7 @@ public class ConsoleRoutes {
             Supplier<ClusterMembership> configuration,
             PeerTransport transport,
             SqlService service) {
-        var own = new OwnNode(facts, view, identity, configuration, transport, httpPort);
+        var own = new OwnNode(facts, view, identity, configuration, transport, httpPort, registry);
         var cluster = new ClusterWatch(own, new LoadHistory(registry));
         var periodic = new Periodic();
         periodic.start(
@@ -87,7 +91,7 @@ public class ConsoleRoutes {
                 own.facts().replicator().idleness(),
                 ClusterWatch.IDLE_PERIOD,
                 cluster::measure);
-        console = new Console(own, service, cluster);
+        console = new Console(own, service, cluster, insights);
         return () -> {
             console = null;
             periodic.close();
@@ -96,12 +100,12 @@ public class ConsoleRoutes {
 
     /** A handler that answers the consoles of peers, and passes all other requests on. */
     public PeerCalls.Handler answering(PeerCalls.Handler others) {
-        return (from, kind, payload) -> {
+        return insights.answering((from, kind, payload) -> {
             Console running = console;
             return running != null && ClusterWatch.asksForReport(kind, payload)
                     ? CompletableFuture.supplyAsync(running::report, Thread::startVirtualThread)
                     : others.handle(from, kind, payload);
-        };
+        });
     }
 
     void managementPort(@Observes ManagementInterface port) {
@@ -126,6 +130,8 @@ public class ConsoleRoutes {
         route(router.post(API + "sql/cancel"), Check.LENIENT, Console::cancelScript);
         route(router.get(API + "activity"), Check.STRICT, Console::activity);
         route(router.post(API + "activity/cancel"), Check.STRICT, Console::signal);
+        route(router.post(API + "insights"), Check.STRICT, Console::insights);
+        route(router.post(API + "insights/plan"), Check.STRICT, Console::plan);
         route(router.get(API + "shards"), Check.STRICT, Console::shards);
         router.route(API + "*").handler(this::administer);
         router.route(ROOT + "*").method(HttpMethod.GET).method(HttpMethod.HEAD).handler(routing -> {

@@ -38,6 +38,7 @@ record NodeReport(
         long lagEntries,
         long lagBytes,
         int sqlConnections,
+        int pinnedSessions,
         int gateways,
         int gatewayClients,
         List<SlotStatus> slots,

@@ -1,5 +1,7 @@
 package io.omnisql.node.api.console;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.omnisql.admin.ClusterMembership;
 import io.omnisql.admin.Member;
 import io.omnisql.node.api.admin.NodeFacts;
@@ -23,7 +25,8 @@ record OwnNode(
         Identity identity,
         Supplier<ClusterMembership> configuration,
         PeerTransport transport,
-        int httpPort) {
+        int httpPort,
+        MeterRegistry meters) {
 
     long id() {
         return identity.node().value();
@@ -82,10 +85,17 @@ record OwnNode(
                         replicator.report().decidedPosition()
                                 - replicator.report().appliedPosition()),
                 facts.sqlServer().sessions(),
+                pinnedSessions(),
                 facts.gateways().count(),
                 facts.gateways().clients(),
                 replicator.slots().status(),
                 history);
+    }
+
+    private int pinnedSessions() {
+        return (int) meters.find("omnisql.sessions.pinned").gauges().stream()
+                .mapToDouble(Gauge::value)
+                .sum();
     }
 
     private String role(Status status) {

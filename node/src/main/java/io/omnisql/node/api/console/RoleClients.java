@@ -6,20 +6,26 @@ import io.omnisql.node.api.client.SqlWithParameters;
 import io.omnisql.node.api.client.TransactionEnd;
 import io.omnisql.node.api.http.ClientPool;
 import io.omnisql.node.api.http.Login;
+import io.omnisql.node.cluster.membership.Json;
 import io.omnisql.node.session.PgServer;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.login.ReadLevel;
 import io.omnisql.postgres.protocol.ErrorFields;
 import io.omnisql.postgres.server.Names;
+import io.omnisql.postgres.sql.OwnStatements;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Opens SQL sessions as the role that has logged in. The console has no other way to PostgreSQL, so PostgreSQL checks all rights. */
+/** Opens SQL sessions as the role that has logged in. PostgreSQL then checks all rights. */
 final class RoleClients {
     static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+
+    /** The application name of the console's sessions. */
+    static final String APPLICATION = "omnisql-console";
 
     private static final int NAME_BYTES_MAX = 63;
     private static final Duration POOLED_LIFETIME = Duration.ofMinutes(1);
@@ -73,7 +79,7 @@ final class RoleClients {
                 "database",
                 name,
                 "application_name",
-                "omnisql-console",
+                APPLICATION,
                 "omnisql.read_level",
                 level.text());
     }
@@ -81,9 +87,10 @@ final class RoleClients {
     /** Returns the first row. The open block keeps the query at the server of its read level, whatever functions it calls. */
     static List<@Nullable String> ask(LocalClient client, SqlWithParameters query) throws CallRefusal {
         long deadline = System.nanoTime() + ANSWER_MAX.toNanos();
-        List<Result> _ = results(client.query(BEGIN, deadline));
-        List<Result> _ = results(client.query(SAFE_PATH, deadline));
-        var rows = results(client.execute(List.of(query), deadline))
+        List<Result> _ = results(client.query(OwnStatements.marked(BEGIN), deadline));
+        List<Result> _ = results(client.query(OwnStatements.marked(SAFE_PATH), deadline));
+        var marked = new SqlWithParameters(OwnStatements.marked(query.sql()), query.parameters());
+        var rows = results(client.execute(List.of(marked), deadline))
                 .getFirst()
                 .rows()
                 .iterator();
@@ -92,6 +99,15 @@ final class RoleClients {
             throw unavailable();
         }
         return rows.next();
+    }
+
+    /** The elements of a JSON array in a result; none for NULL. */
+    static <T> List<T> array(@Nullable String json, Class<T[]> type) {
+        try {
+            return json == null ? List.of() : List.of(Json.read(json.getBytes(StandardCharsets.UTF_8), type));
+        } catch (IOException e) {
+            throw new IllegalStateException("The console's query and its record must have the same fields", e);
+        }
     }
 
     private static List<Result> results(TransactionEnd answer) throws CallRefusal {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.omnisql.testkit.SharedCluster;
 import io.omnisql.testkit.TestCluster;
+import io.omnisql.testkit.TestNode;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -181,6 +184,29 @@ class ConsoleIT {
             assertThat(Browser.json(pending.join()).at("/error/sqlstate").asText())
                     .isEqualTo("57014");
         });
+    }
+
+    @Test
+    void activityHasTheClientsOfOtherNodesAndNamesTheirLocksInOtherDatabases() throws SQLException {
+        TestNode other = CLUSTER.cluster().followers().getLast();
+        try (Connection session = CLUSTER.connect(other)) {
+            TestCluster.execute(
+                    session, "CREATE TABLE invoice ()", "SELECT pg_advisory_lock(1)", "BEGIN", "LOCK invoice");
+
+            JsonNode activity = AWAIT.until(
+                    () -> page.done("api/activity", null),
+                    now -> now.findValuesAsText("relation").contains("invoice")
+                            && now.findValuesAsText("statement").contains("LOCK invoice"));
+
+            assertThat(activity.findValuesAsText("relation")).containsOnlyOnce("invoice");
+            JsonNode client = activity.at("/clients/0");
+            assertThat(client.path("node").asInt()).isEqualTo(other.id());
+            assertThat(client.path("clientAddress").asText()).isEqualTo("127.0.0.1");
+            assertThat(client.path("pinReason").asText()).isEqualTo("resources");
+            AWAIT.until(() -> page.done("api/cluster", null)
+                    .findValuesAsText("pinnedSessions")
+                    .contains("1"));
+        }
     }
 
     @Test
