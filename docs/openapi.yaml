@@ -879,6 +879,117 @@ components:
       properties:
         node: {type: string}
         reason: {type: string}
+    InsightsRequest:
+      type: object
+      properties:
+        database: {type: [string, "null"], description: "The only database to report. Default: all."}
+    InsightsReport:
+      type: object
+      description: Times are in milliseconds since 1970.
+      properties:
+        time: {type: integer, format: int64}
+        nodes:
+          type: array
+          description: The nodes that have answered.
+          items:
+            type: object
+            properties:
+              id: {type: integer, format: int64}
+              primary: {type: boolean}
+              statementsSince: {type: [integer, "null"], format: int64}
+        gaps: {$ref: "#/components/schemas/InsightsGaps"}
+        databases: {type: array, items: {type: string}}
+        statements:
+          type: object
+          properties:
+            entries: {type: array, items: {$ref: "#/components/schemas/CostlyStatement"}}
+            gaps: {$ref: "#/components/schemas/InsightsGaps"}
+            calls: {type: integer, format: int64, description: "Of all statements, like totalMillis."}
+            totalMillis: {type: number}
+            hidesRoles: {type: boolean, description: "Always false with the admin token."}
+        indexes:
+          type: object
+          properties:
+            entries: {type: array, items: {$ref: "#/components/schemas/UnscannedIndex"}}
+            gaps: {$ref: "#/components/schemas/InsightsGaps"}
+        tables:
+          type: object
+          properties:
+            entries: {type: array, items: {$ref: "#/components/schemas/OverdueTable"}}
+            gaps: {$ref: "#/components/schemas/InsightsGaps"}
+        pins:
+          type: object
+          properties:
+            entries: {type: array, items: {$ref: "#/components/schemas/PinCount"}}
+            gaps: {$ref: "#/components/schemas/InsightsGaps"}
+    InsightsGaps:
+      type: array
+      description: Sentences that say what is missing or uncertain.
+      items: {type: string}
+    CostlyStatement:
+      type: object
+      description: One of the first 50 by total time, by mean time or by calls, with its sums over all nodes.
+      properties:
+        id: {type: string}
+        database: {type: string}
+        role: {type: string}
+        text: {type: string}
+        cut: {type: boolean, description: "Whether the text has more than these 2,000 characters."}
+        calls: {type: integer, format: int64}
+        totalMillis: {type: number}
+        maxMillis: {type: number}
+        rows: {type: integer, format: int64}
+        blocksHit: {type: integer, format: int64}
+        blocksRead: {type: integer, format: int64}
+        nodes:
+          type: array
+          items:
+            type: object
+            properties:
+              node: {type: integer, format: int64}
+              calls: {type: integer, format: int64}
+              totalMillis: {type: number}
+    UnscannedIndex:
+      type: object
+      properties:
+        database: {type: string}
+        name: {type: string}
+        table: {type: string}
+        bytes: {type: integer, format: int64}
+        unused: {type: boolean, description: "Whether all nodes have answered, and none has seen a scan for seven days."}
+        countedSeconds: {type: integer, format: int64}
+    OverdueTable:
+      type: object
+      properties:
+        database: {type: string}
+        name: {type: string}
+        liveRows: {type: integer, format: int64}
+        deadRows: {type: integer, format: int64}
+        transactionIdAge: {type: integer, format: int64}
+        needsFreezing: {type: boolean}
+        vacuumedAt: {type: [integer, "null"], format: int64}
+        autovacuum: {type: boolean}
+    PinCount:
+      type: object
+      properties:
+        database: {type: string}
+        reason: {type: string}
+        object: {type: [string, "null"]}
+        sessions: {type: integer, format: int32}
+    PlanRequest:
+      type: object
+      required: [id]
+      properties:
+        id: {type: string, pattern: "^[0-9a-f]{12}$"}
+        format: {type: string, enum: [text, json], default: text}
+    GenericPlan:
+      type: object
+      properties:
+        database: {type: string}
+        text: {type: string}
+        plannedAs: {type: string}
+        plan: {type: [string, "null"], description: "The output of EXPLAIN."}
+        problem: {type: [string, "null"], description: "Why there is no plan."}
     ShardReport:
       type: object
       properties:
@@ -1416,6 +1527,28 @@ paths:
       security: [{adminToken: []}]
       responses:
         "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/SessionList"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/insights:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Returns the costliest statements of all nodes, unused indexes, tables that need a vacuum, and the causes of pins
+      operationId: insights
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/InsightsRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/InsightsReport"}}}}
+        default: {$ref: "#/components/responses/Refused"}
+  /admin/v1/insights/plan:
+    servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
+    post:
+      summary: Returns the generic plan of a statement, without executing it
+      operationId: planStatement
+      tags: [Administration]
+      security: [{adminToken: []}]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/PlanRequest"}}}}
+      responses:
+        "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/GenericPlan"}}}}
         default: {$ref: "#/components/responses/Refused"}
   /admin/v1/shards:
     servers: [{url: "{management}", variables: {management: {default: "http://127.0.0.1:19080"}}}]
