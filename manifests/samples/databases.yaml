@@ -9,7 +9,6 @@ spec:
     size: 10Gi
   postgresql:
     parameters:
-      shared_preload_libraries: pg_stat_statements
       pg_stat_statements.track: all
   roles:
   - {name: app, memberOf: [pg_monitor, pg_create_subscription]}

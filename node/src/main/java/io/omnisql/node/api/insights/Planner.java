@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
- * Asks PostgreSQL for the generic plan of a statement, without executing it. The planner may still call immutable functions of a client. So
+ * Asks PostgreSQL for the generic plan of a statement, without executing it. The planner may still call immutable and stable functions of a client. So
  * it works in a read-only transaction that is never committed, in a session of a role that cannot become a superuser. Methods block.
  */
 final class Planner {
@@ -29,6 +29,8 @@ final class Planner {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$(\\d{1,5})");
     private static final String IS_SUPERUSER =
             "SELECT EXISTS (SELECT FROM pg_roles WHERE rolsuper AND pg_has_role(?::name, oid, 'SET'))";
+    private static final String MAY_BECOME =
+            "SELECT EXISTS (SELECT FROM pg_roles WHERE pg_has_role(?::name, oid, 'SET') AND rolname = ?::name)";
 
     private final NodeFacts node;
 
@@ -36,13 +38,15 @@ final class Planner {
         this.node = node;
     }
 
-    /** Plans as the viewer. For a superuser, the role that has run the statement takes its place. */
+    /** Plans as the role that has run the statement, because its code must not run with the viewer's privileges. */
     GenericPlan plan(Findings.Text statement, String viewer, PlanRequest.Format format) throws IOException {
-        String role = isSuperuser(viewer) ? statement.role() : viewer;
+        String role = statement.role();
         PlannableText text = PlannableText.of(statement.text()).orElse(null);
         String problem;
         if (isSuperuser(role)) {
             problem = "A superuser has run this statement, and Insights plans nothing as a superuser.";
+        } else if (!node.replicator().queries().single(MAY_BECOME, row -> row.getBoolean(1), viewer, role)) {
+            problem = "Only a role that may SET ROLE to " + role + " gets this plan. Use: omnisql insights plan";
         } else if (statement.cut()) {
             problem = "The statement is too long to be planned here.";
         } else if (text == null) {

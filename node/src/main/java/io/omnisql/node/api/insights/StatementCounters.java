@@ -5,6 +5,7 @@ import io.omnisql.node.api.roles.AdminSession;
 import io.omnisql.postgres.client.PostgresError;
 import io.omnisql.postgres.jdbc.JdbcSession;
 import io.omnisql.postgres.jdbc.Queries;
+import io.omnisql.postgres.log.Secrets;
 import io.omnisql.postgres.server.Names;
 import io.omnisql.postgres.sql.OwnStatements;
 import java.io.IOException;
@@ -124,7 +125,11 @@ final class StatementCounters {
             return session.list(
                     TEXTS,
                     row -> new Findings.Text(
-                            row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getBoolean(5)),
+                            row.getString(1),
+                            row.getString(2),
+                            row.getString(3),
+                            Secrets.removedFrom(row.getString(4)),
+                            row.getBoolean(5)),
                     question.textCharsMax(),
                     question.textCharsMax(),
                     String.join(",", question.textsOf()));

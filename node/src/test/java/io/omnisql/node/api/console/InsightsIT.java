@@ -114,9 +114,25 @@ class InsightsIT {
 
         JsonNode report = report(page);
 
-        assertThat(texts(report)).noneMatch(text -> text.matches("(?is).*(pg_|convert_|password|set_config).*"));
+        assertThat(texts(report))
+                .filteredOn(text -> !text.contains("insights_counted"))
+                .noneMatch(text -> text.matches("(?is).*(pg_|convert_|password|set_config).*"));
         assertThat(statement(report, "AS prepared").path("calls").asInt()).isEqualTo(2);
         assertThat(plan("AS prepared").path("plan").asText()).contains("pet");
+    }
+
+    @Test
+    void passwordOfACountedUtilityStatementIsMasked() throws SQLException {
+        CLUSTER.leader()
+                .executeInPostgres("ALTER ROLE " + CLUSTER.role() + " SET pg_stat_statements.track_utility = on");
+        try {
+            run("CREATE ROLE insights_counted PASSWORD 'not-for-the-page'");
+        } finally {
+            CLUSTER.leader()
+                    .executeInPostgres("ALTER ROLE " + CLUSTER.role() + " RESET pg_stat_statements.track_utility");
+        }
+
+        assertThat(statement("insights_counted").path("text").asText()).doesNotContain("not-for-the-page");
     }
 
     @Test
@@ -132,7 +148,7 @@ class InsightsIT {
         CLUSTER.leader().executeInPostgres("GRANT pg_monitor TO insights_other");
         AWAIT.until(() -> other.outcome("api/insights/plan", request), "200"::equals);
         assertThat(other.done("api/insights/plan", request).path("problem").asText())
-                .contains("permission denied for table pet");
+                .contains("may SET ROLE to " + CLUSTER.role());
 
         run("REVOKE CONNECT ON DATABASE " + CLUSTER.database() + " FROM PUBLIC");
         AWAIT.until(
