@@ -2,6 +2,7 @@ package io.omnisql.node.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnisql.node.replication.Replication;
 import io.omnisql.postgres.protocol.Messages;
 import io.omnisql.testkit.PlainPostgres;
 import io.omnisql.testkit.TestCluster;
@@ -148,6 +149,29 @@ class TriggerPinsTest {
             })
     void statementThatCannotFireItDoesNotPin(String sql) throws IOException {
         assertPin(sql, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALTER SCHEMA leaving RENAME TO gone",
+                "ALTER TABLE leaving.t RENAME TO u",
+                "DROP TRIGGER a ON leaving.t"
+            })
+    void triggerPinsAlthoughTheSameRequestChangesItsTable(String change) throws Exception {
+        postgres.execute("""
+                DROP SCHEMA IF EXISTS leaving, gone CASCADE; CREATE SCHEMA leaving;
+                CREATE TABLE leaving.t (); CREATE TRIGGER a AFTER DELETE ON leaving.t EXECUTE FUNCTION audit()""");
+        cluster.catalogVersion.incrementAndGet();
+        assertPin("DELETE FROM leaving.t", true);
+        int version = cluster.catalogVersion.getAndSet(Math.toIntExact(Replication.CATALOG_CHANGING));
+        try (WireClient client = cluster.open(2)) {
+            client.run("DELETE FROM leaving.t; " + change);
+
+            assertThat(client.value(PINNED)).isEqualTo("dynamic_sql in audit");
+        } finally {
+            cluster.catalogVersion.set(version + 1);
+        }
     }
 
     @Test

@@ -52,7 +52,7 @@ final class PendingChanges {
         traits.add(trait);
     }
 
-    private void add(Footprint footprint) {
+    void add(Footprint footprint) {
         traits.addAll(footprint.traits());
         footprint.settings().forEach(this::addCustomName);
         pin = pin == null ? footprint.pin() : pin;

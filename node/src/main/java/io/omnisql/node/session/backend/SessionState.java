@@ -401,6 +401,17 @@ public final class SessionState {
     /** The statements are about to run. */
     public void executing(List<Statement> executed) {
         pending.add(executed);
+        // The code is looked up after the request, when its DDL may have renamed or dropped what a write before it has
+        // reached.
+        int lastDefinition = executed.size() - 1;
+        while (lastDefinition > 0 && executed.get(lastDefinition).kind() != Statement.Kind.OTHER) {
+            lastDefinition--;
+        }
+        if (lastDefinition > 0) {
+            pending.add(footprintAtPrimary(executed.subList(0, lastDefinition).stream()
+                    .filter(statement -> statement.kind() == Statement.Kind.WRITE)
+                    .toList()));
+        }
     }
 
     /** A statement has failed with this SQLSTATE. */
