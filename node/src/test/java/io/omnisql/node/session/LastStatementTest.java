@@ -78,6 +78,21 @@ class LastStatementTest {
     }
 
     @Test
+    void showingAStatementDoesNotRepeatTheWriteOfADomainsCheck() throws IOException, SQLException {
+        TestCluster.execute(direct, """
+                CREATE TABLE checked (n int);
+                CREATE FUNCTION note(int) RETURNS boolean LANGUAGE sql AS 'INSERT INTO checked VALUES ($1) RETURNING true';
+                CREATE DOMAIN noted AS int CHECK (note(VALUE))""");
+        String sql = "INSERT INTO t VALUES (('{1}'::noted[])[1])";
+        try (WireClient client = cluster.open(2)) {
+            client.run(sql);
+            awaitActivity(client, sql);
+
+            assertThat(client.value("SELECT count(*) FROM checked")).isEqualTo("1");
+        }
+    }
+
+    @Test
     void preparedStatementKeepsItsTextAndItsDefinition() throws IOException {
         String sql = "SELECT pg_advisory_lock_shared(2) WHERE $1 IS NOT NULL";
         try (WireClient client = cluster.open(2)) {

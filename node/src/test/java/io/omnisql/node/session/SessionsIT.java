@@ -33,7 +33,7 @@ class SessionsIT {
 
     private static WireClient watched(TestNode node) throws IOException {
         WireClient client = WireClient.open(CLUSTER, node, "application_name=watched");
-        client.run("SELECT dynamic() -- €");
+        client.run("SELECT dynamic() -- €🐘");
         return client;
     }
 
@@ -57,7 +57,7 @@ class SessionsIT {
                         .isEqualTo("t|%d|127.0.0.1|idle|SELECT dynamic() -- %s|%d|dynamic_sql|dynamic"
                                 .formatted(
                                         CLUSTER.leader().id(),
-                                        encoding.equals("UTF8") ? "€" : "",
+                                        encoding.equals("UTF8") ? "€🐘" : "",
                                         client.key().processId()));
                 assertThat(viewer.value("SHOW omnisql.pinned")).isEqualTo("no");
             }

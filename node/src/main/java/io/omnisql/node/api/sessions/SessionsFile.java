@@ -45,7 +45,8 @@ public final class SessionsFile {
     private void answer() throws IOException {
         if (files.deleteTransient(WANTED)) {
             long beganMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-            byte[] list = Json.write(Blocking.await(sessions.collect(), COLLECTION_MAX, "The sessions are not listed"));
+            byte[] list = Json.writeUnescaped(
+                    Blocking.await(sessions.collect(), COLLECTION_MAX, "The sessions are not listed"));
             files.writeTransient(
                     LIST, String.format(Locale.ROOT, "%020d", beganMicros) + new String(list, StandardCharsets.UTF_8));
             writtenNanos = System.nanoTime();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 
 /** Converts the components of records to JSON and back, for files and peers. */
 public final class Json {
@@ -17,6 +18,15 @@ public final class Json {
     public static byte[] write(Object value) {
         try {
             return MAPPER.writeValueAsBytes(value);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("Every record must be convertible to JSON", e);
+        }
+    }
+
+    /** Like {@link #write}, but a character beyond the Basic Multilingual Plane is not written as two escapes. */
+    public static byte[] writeUnescaped(Object value) {
+        try {
+            return MAPPER.writeValueAsString(value).getBytes(StandardCharsets.UTF_8);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Every record must be convertible to JSON", e);
         }

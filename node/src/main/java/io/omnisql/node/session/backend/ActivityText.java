@@ -20,8 +20,9 @@ public final class ActivityText {
     private static final Duration IDLE_MIN = Duration.ofMillis(250);
     private static final Site[] SITES = Site.values();
 
-    /** The client's next request waits for the Parse, so that must not wait for DDL. */
-    private static final String NO_WAIT = "SELECT pg_catalog.set_config('lock_timeout', '1ms', true)";
+    /** The client's next request waits for the Parse, so that must not wait for DDL. Nor may the check of a domain in a literal write. */
+    private static final String NO_EFFECT =
+            "SELECT pg_catalog.set_config('lock_timeout', '1ms', true), pg_catalog.set_config('transaction_read_only', 'on', true)";
 
     private final Context loop;
     private final Targets targets;
@@ -113,7 +114,7 @@ public final class ActivityText {
                 statement.parse(new Script()).end();
             case READ, WRITE, COPY_IN, EXECUTE, OTHER ->
                 hasSameNames()
-                        ? statement.parse(Script.readCommitted().add(NO_WAIT)).end()
+                        ? statement.parse(Script.readCommitted().add(NO_EFFECT)).end()
                         : statement.parseAsComment(new Script(), true).end();
         };
     }
