@@ -147,7 +147,7 @@ class MachinesIT {
         refused(2, "omnisql start", "runs already");
         ok(
                 2,
-                "omnisql stop && sed -i 's/authority.hosts=.*/&,db.example/; s/reload-period=.*/reload-period=2s/' "
+                "omnisql stop && sed -i 's/authority.hosts=.*/&,db.example/; s/reload-period=.*/reload-period=1h/' "
                         + FOLDER + "/node.properties");
         ok(1, "omnisql psql -c 'INSERT INTO visit VALUES (4)'"); // This needs the vote of the replacement.
         start(2, "exec omnisql start");

@@ -5,6 +5,7 @@ import io.omnisql.certificates.CertificateFolder;
 import io.omnisql.node.api.join.ClusterSecrets;
 import io.omnisql.node.api.join.JoinApi;
 import io.omnisql.node.runtime.settings.NodeConfig;
+import io.omnisql.node.runtime.tls.Certificates;
 import io.quarkus.runtime.ShutdownEvent;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -25,12 +26,14 @@ public class OwnAuthority {
 
     private final NodeConfig config;
     private final JoinApi joinApi;
+    private final Certificates certificates;
     private final Periodic periodic = new Periodic();
 
     @Inject
-    OwnAuthority(NodeConfig config, JoinApi joinApi) {
+    OwnAuthority(NodeConfig config, JoinApi joinApi, Certificates certificates) {
         this.config = config;
         this.joinApi = joinApi;
+        this.certificates = certificates;
     }
 
     /** Does nothing without {@code omnisql.authority.folder}. Throws {@link IllegalArgumentException} for wrong settings or files. */
@@ -63,10 +66,11 @@ public class OwnAuthority {
         periodic.close();
     }
 
-    /** The ports get the new certificate with the next reload of its file. */
-    private static void renew(CertificateFolder folder, List<String> hosts) throws IOException {
+    /** Quarkus has read the former file before the node starts. */
+    private void renew(CertificateFolder folder, List<String> hosts) throws IOException {
         if (folder.renew(hosts, Instant.now())) {
             LOG.infof("Certificate issued: hosts=%s", hosts);
+            certificates.reloadOfPeerPort();
         }
     }
 

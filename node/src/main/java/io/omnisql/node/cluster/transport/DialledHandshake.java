@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** The dialling side of one handshake, on its event loop. TLS has verified that the peer's certificate names the host. */
@@ -17,6 +18,7 @@ final class DialledHandshake implements PeerSocket.Events {
     private final @Nullable MutualAuthentication proof;
     private final FrameKind kind;
     private final Buffer first;
+    private final @Nullable SSLSession session;
     private final Promise<Buffer> answer = Promise.promise();
 
     /** Starts the handshake, and sends {@code first} as soon as the protocol allows it. */
@@ -25,6 +27,7 @@ final class DialledHandshake implements PeerSocket.Events {
         this.proof = settings.proof(MutualAuthentication.Side.DIALLING);
         this.kind = kind;
         this.first = first;
+        this.session = connected.sslSession();
         if (proof == null) {
             socket.writeNow(kind, first);
         } else {
@@ -58,6 +61,9 @@ final class DialledHandshake implements PeerSocket.Events {
 
     @Override
     public void closed(String reason) {
+        if (session != null && !answer.future().isComplete()) {
+            session.invalidate(); // A resumed session would show the refused certificate again, also after its renewal.
+        }
         answer.tryFail(new IOException(reason));
     }
 

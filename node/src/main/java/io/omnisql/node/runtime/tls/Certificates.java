@@ -9,6 +9,7 @@ import io.quarkus.tls.TlsConfigurationRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.SSLOptions;
+import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -27,14 +28,17 @@ public class Certificates {
     private final NodeConfig config;
     private final TlsConfigurationRegistry registry;
     private final Vertx vertx;
+    private final Event<CertificateUpdatedEvent> updates;
     private final Map<String, ReloadableCertificate> inUse = new ConcurrentHashMap<>();
     private final ReloadWatch reloads = new ReloadWatch(ConfigProvider.getConfig(), System::nanoTime);
 
     @Inject
-    Certificates(NodeConfig config, TlsConfigurationRegistry registry, Vertx vertx) {
+    Certificates(
+            NodeConfig config, TlsConfigurationRegistry registry, Vertx vertx, Event<CertificateUpdatedEvent> updates) {
         this.config = config;
         this.registry = registry;
         this.vertx = vertx;
+        this.updates = updates;
     }
 
     /** Throws {@link IllegalArgumentException} if the TLS settings contradict each other. */
@@ -81,6 +85,15 @@ public class Certificates {
             requireAuthorities(certificate, "nodes check each other");
             return certificate.options();
         });
+    }
+
+    /** Reads the files of the port for peers now, for all ports that share its TLS configuration. Blocks. */
+    public void reloadOfPeerPort() {
+        config.peer()
+                .tlsConfigurationName()
+                .ifPresent(name -> registry.get(name)
+                        .filter(TlsConfiguration::reload)
+                        .ifPresent(read -> updates.fire(new CertificateUpdatedEvent(name, read))));
     }
 
     /** A warning for each TLS configuration whose present files are not in use. Never blocks. */

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A replaceable certificate with its key. Later handshakes use the new one. Thread-safe. */
 @SuppressWarnings("NullAway") // The JDK passes null for unknown keys and issuers.
-final class ReloadableKeys extends X509ExtendedKeyManager {
+public final class ReloadableKeys extends X509ExtendedKeyManager {
     private final Supplier<X509ExtendedKeyManager> current;
 
-    ReloadableKeys(Supplier<X509ExtendedKeyManager> current) {
+    /** Asks {@code current} in each handshake. */
+    public ReloadableKeys(Supplier<X509ExtendedKeyManager> current) {
         this.current = current;
     }
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.omnisql.node.TestCertificate;
+import io.omnisql.node.runtime.tls.ReloadableKeys;
 import io.omnisql.omnipaxos.Message;
 import io.omnisql.omnipaxos.NodeId;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SSLOptions;
@@ -16,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.X509ExtendedKeyManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,6 +133,35 @@ class EncryptedPeersTest {
         PeerTransport one = start(1, options(elsewhere, elsewhere), first);
 
         assertNeverConnected(one, start(2, options(elsewhere, elsewhere), second));
+    }
+
+    @Test
+    void refusedNodeShowsItsRenewedCertificateAtTheNextAttempt() throws Exception {
+        TestCertificate a = certificate("a", "127.0.0.1");
+        TestCertificate copied = certificate("elsewhere", "elsewhere.example");
+        TestCertificate renewed = certificate("b", "127.0.0.1");
+        var shown = new AtomicReference<>(keysOf(copied));
+        SSLOptions renewable =
+                options(copied, a).setKeyCertOptions(KeyCertOptions.wrap(new ReloadableKeys(shown::get)));
+        try (var member = new DiscoveryService(
+                        nodes.vertx, nodes.settings(1, null).encrypted(options(a, copied, renewed)));
+                var asking = new DiscoveryService(
+                        nodes.vertx, nodes.settings(2, null).encrypted(renewable))) {
+            member.listen(List.of("127.0.0.1:" + nodes.port(2)), request -> request);
+            String address = "127.0.0.1:" + nodes.port(1);
+            assertThatThrownBy(() -> asking.ask(address, new byte[] {1}, LONG)).isInstanceOf(IOException.class);
+
+            shown.set(keysOf(renewed));
+
+            assertThat(asking.ask(address, new byte[] {1}, LONG)).containsExactly(1);
+        }
+    }
+
+    private X509ExtendedKeyManager keysOf(TestCertificate certificate) throws Exception {
+        return (X509ExtendedKeyManager) options(certificate)
+                .getKeyCertOptions()
+                .getKeyManagerFactory(nodes.vertx)
+                .getKeyManagers()[0];
     }
 
     @Test
