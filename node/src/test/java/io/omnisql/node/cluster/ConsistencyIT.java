@@ -1,11 +1,15 @@
 package io.omnisql.node.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.omnisql.client.connection.SessionSettings.WriteRetry;
 import io.omnisql.testkit.PostgresPrograms;
 import io.omnisql.testkit.TestCluster;
 import io.omnisql.testkit.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -124,6 +128,38 @@ class ConsistencyIT {
                 DISKS.free(full);
             }
         });
+    }
+
+    @Test
+    void formerLeaderKeepsItsDataUntilItHasSpaceForARewind() throws Exception {
+        DISKS.assumeMounted();
+        PostgresPrograms.assumeAvailable();
+        TestNode former = cluster.leader();
+        former.executeInPostgres("CHECKPOINT");
+        try (Connection writer = former.connect("leader")) {
+            PendingStatement.undecidedCommit(cluster, former, writer, "CREATE TABLE undecided ()");
+            former.kill();
+        }
+        cluster.awaitReady(cluster.awaitLeaderOtherThan(former.id()));
+        var steps = new ReplicationSteps(former);
+        former.start(); // It is still isolated. Its start frees files of the log.
+        Awaitility.await().atMost(TestCluster.TIMEOUT).until(() -> former.status("activity") != null);
+        DISKS.leaveFree(former, 150L << 20);
+        try {
+            cluster.heal();
+
+            Awaitility.await()
+                    .ignoreExceptions()
+                    .during(Duration.ofSeconds(3))
+                    .atMost(TestCluster.TIMEOUT)
+                    .until(() -> former.status("problem"), "the disk is full"::equals);
+            assertThat(steps.names()).doesNotContain("rewind-recorded");
+        } finally {
+            DISKS.free(former);
+        }
+
+        cluster.recover();
+        assertThat(steps.names()).contains("rewound").doesNotContain("snapshot-fetched");
     }
 
     /** Clients repeat writes with an unknown outcome under their idempotency keys. */

@@ -96,9 +96,12 @@ final class HealthCheck {
         Optional<String> login = logins.run();
         Optional<String> stream = checkStream();
         Optional<String> replay = checkReplay();
+        return isDiskFull() ? Optional.of(DISK_FULL) : login.or(() -> stream).or(() -> replay);
+    }
+
+    private boolean isDiskFull() {
         return server.files().usableBytes() < USABLE_BYTES_MIN
-                ? Optional.of(DISK_FULL)
-                : login.or(() -> stream).or(() -> replay);
+                || (activity.get() == Activity.REJOINING && !database.hasSpaceToRejoin());
     }
 
     /** Without a member that takes over, only a restart can help. */

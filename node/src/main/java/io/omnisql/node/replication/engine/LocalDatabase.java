@@ -507,6 +507,11 @@ final class LocalDatabase implements Database {
     }
 
     @Override
+    public boolean hasSpaceToRejoin() {
+        return snapshots.hasSpace();
+    }
+
+    @Override
     public void rewind(NodeId from) throws IOException {
         var tunnel = RewindTunnel.open(server, parts.loop(), () -> parts.peers().openRewind(from));
         lastRewind = tunnel;

@@ -102,6 +102,9 @@ public interface Database {
     /** Whether pg_rewind is available. */
     boolean canRewind();
 
+    /** Whether the disk has the free space below which neither a rewind nor a snapshot begins. */
+    boolean hasSpaceToRejoin();
+
     /** Rewinds the data from the primary on this node. After any failure but {@link RewindNotBegun} they are useless. */
     void rewind(NodeId primary) throws IOException;
 

@@ -121,12 +121,15 @@ final class Rejoin {
         database.record(Copy.STANDBY);
     }
 
-    /** Only the primary is a safe source. Data that it has not touched are given up only when a snapshot is here. */
+    /**
+     * Only the primary is a safe source. Data that it has not touched are given up only when a snapshot is here. On a nearly full disk a
+     * rewind would destroy them, and take the last space of the log.
+     */
     private void rewind(Status status) throws IOException {
         Term term = log.progress().decided().point().term();
         if (!database.canRewind()) {
             giveUp(Discard.UNDECIDED_WAL, "it needs a rewind, and pg_rewind is not installed");
-        } else if (term != null && isOfOtherLeader(term, status)) {
+        } else if (term != null && isOfOtherLeader(term, status) && database.hasSpaceToRejoin()) {
             if (!term.equals(rewindSource)) {
                 rewindSource = term;
                 refusedRewinds = 0;

@@ -177,6 +177,11 @@ public final class Snapshots implements PeerCalls.Handler, AutoCloseable {
         server.drop();
     }
 
+    /** Whether the disk has the free space that a snapshot leaves to the log and PostgreSQL. */
+    public boolean hasSpace() {
+        return folder.hasSpace();
+    }
+
     /** The current progress. */
     public Progress progress() {
         Download current = download;

@@ -333,6 +333,11 @@ final class SimulatedDatabase implements Database {
     }
 
     @Override
+    public boolean hasSpaceToRejoin() {
+        return true;
+    }
+
+    @Override
     public boolean canRewind() {
         return cluster.scenario.canRewind();
     }
