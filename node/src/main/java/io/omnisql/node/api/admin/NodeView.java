@@ -2,17 +2,23 @@ package io.omnisql.node.api.admin;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.omnisql.node.cluster.membership.Reply;
 import io.omnisql.node.restore.StandbyState;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jspecify.annotations.Nullable;
 
 /** Gives status, health and metrics access to the node. Empty until the node begins to start. */
 @Singleton
 public class NodeView {
+    /** The answer to a call that needs a running node. */
+    public static final Reply.Refused NOT_RUNNING = new Reply.Refused(
+            Reply.Reason.UNAVAILABLE, "starting", "the node is starting, stopping, or belongs to no cluster", null);
+
     private final MeterRegistry registry;
     private final String version;
     private final NodeWarnings warnings;
@@ -129,6 +135,11 @@ public class NodeView {
     /** The node, while it runs. */
     public Optional<NodeFacts> facts() {
         return get().map(Watched::facts);
+    }
+
+    /** The answer of the running node, or {@link #NOT_RUNNING}. */
+    public Reply answer(Function<NodeFacts, Reply> call) {
+        return facts().map(call).orElse(NOT_RUNNING);
     }
 
     Optional<Watched> get() {

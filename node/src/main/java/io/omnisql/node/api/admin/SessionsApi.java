@@ -20,14 +20,10 @@ public class SessionsApi {
     }
 
     void register(@Observes ManagementInterface management) {
-        admin.add(
-                management.router(),
-                HttpMethod.GET,
-                "sessions",
-                (_, _) -> view.facts()
-                        .<Reply>map(node -> new Reply.Done(
-                                node.sessions().collect().toCompletableFuture().join()))
-                        .orElse(Reply.unavailable(
-                                "starting", "the node is starting, stopping, or belongs to no cluster")));
+        admin.add(management.router(), HttpMethod.GET, "sessions", (_, _) -> view.answer(SessionsApi::list));
+    }
+
+    private static Reply list(NodeFacts node) {
+        return new Reply.Done(node.sessions().collect().toCompletableFuture().join());
     }
 }

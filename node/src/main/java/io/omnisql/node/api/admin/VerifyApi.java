@@ -8,7 +8,6 @@ import io.vertx.core.http.HttpMethod;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.util.function.Function;
 
 /** The admin API for checking this node's copy of the database. */
 @Singleton
@@ -27,8 +26,13 @@ public class VerifyApi {
                 management.router(),
                 HttpMethod.GET,
                 "verify",
-                (path, body) -> answer(node -> new Reply.Done(node.damage().report())));
-        admin.add(management.router(), HttpMethod.POST, "verify", (path, body) -> answer(VerifyApi::start));
+                (path, body) -> view.answer(
+                        node -> new Reply.Done(node.replicator().damage().report())));
+        admin.add(
+                management.router(),
+                HttpMethod.POST,
+                "verify",
+                (path, body) -> view.answer(node -> start(node.replicator())));
     }
 
     private static Reply start(Replicator node) {
@@ -38,12 +42,5 @@ public class VerifyApi {
         }
         return new Reply.Done(
                 node.damage().verify(DamageChecks.Purpose.ADMINISTRATOR).report());
-    }
-
-    private Reply answer(Function<Replicator, Reply> operation) {
-        return view.facts()
-                .map(facts -> operation.apply(facts.replicator()))
-                .orElseGet(() ->
-                        Reply.unavailable("starting", "the node is starting, stopping, or belongs to no cluster"));
     }
 }

@@ -7,6 +7,7 @@ import io.omnisql.backup.archive.Archive;
 import io.omnisql.backup.archive.ArchiveJson;
 import io.omnisql.backup.leader.Refusal;
 import io.omnisql.node.api.admin.AdminRoutes;
+import io.omnisql.node.api.admin.NodeView;
 import io.omnisql.node.backup.BackupRequest;
 import io.omnisql.node.backup.Backups;
 import io.omnisql.node.cluster.membership.Json;
@@ -114,7 +115,7 @@ public class BackupApi {
             return Reply.conflict("backup_not_configured", "backups are off; set omnisql.backup.location", null);
         }
         if (running == null) {
-            return Reply.unavailable("starting", "the node is starting, stopping, or belongs to no cluster");
+            return NodeView.NOT_RUNNING;
         }
         try {
             return new Reply.Done(running.askLeader(request));

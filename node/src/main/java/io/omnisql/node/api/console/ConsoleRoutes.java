@@ -165,8 +165,7 @@ public class ConsoleRoutes {
         BrowserRules.checkOrigin(call.request());
         Console running = console;
         if (running == null) {
-            throw new CallRefusal(
-                    CallRefusal.Reason.UNAVAILABLE, "the node is starting, stopping, or belongs to no cluster");
+            throw new CallRefusal(CallRefusal.Reason.UNAVAILABLE, NodeView.NOT_RUNNING.message());
         }
         return running;
     }

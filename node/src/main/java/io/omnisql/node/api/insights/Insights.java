@@ -1,6 +1,5 @@
 package io.omnisql.node.api.insights;
 
-import io.omnisql.admin.SessionList;
 import io.omnisql.node.api.admin.NodeFacts;
 import io.omnisql.node.api.admin.NodeView;
 import io.omnisql.node.cluster.membership.Reply;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Makes reports and plans from the statistics of all nodes. Both block for 20 s at most. Thread-safe. */
@@ -48,18 +46,12 @@ public class Insights {
 
     /** The {@link InsightsReport}. It names the nodes that are missing from it. */
     public Reply report(Viewer viewer, InsightsRequest request) {
-        return whileRunning(node -> report(node, viewer, Objects.requireNonNullElse(request.database(), "")));
+        return view.answer(node -> report(node, viewer, Objects.requireNonNullElse(request.database(), "")));
     }
 
     /** The {@link GenericPlan}, if a node has the statement and the viewer may see it. */
     public Reply plan(Viewer viewer, PlanRequest request) {
-        return whileRunning(node -> plan(node, viewer, request));
-    }
-
-    private Reply whileRunning(Function<NodeFacts, Reply> work) {
-        return view.facts()
-                .map(work)
-                .orElse(Reply.unavailable("starting", "the node is starting, stopping, or belongs to no cluster"));
+        return view.answer(node -> plan(node, viewer, request));
     }
 
     private Reply report(NodeFacts node, Viewer viewer, String database) {
@@ -86,7 +78,7 @@ public class Insights {
                 ranking.with(texts(node, survey, Question.forTexts(viewer.role, ranking.ids(), LISTED_CHARS_MAX))),
                 verdicts.indexes(),
                 verdicts.tables(),
-                pins(sessions.join(), verdicts.databases())));
+                new PinCauses(node, viewer.role).of(sessions.join(), verdicts.databases())));
     }
 
     /** Asks only the nodes that have answered before, so that one which hangs delays the report once. */
@@ -102,16 +94,6 @@ public class Insights {
                 .values()
                 .forEach(findings -> findings.texts().forEach(text -> texts.putIfAbsent(text.id(), text)));
         return texts;
-    }
-
-    private static InsightsReport.Section<SessionList.PinCount> pins(SessionList sessions, List<String> databases) {
-        return DatabaseVerdicts.section(
-                sessions.pins().stream()
-                        .filter(pin -> databases.contains(pin.database()))
-                        .toList(),
-                sessions.gaps().stream()
-                        .map(gap -> "Sessions of node " + gap.node() + " are missing: " + gap.reason())
-                        .toList());
     }
 
     private Reply plan(NodeFacts node, Viewer viewer, PlanRequest request) {

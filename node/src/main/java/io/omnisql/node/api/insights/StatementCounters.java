@@ -141,7 +141,7 @@ final class StatementCounters {
     }
 
     /** The session then runs only the node's own query, which calls no code of a client. */
-    private static void become(JdbcSession session, String role) throws IOException {
+    static void become(JdbcSession session, String role) throws IOException {
         session.execute("SELECT set_config('role', ?, false)", role);
     }
 

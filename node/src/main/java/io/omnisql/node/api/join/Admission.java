@@ -103,7 +103,7 @@ final class Admission {
         NodeFacts node = view.facts().orElse(null);
         Status status = node == null ? null : node.loop().status();
         if (node == null || status == null) {
-            return Reply.unavailable("starting", "the node is starting, stopping, or belongs to no cluster");
+            return NodeView.NOT_RUNNING;
         }
         if (status.role() == Status.Role.LEARNER) {
             return Reply.conflict("no_member", "this node is not a voting member: use a token of a member", null);

@@ -29,14 +29,7 @@ public class ShardsApi {
     }
 
     void register(@Observes ManagementInterface management) {
-        admin.add(
-                management.router(),
-                HttpMethod.GET,
-                "shards",
-                (path, body) -> view.facts()
-                        .map(ShardsApi::answer)
-                        .orElse(Reply.unavailable(
-                                "starting", "the node is starting, stopping, or belongs to no cluster")));
+        admin.add(management.router(), HttpMethod.GET, "shards", (path, body) -> view.answer(ShardsApi::answer));
     }
 
     private static Reply answer(NodeFacts node) {

@@ -247,6 +247,23 @@ class InsightsIT {
     }
 
     @Test
+    void pinsOfOtherRolesAreLeftOut() throws SQLException {
+        run(
+                "CREATE ROLE insights_stranger LOGIN PASSWORD '%s'".formatted(CLUSTER.password()),
+                "GRANT CONNECT ON DATABASE " + CLUSTER.database() + " TO insights_stranger");
+        CLUSTER.cluster().awaitReady();
+        try (Connection pinned = CLUSTER.connect(CLUSTER.leader())) {
+            execute(pinned, "SELECT dynamic()");
+
+            JsonNode pins =
+                    report(Browser.login(page.node(), "insights_stranger")).path("pins");
+
+            assertThat(pins.path("entries")).isEmpty();
+            assertThat(pins.path("gaps").toString()).contains("other roles");
+        }
+    }
+
+    @Test
     void badInputGetsAnError() {
         assertThat(page.outcome("api/insights", Map.of("database", "a\0b"))).isEqualTo("400 bad_request");
         assertThat(page.outcome("api/insights", Map.of("database", "absent'"))).isEqualTo("404 not_found");
